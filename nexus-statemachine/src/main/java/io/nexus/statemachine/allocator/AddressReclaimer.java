@@ -56,7 +56,7 @@ record AddressReclaimer(BatchTransaction transaction, AllocateHandler allocateHa
                     quarantine(unit, identity(unit, report), TimeUnit.SECONDS.toMillis(leaseSeconds) + silenceMillis);
             if (before == null) {
                 transaction.addFormer(unit, after);
-            } else if (before.freeAtMillis() < after.freeAtMillis()) {
+            } else if (before.suspicion() != null || before.freeAtMillis() < after.freeAtMillis()) {
                 transaction.setFormer(unit, before, after);
             }
         }

@@ -262,7 +262,9 @@ final class AddressSelector {
             if (isOnlyExpired
                     && isUnrestricted
                     && !isKept(lease)
-                    && (acceptsSuspect || transaction.suspects().inferExpiry(lease) == null)
+                    && (acceptsSuspect
+                            || (transaction.suspects().inferExpiry(lease) == null
+                                    && transaction.suspects().outlasting(lease) == null))
                     && rejection(pool, unit, former, holder) == null) {
                 return unit;
             }

@@ -172,6 +172,9 @@ final class AllocateHandler {
         }
         AllocationRow row = newRow(
                 commandId, request, pool.nextCausalLength(), request.isOffer ? offerStage(former) : Stage.ACTIVE);
+        if (request.isOffer) {
+            row = transaction.suspectSelector().rememberingSuspicion(row, target);
+        }
         if (selected.bindsBlock()) {
             pool.blocks().bind(selected.unit(), request.attachment.gateway());
         }

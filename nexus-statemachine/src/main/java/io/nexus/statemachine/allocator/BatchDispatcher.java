@@ -163,6 +163,11 @@ final class BatchDispatcher {
             return pool != null && transaction.suspects().doubtRestart(pool, doubt.bng())
                     ? Accepted.CHANGED
                     : Accepted.UNCHANGED;
+        } else if (command instanceof ExpiryCommand.ReleaseSuspects release) {
+            PoolState pool = pools.get(release.instance());
+            return pool == null
+                    ? Rejections.unknownPool(release.instance())
+                    : Accepted.counted(transaction.suspects().release(pool));
         } else if (command instanceof ExpiryCommand expiryCommand) {
             return state.guard.apply(expiryCommand);
         } else if (command instanceof DedupCommand.Pin pin) {

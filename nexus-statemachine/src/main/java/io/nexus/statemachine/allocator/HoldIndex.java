@@ -23,10 +23,15 @@ final class HoldIndex {
     private final ReuseQueue suspect = new ReuseQueue();
     private final Map<Bng, RoaringBitmap> trustedRestarts = new HashMap<>(); // never iterated
     private long count;
-    private long suspectCount;
+    private final RoaringBitmap suspects = new RoaringBitmap();
 
     long suspectCount() {
-        return suspectCount;
+        return suspects.getLongCardinality();
+    }
+
+    /** Returns the live bitmap, which the caller must not modify. */
+    RoaringBitmap suspects() {
+        return suspects;
     }
 
     /** Returns the suspect unit that another line may get first. */
@@ -91,7 +96,7 @@ final class HoldIndex {
         count++;
         if (former.suspicion() != null) {
             suspect.add(unit, former.reusableAtMillis());
-            suspectCount++;
+            suspects.add((int) unit);
             flipRestart(unit, former);
             return;
         }
@@ -107,7 +112,7 @@ final class HoldIndex {
         count--;
         if (former.suspicion() != null) {
             suspect.remove(unit, former.reusableAtMillis());
-            suspectCount--;
+            suspects.remove((int) unit);
             flipRestart(unit, former);
             return;
         }

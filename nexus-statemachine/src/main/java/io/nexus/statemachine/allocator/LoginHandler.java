@@ -31,6 +31,7 @@ import io.nexus.statemachine.model.LeaseUsage.Binding;
 import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.LineKeys;
 import io.nexus.statemachine.rows.Suspicion;
 import io.nexus.statemachine.rows.UnitRow;
@@ -110,9 +111,21 @@ final class LoginHandler {
 
     private SuspectClaim claimOn(UnitState unit, Identity holder, LoginRules rules, boolean isNameShared) {
         Suspicion suspicion = Objects.requireNonNull(unit.suspicion());
-        return suspicion.lease().holder().subscriber().equals(holder.subscriber())
+        SuspectClaim claim = suspicion.lease().holder().subscriber().equals(holder.subscriber())
                 ? rules.claimOn(suspicion, isNameShared, transaction.guard().liveness(unit.pool()))
                 : SuspectClaim.OTHER_LINE;
+        return claim == SuspectClaim.POSSIBLY_OWN && isNameShared && isRestartDisproved(unit, suspicion)
+                ? SuspectClaim.OTHER_LINE
+                : claim;
+    }
+
+    /** If the BNG has not restarted, a login that only resembles a line of a shared name is likely a further line. */
+    private static boolean isRestartDisproved(UnitState unit, Suspicion suspicion) {
+        BngRow bng = unit.pool().bngTable().get(suspicion.bng());
+        return suspicion.cause() == Suspicion.Cause.RESTART
+                && bng != null
+                && bng.paths().disprovedAtMillis()
+                        > Objects.requireNonNull(unit.former()).endedAtMillis();
     }
 
     private List<PoolState> openPools(List<CommandScope> scopes) {

@@ -7,6 +7,7 @@ import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Invariant;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolTerms;
+import io.nexus.statemachine.model.UnitRange;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.CountersRow;
 import io.nexus.statemachine.rows.FormerRow;
@@ -297,6 +298,7 @@ final class PoolState {
     void unreserve(long unit) {
         reservations.remove(unit);
         reserved.remove((int) unit);
+        holds.stopSkipping(new UnitRange(unit, unit));
         vacate(unit);
     }
 

@@ -262,4 +262,15 @@ final class Rejections {
                         prefix,
                         poolId);
     }
+
+    /** Refuses to give suspect units up, because the next pool with these addresses would take them for free. */
+    static Rejected suspectsRemain(PoolState pool, long count) {
+        String id = pool.entry().spec().id();
+        return Rejected.because(
+                Reason.POOL_IN_USE,
+                "Sessions may still use %d of the addresses of pool %s, whose leases ended without proof. If the BNGs show no such session, run `nexus pool release-suspects %s`.",
+                count,
+                id,
+                id);
+    }
 }

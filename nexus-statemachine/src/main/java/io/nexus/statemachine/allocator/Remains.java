@@ -42,9 +42,16 @@ public final class Remains {
      */
     static @Nullable FormerRow released(UnitState unitState, long endedAtMillis, BatchTransaction transaction) {
         boolean isReserved = unitState.pool().reservations().claimantOf(unitState.unit()) != null;
-        return isReserved
+        FormerRow former = isReserved
                 ? null
                 : released(unitState.pool().terms(), unitState.row(), End.of(transaction, endedAtMillis));
+        Suspicion suspicion = transaction.suspects().outlasting(unitState);
+        return suspicion == null || isDeclined(former) ? former : suspect(unitState, suspicion, transaction);
+    }
+
+    /** True for a quarantine that keeps the address from everybody, so that it need not be suspect. */
+    static boolean isDeclined(@Nullable FormerRow former) {
+        return former != null && former.kind() == Kind.DECLINED;
     }
 
     /**
@@ -98,7 +105,13 @@ public final class Remains {
     static FormerRow suspect(UnitState lease, Suspicion suspicion, BatchTransaction transaction) {
         PoolTerms terms = lease.pool().terms();
         End now = End.of(transaction, transaction.clockMillis());
-        return former(Kind.YIELDING, lease.row(), now, terms.holdSeconds(), terms.quarantineSeconds())
+        boolean needsHold = lease.pool().reservations().claimantOf(lease.unit()) == null;
+        return former(
+                        Kind.YIELDING,
+                        lease.row(),
+                        now,
+                        needsHold ? terms.holdSeconds() : 0,
+                        needsHold ? terms.quarantineSeconds() : 0)
                 .withSuspicion(suspicion);
     }
 
@@ -151,5 +164,25 @@ public final class Remains {
                 former.endedAtMillis(),
                 0,
                 former.restMillis());
+    }
+
+    /** Removes the right to return if the unit is reserved or the holder has another unit. The quarantine stays. */
+    static @Nullable FormerRow restricted(UnitState unit, FormerRow former, BatchTransaction transaction) {
+        PoolState pool = unit.pool();
+        if (!isDeclined(former) && pool.reservations().claimantOf(unit.unit()) != null) {
+            return underReservation(former, transaction);
+        }
+        boolean isSecond = former.kind().isForItsOwner()
+                && transaction.subscribers().findIncludingHold(pool, former.holder()) != null;
+        return isSecond ? withoutRightToReturn(former, transaction) : former;
+    }
+
+    /** A reservation ends a hold, but neither a quarantine nor a suspicion, which matters again when it is removed. */
+    static @Nullable FormerRow underReservation(FormerRow former, BatchTransaction transaction) {
+        if (former.suspicion() != null) {
+            return former.withSuspicion(former.suspicion().withoutStrictHold());
+        }
+        FormerRow quarantined = withoutRightToReturn(former, transaction);
+        return quarantined == null ? null : strictQuarantine(quarantined, transaction);
     }
 }

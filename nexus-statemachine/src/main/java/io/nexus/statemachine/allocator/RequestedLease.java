@@ -2,6 +2,7 @@ package io.nexus.statemachine.allocator;
 
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Stage;
 import io.nexus.statemachine.rows.AllocationRow;
@@ -129,6 +130,8 @@ record RequestedLease(AllocType type, long ttlMillis, boolean isByDefault) {
                 newAttachment,
                 newAttachment.equals(row.attachment()) ? row.attachedAtMillis() : clockMillis,
                 deadline == row.expiresAtMillis() ? row.leaseMillis() : leaseMillis,
-                row.usage());
+                row.stage().isOffer() && !stage.isOffer() && row.usage().binding() == null
+                        ? new LeaseUsage(null, row.usage().sessions())
+                        : row.usage());
     }
 }

@@ -88,9 +88,8 @@ final class ReserveHandler {
         FormerRow former = unitState.former();
         if (former != null && former.kind() != FormerRow.Kind.DECLINED) {
             boolean isForLastHolder = former.kind().isForItsOwner() && claimant.is(former.holder(), NO_MAC);
-            FormerRow quarantined = isForLastHolder ? null : Remains.withoutRightToReturn(former, transaction);
             transaction.setFormer(
-                    unitState, former, quarantined == null ? null : Remains.strictQuarantine(quarantined, transaction));
+                    unitState, former, isForLastHolder ? null : Remains.underReservation(former, transaction));
         }
     }
 

@@ -32,7 +32,7 @@ final class SealHandler {
         this.restoreProgress = restoreProgress;
     }
 
-    /** Seals a pool that the catalogue has deleted. The deletion has waited for its blocks already. */
+    /** Seals a pool that the catalogue has deleted. The deletion has waited for its blocks and suspect addresses already. */
     Outcome sealDeleted(long commandId, PoolState pool) {
         return seal(commandId, pool.instance(), pool, false);
     }
@@ -41,7 +41,7 @@ final class SealHandler {
         return seal(commandId, instance, pool, true);
     }
 
-    private Outcome seal(long commandId, int instance, @Nullable PoolState pool, boolean waitsForBlocks) {
+    private Outcome seal(long commandId, int instance, @Nullable PoolState pool, boolean mayWait) {
         if (pool == null) {
             return recordRejection(commandId, instance, Rejections.unknownPool(instance));
         }
@@ -49,7 +49,10 @@ final class SealHandler {
             return Accepted.of(false, pool.entry());
         }
         Rejected inUse = checkEmpty(pool);
-        if (inUse == null && waitsForBlocks) {
+        if (inUse == null && mayWait && pool.holds().suspectCount() > 0) {
+            inUse = Rejections.suspectsRemain(pool, pool.holds().suspectCount());
+        }
+        if (inUse == null && mayWait) {
             inUse = BlockHandler.checkUnannounced(pool, block -> true, transaction.clockMillis());
         }
         if (inUse != null) {

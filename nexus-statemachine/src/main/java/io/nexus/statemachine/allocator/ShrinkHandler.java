@@ -86,6 +86,10 @@ final class ShrinkHandler {
         }
         PoolEntry shrunk = pool.entry().shrunk();
         boolean changes = !shrunk.equals(pool.entry());
+        long suspects = changes ? SuspectAddresses.leaving(pool).getLongCardinality() : 0;
+        if (suspects > 0) {
+            return Rejections.suspectsRemain(pool, suspects);
+        }
         BlockLayout blocks = BlockLayout.of(pool.entry().spec());
         Rejected announced = changes
                 ? BlockHandler.checkUnannounced(

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.RoaringBitmap;
 
 /**
  * Ends leases by inference, and settles those inferences. Such a lease leaves a <em>suspect</em> address, which a session
@@ -29,17 +30,18 @@ import org.jspecify.annotations.Nullable;
  * its session reports                 resume        leased, without a gap in the history
  * its session's Stop names it         confirm       as after any release
  * a report disproves the restart      doubtRestart  suspect, and reserved for its line
+ * the operator releases it            release       as after any release
  * a login selects it                  see {@link SuspectSelector}
  * silent_bng_max passes               see {@link ReleaseHandler}
  * </pre>
  */
 final class SuspectAddresses {
     /** Bounds the size of a batch's change set. */
-    private static final int RESERVATIONS_PER_BATCH = 1_024;
+    private static final int ROWS_PER_BATCH = 1_024;
 
     private final BatchTransaction transaction;
     private final RuleListener listener;
-    private int reservations;
+    private int rows;
 
     SuspectAddresses(BatchTransaction transaction, RuleListener listener) {
         this.transaction = transaction;
@@ -72,13 +74,42 @@ final class SuspectAddresses {
         return infer(cause, last.bng(), lease.pool(), row);
     }
 
+    /** Returns the suspicion that remains however the lease ends, because it concerns another holder; usually null. */
+    @Nullable
+    Suspicion outlasting(UnitState lease) {
+        AllocationRow row = lease.row();
+        boolean wasSuspect = row.stage().isOffer()
+                && transaction.guard().liveness(lease.pool()).isInDoubt(row.usage());
+        Suspicion suspicion = wasSuspect ? infer(Suspicion.Cause.NO_START, Bng.named(""), lease.pool(), row) : null;
+        return suspicion == null ? null : suspicion.withoutStrictHold();
+    }
+
+    /** Returns the suspect units that a shrink removes, or all if the pool is not shrinking. */
+    static RoaringBitmap leaving(PoolState pool) {
+        RoaringBitmap units = pool.holds().suspects().clone();
+        if (pool.entry().spec().extent().shrinksTo() != null) {
+            pool.plan().stayingUnits().forEach(range -> units.remove(range.first(), range.last() + 1));
+        }
+        return units;
+    }
+
+    /** Lifts the next suspicions on the operator's word, and returns their number. Strict holds and quarantines stay. */
+    int release(PoolState pool) {
+        RoaringBitmap units =
+                pool.isSealed() ? new RoaringBitmap() : leaving(pool).limit(Math.max(1, ROWS_PER_BATCH - rows));
+        for (int bit : units) {
+            UnitState unit = transaction.unit(pool, Integer.toUnsignedLong(bit));
+            FormerRow former = Objects.requireNonNull(unit.former());
+            transaction.setFormer(unit, former, Remains.restricted(unit, former.withoutSuspicion(), transaction));
+            rows++;
+        }
+        return units.getCardinality();
+    }
+
     /** Ends a lease by this inference, or with null by proof. */
     void end(UnitState lease, EndReason reason, @Nullable Suspicion suspicion) {
         FormerRow former = Remains.released(lease, transaction.clockMillis(), transaction);
-        // A reservation or a quarantine keeps the address from other subscribers anyway.
-        if (suspicion != null
-                && lease.pool().reservations().claimantOf(lease.unit()) == null
-                && (former == null || former.kind() != FormerRow.Kind.DECLINED)) {
+        if (suspicion != null && !Remains.isDeclined(former)) {
             former = Remains.suspect(lease, suspicion, transaction);
             announce(SuspectEvent.INFERRED, suspicion, lease);
         }
@@ -113,7 +144,7 @@ final class SuspectAddresses {
     boolean doubtRestart(PoolState pool, Bng bng) {
         long unit = pool.isSealed() ? UnitBitmap.NONE : pool.holds().firstOfRestart(bng);
         boolean hasAny = unit != UnitBitmap.NONE;
-        while (unit != UnitBitmap.NONE && reservations++ < RESERVATIONS_PER_BATCH) {
+        while (unit != UnitBitmap.NONE && rows++ < ROWS_PER_BATCH) {
             update(transaction.unit(pool, unit), Suspicion::reserved);
             unit = pool.holds().firstOfRestart(bng);
         }

@@ -5,8 +5,10 @@ import static io.nexus.statemachine.allocator.session.Loops.filter;
 import io.nexus.statemachine.allocator.session.RuleListener;
 import io.nexus.statemachine.allocator.session.SuspectClaim;
 import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.Prospect;
 import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.Suspicion;
 import java.util.ArrayList;
@@ -22,6 +24,7 @@ final class SuspectSelector {
     private final boolean mayReuse;
     private List<UnitState> ofName = List.of();
     private Function<UnitState, SuspectClaim> claims = unit -> SuspectClaim.OTHER_LINE;
+    private boolean isForLogin;
     private boolean hasTaken;
 
     /** @param mayReuse no other pool could serve the command; see {@link LastResort} */
@@ -35,6 +38,7 @@ final class SuspectSelector {
         ofName = new ArrayList<>(units);
         ofName.sort(Comparator.comparingLong(unit -> former(unit).endedAtMillis()));
         claims = claimOn;
+        isForLogin = true;
     }
 
     /** Returns the latest suspect unit of the login's line, or {@link UnitBitmap#NONE}. */
@@ -82,6 +86,16 @@ final class SuspectSelector {
         }
     }
 
+    /** Marks an offer of a suspect unit, which is suspect again unless the offer is confirmed. A login marks its own entry. */
+    AllocationRow rememberingSuspicion(AllocationRow offer, UnitState unit) {
+        return isForLogin || unit.suspicion() == null
+                ? offer
+                : offer.withUsage(
+                        new LeaseUsage(null, List.of(), former(unit).endedAtMillis()),
+                        transaction.incarnation(),
+                        transaction.seq());
+    }
+
     boolean hasTaken() {
         return hasTaken;
     }
@@ -91,16 +105,20 @@ final class SuspectSelector {
                 ofName,
                 unit -> unit.pool() == pool
                         && !pool.plan().isWithheld(unit.unit())
-                        && !pool.widePrefixes().covers(unit.unit())
+                        && !isBlocked(pool, unit.unit())
                         && claims.apply(unit) == claim);
     }
 
     private @Nullable UnitState first(PoolState pool) {
-        long unit = pool.holds().firstSuspect(pool.widePrefixes()::covers);
+        long unit = pool.holds().firstSuspect(each -> isBlocked(pool, each));
         return unit == UnitBitmap.NONE ? null : transaction.unit(pool, unit);
     }
 
     private static FormerRow former(UnitState unit) {
         return Objects.requireNonNull(unit.former());
+    }
+
+    private static boolean isBlocked(PoolState pool, long unit) {
+        return pool.widePrefixes().covers(unit) || pool.reservations().claimantOf(unit) != null;
     }
 }

@@ -152,24 +152,13 @@ final class UnitRestorer {
                 && !pool.plan().isGivenUp(unit);
         boolean matters = unitState.currentRow() == null && !pool.isSealed() && (!isExpired || keepsLruOrder);
         if (write && matters && !isUsedSince(unitState, imported.endedAtMillis())) {
-            FormerRow former = restrictRightToReturn(pool, unit, withLocalVersion(imported));
+            FormerRow former = Remains.restricted(unitState, withLocalVersion(imported), transaction);
             if (former != null) {
                 pool.raiseFloor(former.generation() + 1);
                 transaction.addFormer(unitState, former);
             }
         }
         return null;
-    }
-
-    /** Removes the right to return if the unit is reserved or the holder has another unit. The quarantine stays. */
-    private @Nullable FormerRow restrictRightToReturn(PoolState pool, long unit, FormerRow former) {
-        if (former.kind() != FormerRow.Kind.DECLINED && pool.reservations().claimantOf(unit) != null) {
-            FormerRow quarantined = Remains.withoutRightToReturn(former, transaction);
-            return quarantined == null ? null : Remains.strictQuarantine(quarantined, transaction);
-        }
-        boolean isSecond = former.kind().isForItsOwner()
-                && transaction.subscribers().findIncludingHold(pool, former.holder()) != null;
-        return isSecond ? Remains.withoutRightToReturn(former, transaction) : former;
     }
 
     private FormerRow withLocalVersion(FormerRow imported) {

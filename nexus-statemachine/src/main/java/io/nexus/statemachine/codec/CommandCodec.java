@@ -207,6 +207,7 @@ public final class CommandCodec {
                     ExpiryCommandCodec.RELAY_HEARTBEAT,
                     ExpiryCommandCodec.SET_LIMITS_3,
                     ExpiryCommandCodec.RELAY_HEARTBEAT_3,
+                    ExpiryCommandCodec.RELEASE_SUSPECTS,
                     ExpiryCommandCodec.DOUBT_RESTART -> ExpiryCommandCodec.read(type, reader);
             case BlockCommandCodec.BIND, BlockCommandCodec.RELEASE -> BlockCommandCodec.read(type, reader);
             case OPEN_POOL -> new OpenPool(PoolEntryCodec.read(reader));

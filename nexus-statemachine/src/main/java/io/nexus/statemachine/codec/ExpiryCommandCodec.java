@@ -15,6 +15,7 @@ final class ExpiryCommandCodec {
     static final int SET_LIMITS_3 = 121;
     static final int RELAY_HEARTBEAT_3 = 122;
     static final int DOUBT_RESTART = 123;
+    static final int RELEASE_SUSPECTS = 124;
 
     private ExpiryCommandCodec() {}
 
@@ -27,6 +28,8 @@ final class ExpiryCommandCodec {
             if (!isLevel2) {
                 writer.bool(set.limits().isSuspended());
             }
+        } else if (command instanceof ExpiryCommand.ReleaseSuspects release) {
+            writer.u8(RELEASE_SUSPECTS).vint31(release.instance());
         } else if (command instanceof ExpiryCommand.DoubtRestart doubt) {
             LeaseUsageCodec.writeBng(writer.u8(DOUBT_RESTART).vint31(doubt.instance()), doubt.bng());
         } else {
@@ -47,6 +50,7 @@ final class ExpiryCommandCodec {
             case SET_LIMITS -> new SetLimits(new ExpiryLimits(reader.vint(), reader.vint()));
             case SET_LIMITS_3 ->
                 new SetLimits(new ExpiryLimits(reader.vint(), reader.vint(), FeatureLevel.LEVEL_3, reader.bool()));
+            case RELEASE_SUSPECTS -> new ExpiryCommand.ReleaseSuspects(reader.vint31());
             case DOUBT_RESTART -> new ExpiryCommand.DoubtRestart(reader.vint31(), LeaseUsageCodec.readBng(reader));
             default ->
                 new RelayHeartbeat(

@@ -53,4 +53,15 @@ public sealed interface ExpiryCommand extends Command.Further {
             return FeatureLevel.LEVEL_3;
         }
     }
+
+    /**
+     * Treats the pool's suspect addresses as released; in a shrinking pool, only those that it gives up. The sender repeats
+     * the command until its count is 0.
+     */
+    record ReleaseSuspects(int instance) implements ExpiryCommand {
+        @Override
+        public int requiredFeatureLevel() {
+            return FeatureLevel.LEVEL_3;
+        }
+    }
 }

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param binding null if no login or report has bound the lease to a line
  * @param sessions in the order of their last packets
- * @param inferredAtMillis when the lease last dropped a session that may still be up; 0 if never. Needs feature level 3.
+ * @param inferredAtMillis when the lease last dropped a session that may still be up; 0 if never. For an offer
+ *     of a suspect address, when that became suspect. Needs feature level 3.
  */
 public record LeaseUsage(
         @Nullable Binding binding,
@@ -66,7 +67,7 @@ public record LeaseUsage(
     }
 
     public boolean isNone() {
-        return binding == null && sessions.isEmpty();
+        return binding == null && sessions.isEmpty() && inferredAtMillis == 0;
     }
 
     /** True if the lease lists a session of a line to which it was bound earlier. */

@@ -59,6 +59,10 @@ public record Suspicion(
         return new Suspicion(cause, bng, lease, millis, Math.max(1, interval + interval / 2), hasStrictHold);
     }
 
+    public Suspicion withoutStrictHold() {
+        return new Suspicion(cause, bng, lease, millis, reservedMillis, false);
+    }
+
     public Suspicion withUsage(LeaseUsage usage, int incarnation, long seq) {
         return new Suspicion(
                 cause, bng, lease.withUsage(usage, incarnation, seq), millis, reservedMillis, hasStrictHold);

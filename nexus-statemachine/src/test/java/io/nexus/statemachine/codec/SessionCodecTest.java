@@ -177,6 +177,7 @@ final class SessionCodecTest {
         assertBytes(
                 new ExpiryCommand.RelayHeartbeat(1, BNG, new Heartbeat(2, 3, true, false), "n"),
                 "7a01" + BNG_BYTES + "02030100016e");
+        assertBytes(new ExpiryCommand.ReleaseSuspects(1), "7c01");
         assertBytes(new ExpiryCommand.DoubtRestart(1, BNG), "7b01" + BNG_BYTES);
     }
 }

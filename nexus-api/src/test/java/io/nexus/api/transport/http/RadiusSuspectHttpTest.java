@@ -350,4 +350,65 @@ class RadiusSuspectHttpTest extends RadiusSessionTestBase {
                         (key, value) -> observed.add(BngRow.decode(value).observedMillis()));
         assertThat(observed).containsExactly(60_000L);
     }
+
+    @Test
+    void unconfirmedOffer_leavesTheAddressSuspect() {
+        RadiusLine live = user(1, "p").up();
+        accountingOn(DELAY, "0");
+        String offer = "{\"subscriber_id\":\"a\",\"pool_id\":\"p\",\"ip\":\"" + live.ip() + "\"}";
+        assertThat(http.post("/api/v1/offers", offer).text("ip")).isEqualTo(live.ip());
+        http.cluster.router.reload();
+        http.cluster.passSeconds(70);
+
+        assertThat(live.leased()).containsExactly(false);
+        assertThat(churn("p")).doesNotContain(live.ip());
+        assertThat(live.report("Interim-Update").leased()).containsExactly(true);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void suspicion_outlastsAReservation(boolean isReservedFirst) {
+        RadiusLine live = user(1, "p").up();
+        if (!isReservedFirst) {
+            accountingOn(DELAY, "0");
+        }
+        String path = "/api/v1/pools/p/reservations";
+        assertThat(http.post(path, "{\"subscriber_id\":\"user1\",\"ip\":\"" + live.ip() + "\"}")
+                        .status())
+                .isLessThan(300);
+        if (isReservedFirst) {
+            accountingOn(DELAY, "0");
+        }
+        List<RadiusLine> others = up(4, "p");
+        assertThat(newcomer("p").access().text("reason")).isEqualTo("POOL_EXHAUSTED");
+        others.get(0).report("Stop");
+        assertThat(http.delete(path + "/" + live.ip()).status()).isLessThan(300);
+
+        assertThat(churn("p")).doesNotContain(live.ip());
+        assertThat(up(2, "p").get(1).ip()).isEqualTo(live.ip());
+    }
+
+    @Test
+    void pool_isNotDeletedWhileAnAddressIsSuspect() {
+        RadiusLine live = user(1, "p").up();
+        accountingOn(DELAY, "0");
+
+        assertThat(http.delete("/api/v1/pools/p").status()).isEqualTo(409);
+        live.report("Stop");
+        assertThat(http.delete("/api/v1/pools/p").status()).isLessThan(300);
+    }
+
+    @Test
+    void disprovedRestart_protectsLinesThatDifferOnlyInTheirPort() {
+        List<RadiusLine> lines = IntStream.rangeClosed(1, 6)
+                .mapToObj(i -> line("cpe", i)
+                        .query("pool_id=p")
+                        .with("Calling-Station-Id", "", "NAS-Port-Id", "", "NAS-Port", "" + i))
+                .toList();
+        lines.subList(0, 5).forEach(RadiusLine::up);
+        accountingOn();
+        pass(1, 20, lines.get(0).with("Acct-Session-Time", "30"));
+
+        assertThat(lines.get(5).access().text("reason")).isEqualTo("POOL_EXHAUSTED");
+    }
 }
