@@ -3789,7 +3789,7 @@ components:
         since_ms: {type: integer}
         until_ms: {type: integer}
         why: {type: string}
-        suspect_cause: {type: string, description: 'For the state SUSPECT: MISSING_REPORTS, SILENCE_LIMIT, NO_START, PARTIAL_STOP or RESTART.'}
+        suspect_cause: {type: string, description: 'For the state SUSPECT: MISSING_REPORTS, SILENCE_LIMIT, NO_START, PARTIAL_STOP, RESTART or LOST_WRITES.'}
         suspect_bng: {type: string, description: The BNG whose session may still use a suspect address.}
         reserved_until_ms: {type: integer, description: 'Until then, even a full pool gives a suspect address to no other line. 0 if it is not reserved.'}
 

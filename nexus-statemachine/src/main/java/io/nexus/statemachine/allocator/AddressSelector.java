@@ -7,6 +7,7 @@ import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Prospect;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.FormerRow;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>In a pool with {@linkplain io.nexus.statemachine.model.BlockLayout blocks}, a request with a gateway id first tries
  * {@linkplain #selectInBlocks its BNG's blocks} before rule 5. It falls back to the other rules, so blocks refuse nobody.
+ *
+ * <p>A pool that has {@linkplain LostWrites lost writes} reverses the order within rules 6 and 7. While it learns, it grants
+ * only a verified unit, or one that a report or an API caller names as in use.
  *
  * <p>A unit in a {@linkplain WidePrefixIndex wide prefix} of a session is in use, so no rule selects it.
  */
@@ -79,6 +83,23 @@ final class AddressSelector {
             Identity holder, byte[] mac, @Nullable UnitState current, long requestedUnit, long seed, String gateway) {}
 
     Selection select(PoolState pool, Request request) {
+        Selection selection = selectByRules(pool, request);
+        if (isForReports || !pool.lostWrites().isLearning() || !(selection instanceof Selected selected)) {
+            return selection;
+        }
+        // The LoginHandler has checked the lease that a login finds.
+        boolean isInUse = transaction.suspectSelector().isForLogin()
+                ? selected.prospect == Prospect.HELD_ALREADY
+                : request.requestedUnit != UnitBitmap.NONE;
+        return isInUse
+                        || !pool.lostWrites()
+                                .isUnverified(
+                                        transaction.unit(pool, selected.unit).currentRow())
+                ? selection
+                : notSelected(Rejections.learning(pool));
+    }
+
+    private Selection selectByRules(PoolState pool, Request request) {
         UnitState current = request.current;
         boolean holds = current != null && current.isAllocated();
         boolean isOwn = holds && current != null && current.unit() == request.requestedUnit;
@@ -155,7 +176,7 @@ final class AddressSelector {
      */
     private Selection selectAny(PoolState pool, Request request) {
         SuspectSelector suspects = transaction.suspectSelector();
-        long own = suspects.own(pool);
+        long own = suspects.own(pool, request.holder);
         if (own != UnitBitmap.NONE) {
             return new Selected(Prospect.RETURNED, own);
         }
@@ -164,6 +185,12 @@ final class AddressSelector {
                 && (pool.plan().isWithheld(previous.unit())
                         || pool.widePrefixes().covers(previous.unit()))) {
             previous = null;
+        }
+        FormerRow hold = previous == null ? null : previous.former();
+        if (hold != null
+                && pool.lostWrites().isUnverified(hold)
+                && hold.freeAtMillis() <= pool.lostWrites().endedMillis()) {
+            previous = null; // the hold ran out in the lost period
         }
         Selected inBlock = previous != null && keepsPrevious(previous, request) ? null : selectInBlocks(pool, request);
         if (inBlock != null) {
@@ -176,7 +203,9 @@ final class AddressSelector {
         if (next != UnitBitmap.NONE) {
             return new Selected(Prospect.NEXT_FREE, next);
         }
-        long yieldingUnit = pool.holds().firstYielding(pool.widePrefixes()::covers);
+        long yieldingUnit = pool.lostWrites().isAvoiding()
+                ? pool.holds().lastYielding(transaction.clockMillis(), pool.widePrefixes()::covers)
+                : pool.holds().firstYielding(pool.widePrefixes()::covers);
         FormerRow yielding = formerRow(pool, yieldingUnit);
         if (yielding != null && yielding.restedAtMillis() <= transaction.clockMillis()) {
             return new Selected(Prospect.YIELDED, yieldingUnit);
@@ -223,7 +252,7 @@ final class AddressSelector {
      */
     private @Nullable Selected selectInBlocks(PoolState pool, Request request) {
         BlockIndex blocks = pool.blocks().index();
-        if (blocks == null || request.gateway.isEmpty()) {
+        if (blocks == null || request.gateway.isEmpty() || avoidsBlocks(pool)) {
             return null;
         }
         long now = transaction.clockMillis();
@@ -249,6 +278,19 @@ final class AddressSelector {
                         held -> pool.blocks().isBoundTo(held, request.gateway));
         FormerRow released = formerRow(pool, unit);
         return released != null && released.restedAtMillis() <= now ? new Selected(Prospect.YIELDED, unit) : null;
+    }
+
+    /**
+     * Lost writes have filled the BNGs' blocks first. Accounting reveals them while the pool learns, and an API caller claims
+     * its address within a lease time.
+     */
+    private boolean avoidsBlocks(PoolState pool) {
+        long leaseMillis = TimeUnit.SECONDS.toMillis(AllocateHandler.poolTtl(pool));
+        LostWrites lost = pool.lostWrites();
+        return lost.isLearning()
+                || (lost.isAvoiding()
+                        && !transaction.suspectSelector().isForLogin()
+                        && (leaseMillis == 0 || transaction.clockMillis() - lost.endedMillis() < leaseMillis));
     }
 
     /** Returns one of the earliest expired leases whose unit would be available to the subscriber if it ended now. */

@@ -6,6 +6,7 @@ import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.LastResort;
+import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.Outcome.Accepted;
 import io.nexus.statemachine.command.Outcome.Rejected;
@@ -57,6 +58,7 @@ final class BatchDispatcher {
     private final LoginHandler logins;
     private final ReportHandler.Context reports;
     private final BngRestartHandler restarts;
+    private final LearningHandler learning;
 
     BatchDispatcher(
             SegmentState state,
@@ -82,7 +84,8 @@ final class BatchDispatcher {
         retryHandler = new SegmentDeduplicator(
                 pools, transaction, deduplicator, state.recent.windowMillis(transaction.clockMillis()));
         LeaseUsageWriter usages = new LeaseUsageWriter(transaction, deduplicator);
-        logins = new LoginHandler(pools, transaction, bngReleases, usages, listener);
+        learning = new LearningHandler(state, transaction);
+        logins = new LoginHandler(pools, transaction, bngReleases, usages, learning, listener);
         reports = new ReportHandler.Context(
                 transaction,
                 deduplicator,
@@ -91,8 +94,14 @@ final class BatchDispatcher {
                 usages,
                 new AddressReclaimer(transaction, allocateHandler),
                 recovery,
+                learning,
                 listener);
         restarts = new BngRestartHandler(transaction, bngReleases, usages);
+    }
+
+    /** Begins the batch, given the time of the one before. */
+    void advance(long previousMillis) {
+        learning.advance(previousMillis);
     }
 
     Outcome apply(long commandId, Command proposed) {
@@ -168,7 +177,12 @@ final class BatchDispatcher {
             return pool == null
                     ? Rejections.unknownPool(release.instance())
                     : Accepted.counted(transaction.suspects().release(pool));
+        } else if (command instanceof LearningCommand learn) {
+            return learning.apply(learn, pools.get(learn.instance()));
         } else if (command instanceof ExpiryCommand expiryCommand) {
+            if (command instanceof ExpiryCommand.RelayHeartbeat relay) {
+                learning.onRelay(relay, pools.get(relay.instance()));
+            }
             return state.guard.apply(expiryCommand);
         } else if (command instanceof DedupCommand.Pin pin) {
             return new Outcome.Pinned(pin.targets());
@@ -179,10 +193,12 @@ final class BatchDispatcher {
             state.needsBlockPause = recovery.needsBlockPause(pools.values());
             return begun;
         } else if (command instanceof Command.AdoptOrphans adopt) {
-            return recovery.adopt(adopt, transaction, pools);
+            return learning.addingOldRows(() -> recovery.adopt(adopt, transaction, pools), instance -> true);
         } else if (command instanceof RestoreCommand restore) {
-            return new RestoreHandler(recovery.restoreProgress(), transaction, reserveHandler, pools)
-                    .apply(restore, this::openPool, old -> sealHandler.sealDeleted(commandId, old));
+            return learning.addingOldRows(
+                    () -> new RestoreHandler(recovery.restoreProgress(), transaction, reserveHandler, pools)
+                            .apply(restore, this::openPool, old -> sealHandler.sealDeleted(commandId, old)),
+                    instance -> restore instanceof RestoreCommand.RestoreRows rows && rows.instance() == instance);
         } else if (command instanceof Command.OpenPool open) {
             return openPool(open.pool());
         } else if (command instanceof ShrinkPool shrink) {

@@ -26,6 +26,15 @@ final class BngIndex {
         return sessionsByPath.getOrDefault(bng, Map.of()).getOrDefault(path, 0);
     }
 
+    /** True if a session at the BNG has reported, so that it has more than logins. */
+    boolean hasReports(Bng bng) {
+        return sessionsByPath.containsKey(bng);
+    }
+
+    List<Bng> all() {
+        return units.keySet().stream().sorted().toList();
+    }
+
     private void count(@Nullable UnitRow row, int by) {
         if (row instanceof AllocationRow lease) {
             for (AccountingSession session : lease.usage().sessions()) {

@@ -204,7 +204,7 @@ final class BngTable {
     }
 
     /** Returns the BNG's row, that of its alias, and the rows of which it is the alias. */
-    private List<BngRow> identitiesOf(Bng bng) {
+    List<BngRow> identitiesOf(Bng bng) {
         BngRow own = rows.get(bng);
         return Stream.concat(
                         Stream.of(bng, own == null ? null : own.alias()),

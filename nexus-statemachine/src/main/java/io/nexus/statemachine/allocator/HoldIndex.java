@@ -63,6 +63,12 @@ final class HoldIndex {
         return yielding.first(isInUse);
     }
 
+    /** Like {@link #firstYielding}, but prefers the unit whose quarantine has ended last. */
+    long lastYielding(long nowMillis, LongPredicate isInUse) {
+        long unit = yielding.lastBefore(nowMillis, isInUse);
+        return unit != UnitBitmap.NONE ? unit : yielding.first(isInUse);
+    }
+
     /** Returns the first wanted unit among the {@code limit} that {@link #firstYielding} would return next. */
     long firstYieldingAmong(int limit, LongPredicate isInUse, LongPredicate isWanted) {
         return yielding.firstAmong(limit, isInUse, isWanted);

@@ -5,6 +5,7 @@ import static io.nexus.statemachine.allocator.session.Loops.filter;
 
 import io.nexus.statemachine.allocator.legacy.RulesByLevel;
 import io.nexus.statemachine.allocator.session.DisplacedSessions;
+import io.nexus.statemachine.allocator.session.LineRule;
 import io.nexus.statemachine.allocator.session.LoginRules;
 import io.nexus.statemachine.allocator.session.RuleListener;
 import io.nexus.statemachine.allocator.session.SessionList;
@@ -52,6 +53,7 @@ final class LoginHandler {
     private final BatchTransaction transaction;
     private final BngReleaseHandler bngReleases;
     private final LeaseUsageWriter writer;
+    private final LearningHandler learning;
     private final RuleListener listener;
 
     LoginHandler(
@@ -59,7 +61,9 @@ final class LoginHandler {
             BatchTransaction transaction,
             BngReleaseHandler bngReleases,
             LeaseUsageWriter writer,
+            LearningHandler learning,
             RuleListener listener) {
+        this.learning = learning;
         this.listener = listener;
         this.pools = pools;
         this.transaction = transaction;
@@ -85,7 +89,9 @@ final class LoginHandler {
                         && any(targets, pool -> transaction.subscribers().isCrowded(pool, holder.subscriber())));
         LoginRules.Decision decision = rules.decide(holder, scopes.get(0).prefix(), leases, isNameShared);
         announce(decision, holder.subscriber(), command.attempt().sessionId());
+        targets.forEach(pool -> learning.onPacket(pool, command.attempt().leaseSeconds()));
         Rejected rejection = rejection(decision, holder.subscriber());
+        rejection = rejection != null ? rejection : checkVerified(rows, holder, decision);
         if (rejection != null) {
             return rejection;
         }
@@ -107,6 +113,23 @@ final class LoginHandler {
         }
         record(lease, before, command.attempt(), rules);
         return Accepted.of(accepted.changed(), lease.allocation());
+    }
+
+    /** A redial has to wait if lost writes may have given its address away. A running session that authenticates again must not. */
+    private static @Nullable Rejected checkVerified(
+            List<UnitState> rows, Identity holder, LoginRules.Decision decision) {
+        LoginRules.Compared reason = decision.reason();
+        for (UnitState unit : rows) {
+            LostWrites lost = unit.pool().lostWrites();
+            if (lost.isLearning()
+                    && unit.isAllocated()
+                    && unit.row().holder().equals(holder)
+                    && lost.isUnverified(unit.row())
+                    && (reason == null || reason.rule() != LineRule.SAME_SESSION_ID)) {
+                return Rejections.learning(unit.pool());
+            }
+        }
+        return null;
     }
 
     private SuspectClaim claimOn(UnitState unit, Identity holder, LoginRules rules, boolean isNameShared) {

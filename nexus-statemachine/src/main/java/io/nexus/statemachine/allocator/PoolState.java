@@ -46,6 +46,7 @@ final class PoolState {
     private final BngTable bngTable = new BngTable();
     private final WidePrefixIndex widePrefixes = new WidePrefixIndex(holds::stopSkipping);
     private final BlockTable blocks = new BlockTable();
+    private final LostWrites lostWrites = new LostWrites();
     private long allocated;
     private boolean sealed;
     private int floor;
@@ -145,6 +146,10 @@ final class PoolState {
         return bngTable;
     }
 
+    LostWrites lostWrites() {
+        return lostWrites;
+    }
+
     BlockTable blocks() {
         return blocks;
     }
@@ -172,7 +177,18 @@ final class PoolState {
      * @param seed the start of the search under policy RANDOM; any number that is the same on every replica
      */
     long nextFree(long seed) {
-        return widePrefixes.nextFree(units, searchStart(seed));
+        return lostWrites.isAvoiding() && hasFreeUnit()
+                ? widePrefixes.previousFree(units, avoidingStart(searchStart(seed)))
+                : widePrefixes.nextFree(units, searchStart(seed));
+    }
+
+    /**
+     * Lost writes took the free units from {@code start} upwards, so the pool takes them downwards from there. After a second
+     * loss both ends are unsafe, and it starts at 1/2 of the free units; after further ones at 1/4, 3/4 and so on.
+     */
+    private long avoidingStart(long start) {
+        long offset = (units.free() * (Integer.reverse(lostWrites.row().loss().earlier()) >>> 16)) >>> 16;
+        return (units.nextFree(start) + offset) % units.units();
     }
 
     /** Like {@link #nextFree(long)}, within an aligned block. The search starts at the same offset as in the pool. */
@@ -226,7 +242,7 @@ final class PoolState {
         occupy(unit);
         allocatedUnits.add((int) unit);
         allocated++;
-        if (advancesCursor && terms().policy() == AllocPolicy.ROTATE) {
+        if (advancesCursor && terms().policy() == AllocPolicy.ROTATE && !lostWrites.isAvoiding()) {
             cursor = unit + 1 == units.units() ? 0 : unit + 1;
         }
     }

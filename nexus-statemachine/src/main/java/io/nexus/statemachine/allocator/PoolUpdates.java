@@ -98,6 +98,7 @@ final class PoolUpdates {
             }
             addCutoffs(pool, updates);
             pool.blocks().write(pool, updates);
+            pool.lostWrites().write(pool.instance(), updates);
         }
     }
 

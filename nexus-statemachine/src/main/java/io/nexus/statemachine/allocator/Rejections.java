@@ -273,4 +273,13 @@ final class Rejections {
                 id,
                 id);
     }
+
+    static Rejected learning(PoolState pool) {
+        String id = pool.entry().spec().id();
+        return Rejected.because(
+                Reason.SEGMENT_RECOVERING,
+                "Pool %s may have lost writes, and is learning which addresses are in use. Try again later; `nexus pool show %s` tells when.",
+                id,
+                id);
+    }
 }

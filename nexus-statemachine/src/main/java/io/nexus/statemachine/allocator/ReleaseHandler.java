@@ -223,9 +223,10 @@ final class ReleaseHandler {
         if (!pool.isSealed() && former.freeAtMillis() > transaction.clockMillis()) {
             return false;
         }
-        boolean keepsLruOrder = pool.terms().policy() == AllocPolicy.LRU
-                && pool.reservations().claimantOf(unitState.unit()) == null
-                && !pool.plan().isGivenUp(unitState.unit());
+        boolean keepsLruOrder =
+                (pool.terms().policy() == AllocPolicy.LRU || pool.lostWrites().keepsHold(former))
+                        && pool.reservations().claimantOf(unitState.unit()) == null
+                        && !pool.plan().isGivenUp(unitState.unit());
         if (!keepsLruOrder || pool.isSealed()) {
             transaction.setFormer(unitState, former, null);
             return true;

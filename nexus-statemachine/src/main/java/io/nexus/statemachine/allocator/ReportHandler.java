@@ -26,10 +26,12 @@ import io.nexus.statemachine.model.AddressConflict.Party;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.EndReason;
+import io.nexus.statemachine.model.Heartbeat;
 import io.nexus.statemachine.model.LeaseMatch;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.LeaseUsage.Binding;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.ReportTiming;
 import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionReport.Flag;
 import io.nexus.statemachine.model.Stage;
@@ -61,6 +63,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>If the packet does not name the address, nothing happens.
  *   <li>If the address has no lease, the report gets one, so that no other line gets the address. A report that is older
  *       than a lease time, or follows its Stop, shows no use and gets none.
+ *   <li>If the lease is {@linkplain LostWrites unverified} after a restore or recovery, the report replaces it.
  *   <li>Otherwise two lines use the address. The lease lists the reporting session as foreign, which keeps a third line out.
  * </ol>
  */
@@ -109,6 +112,7 @@ final class ReportHandler {
             LeaseUsageWriter writer,
             AddressReclaimer reclaimer,
             RecoveryHandler recovery,
+            LearningHandler learning,
             RuleListener listener) {}
 
     private ReportHandler(Context context, Report command, PoolState pool) {
@@ -155,6 +159,9 @@ final class ReportHandler {
         if (recovering != null) {
             return recovering; // the session's lease may still be on its way into the pool
         }
+        if (!candidates.isEmpty()) {
+            context.learning.onPacket(pool, command.leaseSeconds());
+        }
         int fitting = 0;
         for (Map.Entry<Long, Reference> candidate : candidates.entrySet()) {
             fitting += candidate.getValue() == Reference.UNNAMED && fitsWithoutAddress(candidate.getKey()) ? 1 : 0;
@@ -165,12 +172,14 @@ final class ReportHandler {
         if (report.is(Flag.STOP) && report.sessionKey() != 0 && !hasStopped) {
             context.deduplicator.remember(new RecentRow.Refused(stopKey, seconds(transaction.clockMillis())));
         }
+        Heartbeat heartbeat = timer.finish(conflicts.size());
+        ReportTiming timing = report.timing();
+        if (timing != null && timing.isUpdate()) {
+            context.learning.onUpdate(
+                    pool, report.bng(), timer.sentAtMillis(), heartbeat == null ? 0 : heartbeat.intervalMillis());
+        }
         return new Outcome.Reported(
-                matches,
-                conflicts,
-                mayBeLate || (hasStopped && matches.isEmpty()),
-                rejection,
-                timer.finish(conflicts.size()));
+                matches, conflicts, mayBeLate || (hasStopped && matches.isEmpty()), rejection, heartbeat);
     }
 
     /** Returns the units that the report may concern, in ascending order. */
@@ -268,6 +277,8 @@ final class ReportHandler {
             return;
         } else if (!unitState.isAllocated()) {
             reclaim(commandId, unitState);
+        } else if (supersedes(unitState)) {
+            supersede(commandId, unitState);
         } else if (isLineLease(unitState)
                 || !ReportMatcher.areRelated(unitState.row().holder().subscriber(), report.subscriber())) {
             trackForeign(unitState);
@@ -290,6 +301,7 @@ final class ReportHandler {
                 sessions.has(AccountingSession::isUser) || row.usage().isInUse(sessions::isLive);
         SessionTracker tracker = new SessionTracker(rules, sessions, binding, command.leaseSeconds(), now);
         boolean isStop = report.is(Flag.STOP);
+        boolean verifies = verifies(row, reference, tracker);
         if (isStop && tracker.isOfEarlierLogin()) {
             return;
         }
@@ -308,7 +320,7 @@ final class ReportHandler {
             matches.add(new LeaseMatch(subscriber, binding, result.session().login(), false, true));
         } else if (isStop) {
             tracker.close(result.session());
-            context.writer.write(lease, sessions.toUsage(binding));
+            context.writer.write(lease, pool.lostWrites().afterReport(sessions.toUsage(binding), verifies));
             Suspicion suspicion =
                     rules.provesEnd(reference) && !isInDoubt(lease.row().usage())
                             ? null
@@ -326,12 +338,30 @@ final class ReportHandler {
             if (!detectDisplacedLine(lease, sessions) && !detectSecondBng(lease, sessions, result.previous())) {
                 detectTwin(lease, sessions, session, result.previous());
             }
-            extend(lease, sessions, binding, session.expiresAtMillis());
+            extend(lease, sessions, binding, session.expiresAtMillis(), verifies);
             matches.add(new LeaseMatch(subscriber, binding, result.session().login(), result.previous() == null, true));
         }
     }
 
-    private void extend(UnitState lease, SessionList sessions, Binding binding, long deadlineMillis) {
+    /**
+     * True if the lease is verified after this report. A Stop may be from the lost period without saying so, and a new session
+     * that names no address may have another one.
+     */
+    private boolean verifies(AllocationRow row, Reference reference, SessionTracker tracker) {
+        LostWrites lost = pool.lostWrites();
+        if (!lost.isLearning() || (row.usage().binding() != null && !isNew(row) && !lost.isUnverified(row))) {
+            return true;
+        }
+        return !report.is(Flag.STOP)
+                && timer.sentAtMillis() >= lost.endedMillis()
+                && (reference == Reference.NAMED || tracker.isListed());
+    }
+
+    private boolean isNew(AllocationRow row) {
+        return row.seq() == transaction.seq();
+    }
+
+    private void extend(UnitState lease, SessionList sessions, Binding binding, long deadlineMillis, boolean verifies) {
         long now = transaction.clockMillis();
         Attachment attached = lease.row().attachment();
         boolean isOwnAttachment = binding.isAt(attached.gateway());
@@ -344,7 +374,7 @@ final class ReportHandler {
         RequestedLease requestedLease = new RequestedLease(AllocType.SESSION, deadlineMillis - now, false);
         context.renewHandler.extend(lease, requestedLease, Stage.ACTIVE, moves ? report.attachment() : Attachment.NONE);
         Binding next = isOwnAttachment ? binding.at(lease.row().attachment().gateway()) : binding;
-        context.writer.write(lease, sessions.toUsage(next));
+        context.writer.write(lease, pool.lostWrites().afterReport(sessions.toUsage(next), verifies));
     }
 
     /** Both lines of a takeover have come online; see {@link DisplacedSessions}. */
@@ -472,11 +502,38 @@ final class ReportHandler {
         }
     }
 
+    /** True if lost writes have given the address to the reporting session. A permanent or reserved one is in conflict. */
+    private boolean supersedes(UnitState lease) {
+        AllocationRow row = lease.row();
+        return pool.lostWrites().isUnverified(row)
+                && isLineLease(lease)
+                && row.type() != AllocType.PERMANENT
+                && row.usage().foreignUseUntilMillis() == 0
+                && pool.reservations().claimantOf(lease.unit()) == null
+                && named.contains(pool.plan().prefix(lease.unit()))
+                && !report.is(Flag.STOP)
+                && showsUse(lease)
+                && timer.sentAtMillis()
+                        >= Math.min(row.renewedAtMillis(), pool.lostWrites().endedMillis());
+    }
+
+    private void supersede(long commandId, UnitState lease) {
+        long now = transaction.clockMillis();
+        long endedAt = Math.min(now, Math.max(lease.row().renewedAtMillis() + 1, report.beganAtMillis()));
+        context.deduplicator.rememberEnd(lease, now);
+        transaction.end(lease, null, EndReason.SUPERSEDED, endedAt);
+        reclaim(commandId, lease);
+    }
+
+    private boolean showsUse(UnitState unit) {
+        return !command.isOutdated()
+                && !rules.isLate(hasStopped, beganAfterStop)
+                && !pool.plan().isWithheld(unit.unit());
+    }
+
     /** Returns the new lease, or null if the report shows no use, or the pool leaves the address out or refuses it. */
     private @Nullable UnitState allocate(long commandId, UnitState unit, SessionReport ofHolder) {
-        if (command.isOutdated()
-                || rules.isLate(hasStopped, beganAfterStop)
-                || pool.plan().isWithheld(unit.unit())) {
+        if (!showsUse(unit)) {
             return null;
         }
         long leaseSeconds = timer.reclaimSeconds(unit.unit(), command.leaseSeconds());

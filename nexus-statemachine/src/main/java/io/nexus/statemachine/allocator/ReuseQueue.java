@@ -90,6 +90,19 @@ final class ReuseQueue {
         return found;
     }
 
+    /** Like {@link #first}, for the last unit that was due before the second of this time. */
+    long lastBefore(long millis, LongPredicate isInUse) {
+        long second = millis / MILLIS_PER_SECOND;
+        for (var newest = bySecond.lowerEntry(second); newest != null; newest = bySecond.lowerEntry(second)) {
+            long unit = newest.getValue().last() & 0xffff_ffffL;
+            if (!isInUse.test(unit)) {
+                return unit;
+            }
+            skip(unit, newest.getKey());
+        }
+        return UnitBitmap.NONE;
+    }
+
     private void skip(long unit, long second) {
         remove(unit, second * MILLIS_PER_SECOND);
         skipped.add((int) unit);

@@ -49,6 +49,9 @@ final class SealHandler {
             return Accepted.of(false, pool.entry());
         }
         Rejected inUse = checkEmpty(pool);
+        if (inUse == null && mayWait && pool.lostWrites().isLearning()) {
+            inUse = Rejections.learning(pool);
+        }
         if (inUse == null && mayWait && pool.holds().suspectCount() > 0) {
             inUse = Rejections.suspectsRemain(pool, pool.holds().suspectCount());
         }

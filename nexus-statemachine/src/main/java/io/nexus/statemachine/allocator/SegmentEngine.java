@@ -118,6 +118,7 @@ public final class SegmentEngine implements Engine {
         try (BatchTransaction transaction = new BatchTransaction(
                 stored, state.expiry, state.guard, state.crowds, clockMillis, incarnation, seq, listener)) {
             BatchDispatcher dispatcher = new BatchDispatcher(state, stored, transaction, releasedPerBatch, listener);
+            dispatcher.advance(previousMillis);
             List<Outcome> outcomes = new ArrayList<>(batch.commands().size());
             for (Envelope envelope : batch.commands()) {
                 outcomes.add(dispatcher.apply(envelope.commandId(), envelope.command()));

@@ -10,6 +10,7 @@ import io.nexus.statemachine.rows.BranchesRow;
 import io.nexus.statemachine.rows.CountersRow;
 import io.nexus.statemachine.rows.CutoffsRow;
 import io.nexus.statemachine.rows.FormerRow;
+import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.PoolRow;
 import io.nexus.statemachine.rows.RecentRow;
 import io.nexus.statemachine.rows.ReservationRow;
@@ -19,6 +20,7 @@ import io.nexus.statemachine.storage.Rows;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -38,6 +40,7 @@ final class SegmentState {
     final HistorySweeper sweeper = new HistorySweeper();
     final RecoveryHandler recovery = new RecoveryHandler();
     final Set<Integer> poolsWithCutoffs = ConcurrentHashMap.newKeySet(); // pool instances with pending BNG releases
+    final Set<Integer> poolsWithLosses = new TreeSet<>(); // pool instances that the LearningHandler follows
     volatile boolean hasPools;
 
     /** The segment was rebuilt, and its next command has to {@linkplain RecoveryHandler#pauseBlocks pause its blocks}. */
@@ -56,6 +59,7 @@ final class SegmentState {
         sweeper.clear();
         recovery.clear();
         poolsWithCutoffs.clear();
+        poolsWithLosses.clear();
     }
 
     /** Rebuilds the state from the stored rows. Call {@link #clear} first. */
@@ -90,6 +94,12 @@ final class SegmentState {
             }
             case RowKeys.BLOCK -> poolOf(key).blocks().load(RowKeys.unit(key), BlockRow.decode(value));
             case RowKeys.BLOCK_SUMMARY -> poolOf(key).blocks().load(BlockSummaryRow.decode(value));
+            case RowKeys.LEARNING -> {
+                poolOf(key).lostWrites().load(LearningRow.decode(value));
+                if (poolOf(key).lostWrites().isAvoiding()) {
+                    poolsWithLosses.add(RowKeys.instance(key));
+                }
+            }
             case RowKeys.EXPIRY_GUARD -> guard.load(value);
             case RowKeys.RECOVERY -> recovery.load(value);
             case RowKeys.RESTORATION -> recovery.restoreProgress().load(poolOf(key), value);

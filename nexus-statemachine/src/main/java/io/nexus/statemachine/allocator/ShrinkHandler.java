@@ -76,6 +76,9 @@ final class ShrinkHandler {
             return Rejected.because(
                     Reason.SEGMENT_RECOVERING, "Pool %s is being restored from a backup. Try again shortly.", id);
         }
+        if (pool.lostWrites().isLearning()) {
+            return Rejections.learning(pool);
+        }
         long outside = countOutside(pool);
         if (outside > 0) {
             return Rejected.because(

@@ -80,8 +80,15 @@ final class SuspectAddresses {
         AllocationRow row = lease.row();
         boolean wasSuspect = row.stage().isOffer()
                 && transaction.guard().liveness(lease.pool()).isInDoubt(row.usage());
-        Suspicion suspicion = wasSuspect ? infer(Suspicion.Cause.NO_START, Bng.named(""), lease.pool(), row) : null;
-        return suspicion == null ? null : suspicion.withoutStrictHold();
+        // A release shows that the holder still had the lease, unless it clears a restored one away while the pool
+        // learns.
+        LostWrites lost = lease.pool().lostWrites();
+        boolean mayBeOutdated = lost.isUnverified(row) && (lost.isLearning() || row.endedBy(transaction.clockMillis()));
+        Suspicion.Cause cause = wasSuspect ? Suspicion.Cause.NO_START : Suspicion.Cause.LOST_WRITES;
+        Suspicion suspicion = wasSuspect || mayBeOutdated
+                ? infer(cause, Bng.named(row.attachment().gateway()), lease.pool(), row)
+                : null;
+        return suspicion != null && (wasSuspect || lost.isLearning()) ? suspicion.withoutStrictHold() : suspicion;
     }
 
     /** Returns the suspect units that a shrink removes, or all if the pool is not shrinking. */
@@ -161,7 +168,7 @@ final class SuspectAddresses {
     void confirm(UnitState unit, long stoppedAtMillis) {
         PoolState pool = unit.pool();
         FormerRow ended = Objects.requireNonNull(unit.former());
-        if (!pool.hasCausalLengthLeft()) {
+        if (!pool.hasCausalLengthLeft() || pool.lostWrites().isLearning()) {
             return;
         }
         boolean hasOtherUnit = transaction.subscribers().findIncludingHold(pool, ended.holder()) != null;

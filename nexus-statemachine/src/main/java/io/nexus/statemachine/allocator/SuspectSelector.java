@@ -5,6 +5,7 @@ import static io.nexus.statemachine.allocator.session.Loops.filter;
 import io.nexus.statemachine.allocator.session.RuleListener;
 import io.nexus.statemachine.allocator.session.SuspectClaim;
 import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.Prospect;
 import io.nexus.statemachine.model.Reason;
@@ -41,8 +42,21 @@ final class SuspectSelector {
         isForLogin = true;
     }
 
-    /** Returns the latest suspect unit of the login's line, or {@link UnitBitmap#NONE}. */
-    long own(PoolState pool) {
+    /** Returns the latest suspect unit of the login's line or of the API's holder, or {@link UnitBitmap#NONE}. */
+    long own(PoolState pool, Identity holder) {
+        if (!isForLogin && pool.lostWrites().isAvoiding() && pool.holds().suspectCount() > 0) {
+            // A lease that ran out in the lost period may have gone to somebody else.
+            ofName = filter(
+                    transaction.subscribers().rowsOf(pool, holder.subscriber()), unit -> unit.suspicion() != null);
+            claims = unit -> {
+                AllocationRow lease = Objects.requireNonNull(unit.suspicion()).lease();
+                return lease.holder().equals(holder)
+                                && lease.usage().isNone()
+                                && lease.expiresAtMillis() > pool.lostWrites().endedMillis()
+                        ? SuspectClaim.OWN_LINE
+                        : SuspectClaim.OTHER_LINE;
+            };
+        }
         List<UnitState> own = claimed(pool, SuspectClaim.OWN_LINE);
         return own.isEmpty() ? UnitBitmap.NONE : own.get(own.size() - 1).unit();
     }
@@ -94,6 +108,10 @@ final class SuspectSelector {
                         new LeaseUsage(null, List.of(), former(unit).endedAtMillis()),
                         transaction.incarnation(),
                         transaction.seq());
+    }
+
+    boolean isForLogin() {
+        return isForLogin;
     }
 
     boolean hasTaken() {

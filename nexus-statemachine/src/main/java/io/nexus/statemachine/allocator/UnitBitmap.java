@@ -137,6 +137,20 @@ final class UnitBitmap {
         return from < end && freeIn(from, (int) (end - from)) > 0 ? atOrAfter(from) : NONE;
     }
 
+    /** Returns the last free unit below {@code end}, or {@link #NONE}. */
+    long lastFree(long end) {
+        for (long high = end; high > 0; high = (high - 1) & -CHUNK_UNITS) {
+            long low = (high - 1) & -CHUNK_UNITS;
+            if (freeInChunk[(int) (low >>> CHUNK_BITS)] > 0 && freeIn(low, (int) (high - low)) > 0) {
+                for (long step = CHUNK_UNITS / 2; step > 0; step /= 2) {
+                    low += low + step < high && freeIn(low + step, (int) (high - low - step)) > 0 ? step : 0;
+                }
+                return low;
+            }
+        }
+        return NONE;
+    }
+
     private long atOrAfter(long from) {
         if (!taken.contains((int) from)) {
             return from;

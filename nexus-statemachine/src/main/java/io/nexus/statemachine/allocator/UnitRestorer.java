@@ -147,9 +147,10 @@ final class UnitRestorer {
                     && !unitState.row().holder().equals(imported.holder());
             return isLost ? new Conflict(Why.TAKEN, unitState.row().holder().subscriber()) : null;
         }
-        boolean keepsLruOrder = pool.terms().policy() == AllocPolicy.LRU
-                && imported.kind() != FormerRow.Kind.DECLINED
-                && !pool.plan().isGivenUp(unit);
+        boolean keepsLruOrder =
+                (pool.terms().policy() == AllocPolicy.LRU || pool.lostWrites().isAvoiding())
+                        && imported.kind() != FormerRow.Kind.DECLINED
+                        && !pool.plan().isGivenUp(unit);
         boolean matters = unitState.currentRow() == null && !pool.isSealed() && (!isExpired || keepsLruOrder);
         if (write && matters && !isUsedSince(unitState, imported.endedAtMillis())) {
             FormerRow former = Remains.restricted(unitState, withLocalVersion(imported), transaction);

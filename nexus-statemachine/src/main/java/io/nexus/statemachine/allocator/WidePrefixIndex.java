@@ -55,6 +55,15 @@ final class WidePrefixIndex {
         return UnitBitmap.NONE;
     }
 
+    /** Like {@link #nextFree}, for the last such unit below {@code end}. */
+    long previousFree(UnitBitmap units, long end) {
+        long free = units.lastFree(end);
+        while (free != UnitBitmap.NONE && covers(free)) {
+            free = units.lastFree(free & -(1L << coveringBits(free)));
+        }
+        return free != UnitBitmap.NONE || end == units.units() ? free : previousFree(units, units.units());
+    }
+
     /** Like {@link UnitBitmap#firstFree}, for the units that no prefix covers. */
     long firstFree(UnitBitmap units, long from, long end) {
         long free = units.firstFree(from, end);
@@ -66,13 +75,17 @@ final class WidePrefixIndex {
 
     /** Returns the last unit of the widest prefix that covers the unit, or {@link UnitBitmap#NONE}. */
     long lastCovered(long unit) {
+        int bits = coveringBits(unit);
+        return bits == 0 ? UnitBitmap.NONE : unit | ((1L << bits) - 1);
+    }
+
+    private int coveringBits(long unit) {
         for (Map.Entry<Integer, Map<Long, Integer>> ofWidth : leases.entrySet()) {
-            int bits = ofWidth.getKey();
-            if (ofWidth.getValue().containsKey(unit >>> bits)) {
-                return unit | ((1L << bits) - 1);
+            if (ofWidth.getValue().containsKey(unit >>> ofWidth.getKey())) {
+                return ofWidth.getKey();
             }
         }
-        return UnitBitmap.NONE;
+        return 0;
     }
 
     private void count(long unit, int bits, int change) {

@@ -10,6 +10,7 @@ import io.nexus.statemachine.rows.BlockSummaryRow;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.CountersRow;
 import io.nexus.statemachine.rows.ExpiryGuardRow;
+import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.PoolRow;
 import io.nexus.statemachine.rows.RecentRow;
 import io.nexus.statemachine.rows.ReservationRow;
@@ -96,6 +97,7 @@ final class RowAudit {
                     pool.blocks().summary(BlockSummaryRow.decode(value));
                 }
             }
+            case RowKeys.LEARNING -> LearningRow.decode(value);
             case RowKeys.BNG -> BngRow.decode(value);
             case RowKeys.EXPIRY_GUARD -> ExpiryGuardRow.decode(value);
             case RowKeys.HISTORY -> history.row(poolOf(key), key, value);

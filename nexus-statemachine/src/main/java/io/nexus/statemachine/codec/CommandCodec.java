@@ -28,6 +28,7 @@ import io.nexus.statemachine.command.CredentialCommand;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.LastResort;
+import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Claimant;
@@ -89,6 +90,8 @@ public final class CommandCodec {
             SessionCommandCodec.write(writer, session);
         } else if (command instanceof LastResort last) {
             write(writer.u8(DedupCodec.LAST_RESORT), last.command());
+        } else if (command instanceof LearningCommand learning) {
+            LearningCommandCodec.write(writer, learning);
         } else if (command instanceof ExpiryCommand expiry) {
             ExpiryCommandCodec.write(writer, expiry);
         } else if (command instanceof BlockCommand block) {
@@ -191,6 +194,7 @@ public final class CommandCodec {
         return switch (type) {
             case DedupCodec.ONCE, DedupCodec.RETRY, DedupCodec.CALLER_RETRY, DedupCodec.PIN ->
                 DedupCodec.read(type, reader);
+            case LearningCommandCodec.BEGIN, LearningCommandCodec.END -> LearningCommandCodec.read(type, reader);
             case DedupCodec.LAST_RESORT -> DedupCodec.readLastResort(reader);
             case SessionCommandCodec.LOGIN,
                     SessionCommandCodec.ROLL_BACK_LOGIN,

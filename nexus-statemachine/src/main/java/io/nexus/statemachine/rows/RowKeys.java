@@ -24,6 +24,7 @@ public final class RowKeys {
     public static final byte EXPIRY_GUARD = 0x18;
     public static final byte BLOCK = 0x19;
     public static final byte BLOCK_SUMMARY = 0x1B;
+    public static final byte LEARNING = 0x1C;
     /** Pool group bindings, see {@link SeatKeys}. */
     public static final byte SEAT = 0x13;
 
@@ -174,6 +175,10 @@ public final class RowKeys {
     /** Returns the key prefix of a pool instance's BLOCK rows, which sort by unit. */
     public static byte[] blocksOf(int instance) {
         return ofInstance(BLOCK, instance, INSTANCE_KEY_BYTES);
+    }
+
+    public static byte[] learning(int instance) {
+        return ofInstance(LEARNING, instance, INSTANCE_KEY_BYTES);
     }
 
     public static byte[] blockSummary(int instance) {

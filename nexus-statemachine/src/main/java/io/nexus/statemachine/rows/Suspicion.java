@@ -33,7 +33,9 @@ public record Suspicion(
         /** A Stop did not name the address, or may have ended only one link or service. */
         PARTIAL_STOP,
         /** The BNG sent Accounting-On or Accounting-Off. */
-        RESTART
+        RESTART,
+        /** The lease was restored or recovered, and lost writes may have renewed it or given its address away. */
+        LOST_WRITES
     }
 
     /** True if a report that disproves the restart has to reserve this address. */

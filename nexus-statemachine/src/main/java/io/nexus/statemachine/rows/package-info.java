@@ -34,6 +34,7 @@
  * | 0x1A | instance u32  |                RESTORATION {@link io.nexus.statemachine.rows.RestorationRow}
  * +------+---------------+
  * | 0x1B | instance u32  |                BLOCK_SUMMARY {@link io.nexus.statemachine.rows.BlockSummaryRow}
+ * | 0x1C | instance u32  |                LEARNING    {@link io.nexus.statemachine.rows.LearningRow}
  * +------+---------------+
  * | 0x13 | group u32     |                REVISION    of a pool group, in its home segment, u32
  * +------+---------------+--------------+

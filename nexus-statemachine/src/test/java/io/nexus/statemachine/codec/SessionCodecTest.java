@@ -7,6 +7,7 @@ import io.nexus.crdt.RowChange;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.LastResort;
+import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.RestoreCommand;
 import io.nexus.statemachine.command.SessionCommand;
@@ -178,6 +179,8 @@ final class SessionCodecTest {
                 new ExpiryCommand.RelayHeartbeat(1, BNG, new Heartbeat(2, 3, true, false), "n"),
                 "7a01" + BNG_BYTES + "02030100016e");
         assertBytes(new ExpiryCommand.ReleaseSuspects(1), "7c01");
+        assertBytes(new LearningCommand.Begin(1, 2, 3, 4), "7d0100000000000000020304");
+        assertBytes(new LearningCommand.End(1, true), "7e0101");
         assertBytes(new ExpiryCommand.DoubtRestart(1, BNG), "7b01" + BNG_BYTES);
     }
 }

@@ -322,6 +322,7 @@ public final class UnitReader {
             case SILENCE_LIMIT -> "no report came for silent_bng_max";
             case NO_START -> "no Start followed the login";
             case PARTIAL_STOP -> "a Stop came that may have ended only another address family, link or service";
+            case LOST_WRITES -> "nobody confirmed it after a restore or recovery";
             case RESTART -> "the BNG sent Accounting-On or Accounting-Off";
         };
         String explanation = "possibly still used by " + former.holder().subscriber()

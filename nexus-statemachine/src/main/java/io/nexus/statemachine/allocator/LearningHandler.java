@@ -1,0 +1,276 @@
+package io.nexus.statemachine.allocator;
+
+import static io.nexus.statemachine.allocator.session.Loops.all;
+import static io.nexus.statemachine.allocator.session.Loops.any;
+import static io.nexus.statemachine.allocator.session.Loops.filter;
+
+import io.nexus.statemachine.allocator.session.SessionLiveness;
+import io.nexus.statemachine.command.ExpiryCommand;
+import io.nexus.statemachine.command.LearningCommand;
+import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.rows.BngRow;
+import io.nexus.statemachine.rows.LearningRow;
+import io.nexus.statemachine.rows.LearningRow.BngProgress;
+import io.nexus.statemachine.rows.LearningRow.Loss;
+import io.nexus.statemachine.rows.LearningRow.Phase;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes the pools that may have lost writes through their {@linkplain Phase phases}. Lives for one batch.
+ *
+ * <pre>
+ * From       Event                                                     To
+ * any        Begin, and each further step of the restore or recovery   WATCHING
+ * WATCHING   the pool has sessions, gets a RADIUS packet, or must wait LEARNING
+ *            no RADIUS packet comes for a day; if empty, for an hour   AVOIDING
+ * LEARNING   each BNG with sessions has reported for 1.5 intervals     AVOIDING
+ *            no BNG has a session 2.5 intervals after the first packet AVOIDING
+ * AVOIDING   a lease time and silent_bng_max pass                      OVER
+ * any        End                                                       AVOIDING or OVER
+ * </pre>
+ *
+ * <p>A pool of the API without a lease time stays AVOIDING, because its lost allocations never end.
+ */
+final class LearningHandler {
+    private static final long HOUR_MILLIS = TimeUnit.HOURS.toMillis(1);
+    private static final long DAY_MILLIS = TimeUnit.DAYS.toMillis(1);
+    /** The number of a BNG's leases from which its interval is taken. */
+    private static final int SAMPLE = 256;
+
+    private final SegmentState state;
+    private final BatchTransaction transaction;
+    private final long now;
+
+    LearningHandler(SegmentState state, BatchTransaction transaction) {
+        this.state = state;
+        this.transaction = transaction;
+        this.now = transaction.clockMillis();
+    }
+
+    Outcome apply(LearningCommand command, @Nullable PoolState pool) {
+        if (pool == null || pool.isSealed()) {
+            return pool == null ? Rejections.unknownPool(command.instance()) : Outcome.Accepted.UNCHANGED;
+        }
+        LearningRow before = pool.lostWrites().row();
+        if (command instanceof LearningCommand.Begin begin) {
+            if (before.loss().endedMillis() == 0 || before.loss().id() != begin.loss()) {
+                begin(pool, begin.loss(), begin.waitMillis(), Math.max(begin.earlierLosses(), before.avoidedLosses()));
+            }
+        } else {
+            Outcome.Rejected incomplete = state.recovery.rejectionForPool(pool.instance());
+            if (incomplete != null) {
+                return incomplete;
+            } else if (((LearningCommand.End) command).isComplete()) {
+                finish(pool);
+            } else if (isListening(pool)) {
+                resume(pool);
+            }
+        }
+        return before.equals(pool.lostWrites().row()) ? Outcome.Accepted.UNCHANGED : Outcome.Accepted.CHANGED;
+    }
+
+    private void begin(PoolState pool, long id, long waitMillis, int earlier) {
+        Loss loss = new Loss(id, transaction.incarnation(), transaction.seq(), now, waitMillis, earlier);
+        state.poolsWithLosses.add(pool.instance());
+        // A backup of feature level 0 has no sessions, so any of its leases may be one of RADIUS.
+        long watchMillis = pool.allocated() + pool.holds().count() > 0 ? DAY_MILLIS : HOUR_MILLIS;
+        boolean waits = waitMillis > 0 || !pool.bngs().all().isEmpty();
+        set(
+                pool,
+                new LearningRow(
+                        loss,
+                        waits ? Phase.LEARNING : Phase.WATCHING,
+                        now + (waits ? waitMillis : watchMillis),
+                        List.of()));
+        if (waits && state.recovery.rejectionForPool(pool.instance()) == null) {
+            listBngs(pool);
+        }
+    }
+
+    /** Applies a step of a restore or recovery, whose rows are as old as the others of their pools. */
+    Outcome addingOldRows(Supplier<Outcome> step, IntPredicate concerns) {
+        List<PoolState> incomplete = filter(
+                pools(),
+                pool -> concerns.test(pool.instance())
+                        && isListening(pool)
+                        && state.recovery.rejectionForPool(pool.instance()) != null);
+        Outcome outcome = step.get();
+        for (PoolState pool : incomplete) {
+            Loss loss = pool.lostWrites().row().loss();
+            begin(pool, loss.id(), loss.waitMillis(), loss.earlier());
+        }
+        return outcome;
+    }
+
+    /** Ends the phases whose time has come. Only the first batch of each second looks, and the leader ticks each minute. */
+    void advance(long previousMillis) {
+        if (previousMillis / 1_000 != now / 1_000) {
+            pools().forEach(this::advance);
+        }
+    }
+
+    private void advance(PoolState pool) {
+        if (state.recovery.rejectionForPool(pool.instance()) != null) {
+            return;
+        }
+        if (pool.lostWrites().isLearning()) {
+            listBngs(pool);
+        }
+        LearningRow row = pool.lostWrites().row();
+        boolean isDue = row.untilMillis() <= now && all(row.bngs(), BngProgress::isDone);
+        if (pool.isSealed() || (isDue && row.phase() == Phase.AVOIDING)) {
+            finish(pool);
+        } else if (isDue) {
+            resume(pool);
+        }
+    }
+
+    /** Notes a login or report, which shows that RADIUS uses the pool. */
+    void onPacket(PoolState pool, long leaseSeconds) {
+        LearningRow row = pool.lostWrites().row();
+        boolean isFirst = row.phase() == Phase.WATCHING
+                || (row.phase() == Phase.LEARNING && row.bngs().isEmpty() && row.untilMillis() == earliestEnd(row));
+        if (isFirst) {
+            long interval = TimeUnit.SECONDS.toMillis(leaseSeconds) / SessionLiveness.REPORTS_PER_LEASE;
+            learn(pool, Math.max(earliestEnd(row) + 1, now + SessionLiveness.evidenceMillis(interval)), List.of());
+        }
+    }
+
+    /**
+     * Notes an Interim-Update of the BNG.
+     *
+     * @param intervalMillis the session's interval if the report was on time; otherwise 0
+     */
+    void onUpdate(PoolState pool, Bng bng, long sentAtMillis, long intervalMillis) {
+        if (!pool.lostWrites().isLearning()
+                || sentAtMillis < pool.lostWrites().endedMillis()
+                || state.recovery.rejectionForPool(pool.instance()) != null) {
+            return;
+        }
+        List<Bng> identities =
+                pool.bngTable().identitiesOf(bng).stream().map(BngRow::bng).toList();
+        if (!any(pool.lostWrites().row().bngs(), each -> each.bng().equals(bng))) {
+            listBngs(pool);
+        }
+        List<BngProgress> bngs = new ArrayList<>(pool.lostWrites().row().bngs());
+        bngs.replaceAll(each -> identities.contains(each.bng()) || each.bng().mayBeSenderOf(bng)
+                ? heard(each, sentAtMillis, intervalMillis)
+                : each);
+        learn(pool, pool.lostWrites().row().untilMillis(), bngs);
+        if (all(bngs, BngProgress::isDone)) {
+            advance(pool);
+        }
+    }
+
+    /** A BNG whose few sessions in this pool have all ended is heard through its other pools. */
+    void onRelay(ExpiryCommand.RelayHeartbeat relay, @Nullable PoolState pool) {
+        BngRow bng = pool == null ? null : pool.bngTable().get(relay.bng());
+        if (pool != null && bng != null && bng.acceptsRelays()) {
+            onUpdate(pool, relay.bng(), now - relay.heartbeat().ageMillis(), 0);
+        }
+    }
+
+    private BngProgress heard(BngProgress before, long atMillis, long intervalMillis) {
+        long interval = ReportInterval.exceeds(intervalMillis, before.intervalMillis())
+                ? intervalMillis
+                : before.intervalMillis();
+        BngProgress known = new BngProgress(before.bng(), interval, before.firstMillis(), before.lastMillis());
+        long outageEnded = Objects.requireNonNull(transaction.guard().row()).outageEndedMillis();
+        if (known.isSilent(atMillis) || (!known.isDone() && known.firstMillis() < outageEnded)) {
+            return new BngProgress(known.bng(), interval, atMillis, atMillis);
+        }
+        BngProgress next = new BngProgress(known.bng(), interval, known.firstMillis(), atMillis);
+        return !known.isDone() && (next.isDone() || atMillis - known.lastMillis() >= interval / 4) ? next : known;
+    }
+
+    /** Adds the BNGs that have got a session in the pool, and removes those that have none left. */
+    private void listBngs(PoolState pool) {
+        LearningRow row = pool.lostWrites().row();
+        Map<Bng, BngProgress> bngs = new TreeMap<>();
+        long until = row.untilMillis();
+        for (BngProgress each : row.bngs()) {
+            if (each.isDone() || pool.bngs().hasReports(each.bng())) {
+                bngs.put(each.bng(), each);
+            } else { // its unknown sessions still need time to report
+                long from = each.isSilent(now) ? now : each.firstMillis();
+                until = Math.max(until, from + each.neededMillis());
+            }
+        }
+        for (Bng bng : pool.bngs().all()) {
+            if (!bngs.containsKey(bng) && bngs.size() < LearningRow.BNGS_MAX) {
+                long interval = intervalOf(pool, bng);
+                if (pool.bngs().hasReports(bng)) {
+                    bngs.put(bng, new BngProgress(bng, interval, 0, 0));
+                } else { // only logins, which may have come by another path than reports do
+                    until = Math.max(until, row.loss().endedMillis() + SessionLiveness.evidenceMillis(interval));
+                }
+            }
+        }
+        learn(pool, until, List.copyOf(bngs.values()));
+    }
+
+    /** Returns the longest interval of the BNG's sessions. Unless most are measured, the others count a third of their lease. */
+    private long intervalOf(PoolState pool, Bng bng) {
+        long measured = 0;
+        long assumed = 0;
+        int majority = 0;
+        for (long unit : pool.bngs().unitsFrom(bng, 0, SAMPLE)) {
+            for (AccountingSession session :
+                    transaction.unit(pool, unit).row().usage().sessions()) {
+                long longest = (session.expiresAtMillis() - session.seenAtMillis()) / SessionLiveness.REPORTS_PER_LEASE;
+                long interval = session.timing().intervalMillis();
+                measured = Math.max(measured, Math.min(interval, longest));
+                assumed = Math.max(assumed, longest);
+                majority += interval > 0 ? 1 : -1;
+            }
+        }
+        return Math.max(ReportInterval.STANDARD_MILLIS_MIN, majority > 0 ? measured : assumed);
+    }
+
+    private void learn(PoolState pool, long untilMillis, List<BngProgress> bngs) {
+        set(pool, new LearningRow(pool.lostWrites().row().loss(), Phase.LEARNING, untilMillis, bngs));
+    }
+
+    private void resume(PoolState pool) {
+        LearningRow row = pool.lostWrites().row();
+        long leaseMillis = TimeUnit.SECONDS.toMillis(AllocateHandler.poolTtl(pool));
+        long silenceMillis =
+                Objects.requireNonNull(transaction.guard().row()).limits().silenceMillis();
+        long until = leaseMillis == 0 && row.bngs().isEmpty() ? Long.MAX_VALUE : now + leaseMillis + silenceMillis;
+        set(pool, new LearningRow(row.loss(), Phase.AVOIDING, until, List.of()));
+    }
+
+    private void finish(PoolState pool) {
+        if (state.poolsWithLosses.remove(pool.instance())) {
+            set(pool, new LearningRow(pool.lostWrites().row().loss(), Phase.OVER, now, List.of()));
+            transaction.trackHolds(pool, pool.holds().units());
+        }
+    }
+
+    private void set(PoolState pool, LearningRow row) {
+        pool.lostWrites().set(row);
+        transaction.pools().touch(pool);
+    }
+
+    private List<PoolState> pools() {
+        return state.poolsWithLosses.stream().map(state.pools::get).toList();
+    }
+
+    private static long earliestEnd(LearningRow row) {
+        return row.loss().endedMillis() + row.loss().waitMillis();
+    }
+
+    private static boolean isListening(PoolState pool) {
+        return pool.lostWrites().row().phase().compareTo(Phase.LEARNING) <= 0;
+    }
+}

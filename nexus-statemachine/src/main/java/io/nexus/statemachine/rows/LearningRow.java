@@ -1,0 +1,117 @@
+package io.nexus.statemachine.rows;
+
+import io.nexus.crdt.Internal;
+import io.nexus.statemachine.codec.ByteReader;
+import io.nexus.statemachine.codec.ByteWriter;
+import io.nexus.statemachine.codec.LeaseUsageCodec;
+import io.nexus.statemachine.model.Bng;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Value of a LEARNING row: how far a pool has recovered from a <em>loss</em> of writes. Needs feature level 3. The fields
+ * are stored in their order, after a version.
+ *
+ * @param untilMillis the earliest end of the phase; the BNGs may prolong LEARNING. {@link Long#MAX_VALUE} if it has no end.
+ * @param bngs the BNGs with sessions in the pool; empty after LEARNING
+ */
+@Internal
+public record LearningRow(Loss loss, Phase phase, long untilMillis, List<BngProgress> bngs) {
+    /** The pool follows this many BNGs. If it has more, these stand for the rest. */
+    public static final int BNGS_MAX = 1_024;
+
+    private static final int VERSION = 1;
+
+    /** The phases, in the order in which a pool passes them. The order is part of the durable format. */
+    public enum Phase {
+        /** Nothing shows that RADIUS uses the pool, so it serves the API. A RADIUS packet begins LEARNING. */
+        WATCHING,
+        /** The pool gives out no address that the lost writes may have assigned. */
+        LEARNING,
+        /** The pool serves everybody. As in the earlier phases, the likely choices of the lost writes go last. */
+        AVOIDING,
+        /** The pool behaves as usual. */
+        OVER
+    }
+
+    /**
+     * The loss. The rows up to the change set {@code incarnation} and {@code seq} may be outdated.
+     *
+     * @param endedMillis when the restore or recovery ended
+     * @param waitMillis how long all callers wait after that
+     * @param earlier the number of earlier losses whose choices the pool was still avoiding
+     */
+    public record Loss(long id, int incarnation, long seq, long endedMillis, long waitMillis, int earlier) {}
+
+    /**
+     * The period in which a BNG's Interim-Updates have arrived since the loss. The pool needs 1.5 intervals of them.
+     *
+     * @param firstMillis 0 if none has arrived
+     * @param lastMillis lags by up to a quarter of the interval
+     */
+    public record BngProgress(Bng bng, long intervalMillis, long firstMillis, long lastMillis) {
+        public long neededMillis() {
+            return intervalMillis + intervalMillis / 2;
+        }
+
+        public boolean isDone() {
+            return lastMillis - firstMillis >= neededMillis();
+        }
+
+        /** True if the period has not begun, or has been interrupted. */
+        public boolean isSilent(long nowMillis) {
+            return !isDone() && (firstMillis == 0 || nowMillis - lastMillis > neededMillis());
+        }
+    }
+
+    public LearningRow {
+        bngs = List.copyOf(bngs);
+    }
+
+    /** Returns the end of LEARNING if all BNGs report from now on. */
+    public long expectedEndMillis(long nowMillis) {
+        long end = Math.max(nowMillis, untilMillis);
+        for (BngProgress each : bngs) {
+            end = Math.max(end, (each.isSilent(nowMillis) ? nowMillis : each.firstMillis) + each.neededMillis());
+        }
+        return end;
+    }
+
+    /** Returns the number of losses whose choices the pool avoids. */
+    public int avoidedLosses() {
+        return phase == Phase.OVER ? 0 : loss.earlier + 1;
+    }
+
+    public byte[] encode() {
+        ByteWriter out = new ByteWriter()
+                .u8(VERSION)
+                .u64(loss.id)
+                .vint31(loss.incarnation)
+                .vint(loss.seq);
+        out.vint(loss.endedMillis).vint(loss.waitMillis).vint31(loss.earlier);
+        out.vint(phase.ordinal()).vint(untilMillis).vint(bngs.size());
+        for (BngProgress each : bngs) {
+            LeaseUsageCodec.writeBng(out, each.bng);
+            out.vint(each.intervalMillis).vint(each.firstMillis).vint(each.lastMillis);
+        }
+        return out.toByteArray();
+    }
+
+    /** Throws {@link io.nexus.statemachine.codec.MalformedBytes} or IllegalArgumentException if the value is invalid. */
+    public static LearningRow decode(byte[] value) {
+        ByteReader in = new ByteReader(value);
+        int version = in.u8();
+        if (version != VERSION) {
+            throw in.malformed("learning row has unknown version " + version);
+        }
+        Loss loss = new Loss(in.u64(), in.vint31(), in.vint(), in.vint(), in.vint(), in.vint31());
+        Phase phase = Phase.values()[in.vint(Phase.values().length - 1)];
+        long untilMillis = in.vint();
+        List<BngProgress> bngs = new ArrayList<>();
+        for (int left = in.vint(BNGS_MAX); left > 0; left--) {
+            bngs.add(new BngProgress(LeaseUsageCodec.readBng(in), in.vint(), in.vint(), in.vint()));
+        }
+        in.end();
+        return new LearningRow(loss, phase, untilMillis, bngs);
+    }
+}
