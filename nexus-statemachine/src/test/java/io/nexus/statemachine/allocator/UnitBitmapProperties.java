@@ -66,6 +66,7 @@ class UnitBitmapProperties {
         }
         long expected = next >= units ? UnitBitmap.NONE : next;
         assertThat(bitmap.nextFree(from)).as("from %d of %d", from, units).isEqualTo(expected);
+        assertThat(bitmap.lastFree(from + 1L)).isEqualTo(model.previousClearBit(from));
         assertThat(bitmap.isTaken(from)).isEqualTo(model.get(from));
         assertThat(bitmap.allocated()).isEqualTo(model.cardinality() - reserved);
         assertThat(bitmap.free()).isEqualTo(units - model.cardinality());

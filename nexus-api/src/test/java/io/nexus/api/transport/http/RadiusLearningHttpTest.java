@@ -1,0 +1,165 @@
+package io.nexus.api.transport.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexus.api.raft.CommandResult;
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.LearningCommand;
+import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.model.PoolEntry;
+import java.util.List;
+import java.util.function.IntFunction;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests a pool that has lost writes. Its sessions report every 60 s, and an unknown session stands for a lost login. */
+class RadiusLearningHttpTest extends RadiusHttpTestBase {
+    private static final String WAITS = "SEGMENT_RECOVERING";
+    private static final String UPDATE = "Interim-Update";
+    private long commandId = 1;
+
+    private void pool(String policy) {
+        http.pool("p", "10.1.0.0/28", "\"ttl\":180", "\"policy\":\"" + policy + "\"");
+    }
+
+    private RadiusLine user(int number) {
+        return line("user" + number, number).query("pool_id=p");
+    }
+
+    private RadiusLine unknown(int number, String address) {
+        return user(number).with("Framed-IP-Address", address);
+    }
+
+    private void submit(IntFunction<Command> command) {
+        http.cluster.passSeconds(10);
+        PoolEntry pool = http.cluster.directory.byId("p");
+        CommandResult result = http.cluster
+                .router
+                .submit(pool.segment(), commandId++, command.apply(pool.instance()), Long.MAX_VALUE)
+                .join();
+        assertThat(result.outcome()).isEqualTo(Outcome.Accepted.CHANGED);
+        http.cluster.router.reload();
+        http.cluster.passSeconds(1);
+    }
+
+    private void loseWrites(long waitMillis) {
+        submit(instance -> new LearningCommand.Begin(instance, commandId, waitMillis, 0));
+    }
+
+    private HttpFixture.Answer allocate(String subscriber, String more) {
+        return http.post(
+                "/api/v1/allocations", "{\"pool_id\":\"p\",\"subscriber_id\":\"" + subscriber + "\"" + more + "}");
+    }
+
+    @Test
+    void pool_waitsForEachOfItsBngs_andThenResumes() {
+        pool("rotate");
+        RadiusLine first = user(1).up();
+        RadiusLine second = user(2).with("NAS-Identifier", "bng-2", "NAS-IP-Address", "192.0.2.2")
+                .up();
+        loseWrites(0);
+
+        pass(4, 60, first);
+        pass(2, 60, first, second);
+        assertThat(user(3).access().text("reason")).isEqualTo(WAITS);
+        assertThat(allocate("api", "").text("reason")).isEqualTo(WAITS);
+        pass(1, 60, first, second);
+
+        assertThat(user(3).up().ip()).isEqualTo("10.1.0.14");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", UPDATE, "Stop"})
+    void formerHolder_neverGetsTheAddressOfAnUnknownSession(String bufferedReport) {
+        pool("rotate");
+        RadiusLine ann = user(1).up();
+        String address = ann.ip();
+        loseWrites(0);
+        if (!bufferedReport.isEmpty()) {
+            ann.report(bufferedReport, "Acct-Delay-Time", "5");
+        }
+
+        assertThat(ann.with(ID, "again").access().text("reason")).isEqualTo(WAITS);
+        pass(4, 60, unknown(2, address));
+
+        assertThat(RadiusLine.holder(http, address)).isEqualTo("user2");
+        assertThat(ann.up().ip()).isNotEqualTo(address);
+    }
+
+    @Test
+    void runningSession_authenticatesAgain_andRedialsOnceItHasReported() {
+        pool("rotate");
+        RadiusLine running = user(1).up();
+        RadiusLine redialling = user(2).up();
+        List<String> before = List.of(running.ip(), redialling.ip());
+        loseWrites(0);
+
+        running.login();
+        redialling.report(UPDATE).report("Stop").with(ID, "again").up();
+
+        assertThat(List.of(running.ip(), redialling.ip())).isEqualTo(before);
+        assertThat(unknown(3, redialling.ip()).accounting(UPDATE).text("reason"))
+                .isEqualTo("ADDRESS_TAKEN");
+    }
+
+    @Test
+    void poolThatKnewNoSession_learnsFromTheFirstLoginOn() {
+        pool("rotate");
+        loseWrites(0);
+        http.cluster.passSeconds(600);
+
+        assertThat(user(1).access().text("reason")).isEqualTo(WAITS);
+        http.cluster.passSeconds(149);
+        assertThat(user(1).access().text("reason")).isEqualTo(WAITS);
+        http.cluster.passSeconds(1);
+        assertThat(user(1).access().status()).isEqualTo(200);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"rotate", "lowest", "lru"})
+    void poolOfTheApi_servesAtOnce_andRepeatsNoChoice(String policy) {
+        pool(policy);
+        assertThat(allocate("restored", "").text("ip")).isEqualTo("10.1.0.2");
+        loseWrites(0);
+        assertThat(allocate("a", "").text("ip")).isEqualTo("10.1.0.14");
+        assertThat(allocate("b", "").text("ip")).isEqualTo("10.1.0.13");
+
+        loseWrites(0);
+        assertThat(allocate("c", "").text("ip")).isEqualTo("10.1.0.7");
+
+        submit(instance -> new LearningCommand.End(instance, true));
+        assertThat(allocate("d", "").text("ip")).isEqualTo("10.1.0.3");
+    }
+
+    @Test
+    void leaseAndHoldThatLostWritesMayHaveRenewed_goLast() {
+        pool("rotate");
+        String leased = allocate("leased", "").text("ip");
+        allocate("held", "");
+        http.delete("/api/v1/allocations/held");
+        loseWrites(0);
+        for (int second = 0; second < 3_900; second++) { // in steps that are no outage
+            http.cluster.passSeconds(1);
+            http.cluster
+                    .router
+                    .submit(http.cluster.directory.byId("p").segment(), commandId++, new Command.Tick(), Long.MAX_VALUE)
+                    .join();
+        }
+
+        assertThat(RadiusLine.holder(http, leased)).isEmpty();
+        assertThat(allocate("newcomer", "").text("ip")).isEqualTo("10.1.0.14");
+        assertThat(allocate("leased", "").text("ip")).isEqualTo(leased);
+    }
+
+    @Test
+    void poolOfTheApi_waitsOnRequest_butServesClaims() {
+        pool("rotate");
+        loseWrites(100_000);
+
+        assertThat(allocate("a", "").text("reason")).isEqualTo(WAITS);
+        assertThat(allocate("b", ",\"ip\":\"10.1.0.14\"").text("ip")).isEqualTo("10.1.0.14");
+        http.cluster.passSeconds(100);
+        assertThat(allocate("a", "").text("ip")).isEqualTo("10.1.0.13");
+    }
+}
