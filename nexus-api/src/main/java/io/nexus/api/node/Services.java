@@ -243,7 +243,8 @@ final class Services implements AutoCloseable {
         diagnostics = newDiagnostics();
         keyspace = new Keyspace(subtrees(), freshness, keyspaceThreads);
 
-        poolRestorer = new PoolRestorer(router, singleReplicaPools);
+        poolRestorer = new PoolRestorer(
+                router, singleReplicaPools, () -> gate.cluster().plan().clusterId());
         catalogueRestorer = new CatalogueRestorer(router, groupReader);
         recordRestorer = new RecordRestorer(base.records(), router, recordThreads);
         registerMetrics();

@@ -98,7 +98,7 @@ final class RetryCluster implements AutoCloseable {
                             () -> Instant.ofEpochMilli(cluster.clockMillis.get()),
                             roster.plan().nodes().get(0))),
             new RestoreEndpoint(
-                    new PoolRestorer(cluster.router, new SingleReplicaPools(roster, 3)),
+                    new PoolRestorer(cluster.router, new SingleReplicaPools(roster, 3), () -> "c"),
                     new CatalogueRestorer(cluster.router, reader),
                     null,
                     AccessInterceptor::context)

@@ -91,7 +91,7 @@ final class LifeNode {
         pools = new PoolService(
                 router, ages, lone, lookups, new BlockService(router, ages, InstantSource.system(), Runnable::run));
         shrinking = new PoolShrinking(router);
-        restoring = new PoolRestorer(router, lone);
+        restoring = new PoolRestorer(router, lone, () -> "c");
     }
 
     /** Returns the context of an unlimited call. */

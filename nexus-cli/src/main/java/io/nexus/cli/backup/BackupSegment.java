@@ -10,6 +10,7 @@ import io.nexus.statemachine.rows.CutoffsRow;
 import io.nexus.statemachine.rows.CutoffsRow.Cutoff;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.HistoryRow;
+import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.PoolRow;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.rows.SeatKeys;
@@ -39,6 +40,7 @@ final class BackupSegment {
         private CountersRow counters = new CountersRow(0, 0, 0, 0, 0);
         private CutoffsRow cutoffs = CutoffsRow.NONE;
         private final Set<Long> reserved = new HashSet<>();
+        private int avoidedLosses;
         private long addressRowCount;
         private long historyRowCount;
 
@@ -69,6 +71,11 @@ final class BackupSegment {
         /** Returns the approximate number of allocation, hold, reservation and block rows. */
         long addressRowCount() {
             return addressRowCount;
+        }
+
+        /** See {@link LearningRow#avoidedLosses}. */
+        int avoidedLosses() {
+            return avoidedLosses;
         }
 
         long historyRowCount() {
@@ -115,6 +122,8 @@ final class BackupSegment {
         switch (kind) {
             case RowKeys.POOL -> summaries.put(RowKeys.instance(key), new PoolSummary(PoolRow.decode(value)));
             case RowKeys.COUNTERS -> summaryOf(key).counters = CountersRow.decode(value);
+            case RowKeys.LEARNING ->
+                summaryOf(key).avoidedLosses = LearningRow.decode(value).avoidedLosses();
             case RowKeys.CUTOFFS -> summaryOf(key).cutoffs = CutoffsRow.decode(value);
             case RowKeys.ALLOCATION, RowKeys.BLOCK -> summaryOf(key).addressRowCount++;
             case RowKeys.HISTORY, RowKeys.PAST_RESERVATION -> summaryOf(key).historyRowCount++;

@@ -49,7 +49,7 @@ final class PoolRestoreSender {
             PoolEntry source,
             BackupSegment.PoolSummary summary,
             boolean deleted,
-            boolean mustBeNew,
+            RestoreRun.Options options,
             Consumer<RestoreConflict> conflicts) {
         this.target = target;
         this.source = source;
@@ -63,7 +63,9 @@ final class PoolRestoreSender {
                         .setCounters(ByteString.copyFrom(summary.counters().encode()))
                         .setHistoryFromMs(summary.historyFromMillis())
                         .setEnded(deleted)
-                        .setMustBeNew(mustBeNew)
+                        .setMustBeNew(!options.merge())
+                        .setWaitSeconds(options.waitSeconds())
+                        .setEarlierLosses(summary.avoidedLosses())
                         .setRepeated(repeated.getAndSet(true))
                         .build(),
                 RestoreServiceBlockingStub::restorePool);

@@ -4,6 +4,7 @@ import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
+import io.nexus.api.admin.backup.PoolRestorer;
 import io.nexus.api.v1.BackupServiceGrpc.BackupServiceBlockingStub;
 import io.nexus.api.v1.DescribeBackupRequest;
 import io.nexus.api.v1.RestoreCatalogueRequest;
@@ -17,12 +18,10 @@ import io.nexus.api.v1.RestoreStage;
 import io.nexus.cli.backup.BackupSegment.PoolSummary;
 import io.nexus.cli.backup.BackupSegment.RowConsumer;
 import io.nexus.cli.common.Plurals;
-import io.nexus.crdt.Digest;
 import io.nexus.crdt.RowChange;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.PoolEntry;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -66,8 +65,13 @@ public final class RestoreRun {
      * @param pool the only pool to restore, or null to restore everything into an empty cluster
      * @param merge whether to merge into existing pools, adding missing rows and reporting conflicts
      * @param lostRecords whether to restore only the records, even if this backup was restored before
+     * @param waitSeconds how long each restored pool learns at least, even if RADIUS does not use it
      */
-    public record Options(@Nullable String pool, boolean merge, boolean lostRecords) {}
+    public record Options(@Nullable String pool, boolean merge, boolean lostRecords, long waitSeconds) {
+        public Options(@Nullable String pool, boolean merge, boolean lostRecords) {
+            this(pool, merge, lostRecords, 0);
+        }
+    }
 
     /**
      * The outcome of a restore.
@@ -102,9 +106,7 @@ public final class RestoreRun {
 
     /** Blocks until the restore is complete. The caller should verify the backup first. */
     public Result run() throws IOException {
-        String cluster = backup.manifest().cluster();
-        long origin =
-                Digest.of(cluster.getBytes(StandardCharsets.UTF_8), new byte[0]).hi();
+        long origin = PoolRestorer.originOf(backup.manifest().cluster());
         RestoreTarget target =
                 new RestoreTarget(RestoreServiceGrpc.newBlockingStub(node.getChannel()), origin, backup.id());
         long records = options.lostRecords ? restoreRecords(target) : restore(target);
@@ -203,7 +205,7 @@ public final class RestoreRun {
             boolean deleted = !selectedPools.containsKey(instance);
             progress.update(done, expected, pool.spec().id());
             try {
-                pools.put(instance, new PoolRestoreSender(target, pool, summary, deleted, !options.merge, conflicts));
+                pools.put(instance, new PoolRestoreSender(target, pool, summary, deleted, options, conflicts));
             } catch (StatusRuntimeException e) {
                 reportConflict("pool " + pool.spec().id(), e);
             }

@@ -10,6 +10,7 @@ import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.LearningRow.BngProgress;
@@ -65,6 +66,8 @@ final class LearningHandler {
         if (command instanceof LearningCommand.Begin begin) {
             if (before.loss().endedMillis() == 0 || before.loss().id() != begin.loss()) {
                 begin(pool, begin.loss(), begin.waitMillis(), Math.max(begin.earlierLosses(), before.avoidedLosses()));
+            } else if (isListening(pool) && begin.waitMillis() > before.loss().waitMillis()) {
+                begin(pool, begin.loss(), begin.waitMillis(), before.loss().earlier());
             }
         } else {
             Outcome.Rejected incomplete = state.recovery.rejectionForPool(pool.instance());
@@ -133,6 +136,14 @@ final class LearningHandler {
         } else if (isDue) {
             resume(pool);
         }
+    }
+
+    /** True if lost writes may have given the lease's address away. A rebuilt segment takes logins before Begin reaches it. */
+    boolean distrusts(UnitState lease, int featureLevel) {
+        LostWrites lost = lease.pool().lostWrites();
+        return (lost.isLearning() && lost.isUnverified(lease.row()))
+                || (featureLevel >= FeatureLevel.LEVEL_3
+                        && state.recovery.rejectionForPool(lease.pool().instance()) != null);
     }
 
     /** Notes a login or report, which shows that RADIUS uses the pool. */

@@ -91,7 +91,8 @@ final class LoginHandler {
         announce(decision, holder.subscriber(), command.attempt().sessionId());
         targets.forEach(pool -> learning.onPacket(pool, command.attempt().leaseSeconds()));
         Rejected rejection = rejection(decision, holder.subscriber());
-        rejection = rejection != null ? rejection : checkVerified(rows, holder, decision);
+        rejection =
+                rejection != null ? rejection : checkVerified(rows, holder, decision, command.requiredFeatureLevel());
         if (rejection != null) {
             return rejection;
         }
@@ -116,15 +117,13 @@ final class LoginHandler {
     }
 
     /** A redial has to wait if lost writes may have given its address away. A running session that authenticates again must not. */
-    private static @Nullable Rejected checkVerified(
-            List<UnitState> rows, Identity holder, LoginRules.Decision decision) {
+    private @Nullable Rejected checkVerified(
+            List<UnitState> rows, Identity holder, LoginRules.Decision decision, int featureLevel) {
         LoginRules.Compared reason = decision.reason();
         for (UnitState unit : rows) {
-            LostWrites lost = unit.pool().lostWrites();
-            if (lost.isLearning()
-                    && unit.isAllocated()
+            if (unit.isAllocated()
                     && unit.row().holder().equals(holder)
-                    && lost.isUnverified(unit.row())
+                    && learning.distrusts(unit, featureLevel)
                     && (reason == null || reason.rule() != LineRule.SAME_SESSION_ID)) {
                 return Rejections.learning(unit.pool());
             }

@@ -17,7 +17,7 @@ public sealed interface LearningCommand extends Command.Further {
     /**
      * Makes the pool distrust its rows, including those that a running restore or recovery has yet to add.
      *
-     * @param loss identifies the restore, recovery or request; a duplicate changes nothing
+     * @param loss identifies the restore, recovery or request; a duplicate can only prolong the wait
      * @param waitMillis how long all callers wait at least, even if RADIUS does not use the pool
      * @param earlierLosses the number of losses whose choices the pool was still avoiding when its backup was taken
      */

@@ -8,15 +8,19 @@ import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Outcomes;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.access.CatalogueCalls;
+import io.nexus.api.service.pool.LearningService;
 import io.nexus.api.service.pool.SingleReplicaPools;
+import io.nexus.crdt.Digest;
 import io.nexus.crdt.RowChange;
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.RestoreCommand.BeginRestore;
 import io.nexus.statemachine.command.RestoreCommand.PlacePool;
 import io.nexus.statemachine.command.RestoreCommand.RestoreRows;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.BlockLayout;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.LeftOut;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
@@ -27,11 +31,13 @@ import io.nexus.statemachine.rows.HistoryRow;
 import io.nexus.statemachine.rows.ReservationRow;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.rows.UnitRow;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * Restores pools and their rows from a backup through Raft commands. A restored pool gets a new instance number, so
@@ -41,10 +47,18 @@ import java.util.concurrent.CompletableFuture;
 public final class PoolRestorer {
     private final CommandRouter router;
     private final SingleReplicaPools singleReplicaPools;
+    private final Supplier<String> clusterId;
 
-    public PoolRestorer(CommandRouter router, SingleReplicaPools singleReplicaPools) {
+    public PoolRestorer(CommandRouter router, SingleReplicaPools singleReplicaPools, Supplier<String> clusterId) {
+        this.clusterId = clusterId;
         this.router = router;
         this.singleReplicaPools = singleReplicaPools;
+    }
+
+    /** Returns the number by which a restore names the cluster that was backed up. */
+    public static long originOf(String clusterId) {
+        return Digest.of(clusterId.getBytes(StandardCharsets.UTF_8), new byte[0])
+                .hi();
     }
 
     /**
@@ -55,9 +69,18 @@ public final class PoolRestorer {
      * @param entry the pool's entry in the backup's catalogue
      * @param historyFromMillis the backup may lack history entries that ended before this time; 0 if it lacks none
      * @param deleted true if the pool had already been deleted at the time of the backup
+     * @param waitSeconds how long the restored pool learns at least
+     * @param earlierLosses see {@link LearningCommand.Begin}
      */
     public record BackupPool(
-            long origin, long backup, PoolEntry entry, CountersRow counters, long historyFromMillis, boolean deleted) {}
+            long origin,
+            long backup,
+            PoolEntry entry,
+            CountersRow counters,
+            long historyFromMillis,
+            boolean deleted,
+            long waitSeconds,
+            int earlierLosses) {}
 
     /**
      * A pool that is ready to receive rows.
@@ -108,6 +131,7 @@ public final class PoolRestorer {
      */
     public CompletableFuture<TargetPool> restorePool(
             BackupPool backupPool, Precondition precondition, Idempotency idempotency, CallContext context) {
+        long waitMillis = LearningService.waitMillis(backupPool.waitSeconds(), router);
         CatalogueCalls.Call call = new CatalogueCalls(router)
                 .call(
                         "restore pool",
@@ -123,7 +147,8 @@ public final class PoolRestorer {
             if (!backupPool.deleted() && !Outcomes.isReplay(placed)) {
                 context.resolver().cachePool(target.spec().id(), target);
             }
-            return begin(backupPool, target, context);
+            return begin(backupPool, target, context)
+                    .thenCompose(begun -> learn(backupPool, begun, waitMillis, context));
         });
     }
 
@@ -164,6 +189,28 @@ public final class PoolRestorer {
                     !target.spec().asAsked().equals(backupPool.entry().spec().asAsked());
             return new TargetPool(target, differs, ((Outcome.Restored) begun).restoration());
         });
+    }
+
+    /**
+     * Tells the pool that the writes since the backup are lost. The client sends no rows before this call has succeeded,
+     * so a new pool cannot serve without it. The feature level is known by now, because this node has submitted commands.
+     */
+    private CompletableFuture<TargetPool> learn(
+            BackupPool source, TargetPool target, long waitMillis, CallContext context) {
+        PoolEntry pool = target.entry();
+        Restoration.Stage stage = target.restoration().stage();
+        // A pool that takes in its own backup has lost nothing, and must keep serving.
+        boolean isOriginal = stage != Restoration.Stage.FILLING
+                && source.origin() == originOf(clusterId.get())
+                && source.entry().instance() == pool.instance();
+        if (router.featureLevel() < FeatureLevel.LEVEL_3
+                || source.deleted()
+                || stage == Restoration.Stage.COMPLETE
+                || (isOriginal && waitMillis == 0)) {
+            return CompletableFuture.completedFuture(target);
+        }
+        Command begin = new LearningCommand.Begin(pool.instance(), source.backup(), waitMillis, source.earlierLosses());
+        return submit(pool.segment(), begin, context).thenApply(begun -> target);
     }
 
     private CompletableFuture<Outcome> submit(int segment, Command command, CallContext context) {

@@ -78,7 +78,9 @@ public final class RestoreEndpoint extends RestoreServiceGrpc.RestoreServiceImpl
                                         ? NO_COUNTERS
                                         : decodeField("counters", request.getCounters(), CountersRow::decode),
                                 historyFrom(request.getHistoryFromMs()),
-                                request.getEnded()),
+                                request.getEnded(),
+                                request.getWaitSeconds(),
+                                earlierLosses(request.getEarlierLosses())),
                         request.getMustBeNew()
                                 ? request.getRepeated()
                                         ? PoolRestorer.Precondition.NEW_OR_RETRIED
@@ -87,6 +89,14 @@ public final class RestoreEndpoint extends RestoreServiceGrpc.RestoreServiceImpl
                         Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
                         context()),
                 RestoreEndpoint::response);
+    }
+
+    private static int earlierLosses(int count) {
+        if (count < 0 || count > Short.MAX_VALUE) {
+            throw Problem.field("earlier_losses", "The value must be at most %d.", Short.MAX_VALUE)
+                    .exception();
+        }
+        return count;
     }
 
     private static long historyFrom(long millis) {

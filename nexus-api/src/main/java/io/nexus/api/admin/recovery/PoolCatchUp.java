@@ -17,6 +17,8 @@ import io.nexus.statemachine.storage.SegmentStore;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -69,6 +71,25 @@ final class PoolCatchUp {
             }
         });
         return commands;
+    }
+
+    /**
+     * Returns the pools in which the lost Raft group may have allocated: those that the rebuilt segment has open, and those
+     * that only the catalogue knows. Call it after {@link #commands}, which waits for the local replicas.
+     */
+    List<PoolEntry> servedPools(int segment) {
+        Map<Integer, PoolEntry> pools = new TreeMap<>();
+        store.segment(META_SEGMENT).scan(CatalogueKeys.prefix(CatalogueKeys.ENTRY), (key, value) -> {
+            PoolEntry entry = PoolEntryCodec.decode(ByteBuffer.wrap(value.clone()));
+            if (entry.segment() == segment) {
+                pools.put(entry.instance(), entry);
+            }
+        });
+        store.segment(segment).scan(RowKeys.allOf(RowKeys.POOL), (key, value) -> {
+            PoolRow known = PoolRow.decode(value.clone());
+            pools.compute(known.entry().instance(), (instance, listed) -> known.sealed() ? null : known.entry());
+        });
+        return List.copyOf(pools.values());
     }
 
     private Command deleteCommand(PoolEntry missing) {

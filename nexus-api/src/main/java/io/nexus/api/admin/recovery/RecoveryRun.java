@@ -7,16 +7,20 @@ import io.nexus.api.admin.recovery.replay.ScratchCopy;
 import io.nexus.api.admin.recovery.replay.StagedCopies;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
+import io.nexus.api.service.pool.LearningService;
 import io.nexus.api.v1.InspectReply;
 import io.nexus.api.v1.RecoverEvent;
 import io.nexus.api.v1.RecoverRequest;
 import io.nexus.api.v1.RecoveryProgress;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.PoolsPage;
 import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Incarnation;
+import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -41,8 +45,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Decide on the new incarnation. For a segment, the decision is an entry committed in the meta group. The meta
  *       group has no quorum to commit its own decision, so each of its new voters must durably accept it.
  *   <li>Wait until the new Raft group has a leader that serves.
- *   <li>Bring the segment's pools up to date, submit the orphans, and write the report. Only now does the segment
- *       allocate again.
+ *   <li>Bring the segment's pools up to date, tell them that writes may be lost, submit the orphans, and write the
+ *       report. Only now does the segment allocate again.
  * </ol>
  *
  * <p>An <em>orphan</em> is an allocation that a surviving replica has and the chosen source lacks. A <em>log tail</em> is
@@ -76,6 +80,7 @@ final class RecoveryRun implements RecoverySequencer.Steps {
     private final OrphanCollector orphans;
     private final PoolCatchUp poolCatchUp;
     private final TailReplay tails;
+    private final long waitMillis;
     /** The Raft groups that this run started, by segment. The local replicas may not reflect them yet. */
     private final Map<Integer, RebuiltGroup> started = new HashMap<>();
 
@@ -96,6 +101,7 @@ final class RecoveryRun implements RecoverySequencer.Steps {
         this.request = request;
         this.events = events;
         this.random = random;
+        this.waitMillis = LearningService.waitMillis(request.getWaitSeconds(), context.router());
         this.peerClient = new RecoveryPeerClient(context);
         this.orphans = new OrphanCollector(context.files(), peerClient, request.getAcceptDataLoss());
         this.tails = new TailReplay(context.files(), peerClient);
@@ -323,6 +329,7 @@ final class RecoveryRun implements RecoverySequencer.Steps {
         if (segment == META_SEGMENT) {
             settlePools();
         } else {
+            beginLearning(group.incarnation);
             adopt(group, report);
         }
         events.accept(report.finish());
@@ -349,6 +356,20 @@ final class RecoveryRun implements RecoverySequencer.Steps {
         Map<OrphanSearch.Candidate, ReplicaReport> found =
                 segment == META_SEGMENT ? Map.of() : orphans.requireSaved(PendingOrphanStore.RecoveryId.of(next));
         return new RebuiltGroup(next, ReplicaReport.unreachable("", "before"), List.of(), found);
+    }
+
+    /** Tells each pool of the unsettled segment that it may have lost writes. A repeated recovery names the same loss. */
+    private void beginLearning(Incarnation next) throws InterruptedException {
+        if (context.router().featureLevel() < FeatureLevel.LEVEL_3) {
+            return;
+        }
+        for (PoolEntry pool : poolCatchUp.servedPools(next.segment())) {
+            Command begin = new LearningCommand.Begin(pool.instance(), next.nonce(), waitMillis, 0);
+            if (execute(next.segment(), begin, random.nextLong()) instanceof Outcome.Rejected) {
+                submit(next.segment(), new Command.OpenPool(pool), random.nextLong()); // the source never had it
+                submit(next.segment(), begin, random.nextLong());
+            }
+        }
     }
 
     private void adopt(RebuiltGroup group, RecoveryReport report) throws InterruptedException {
