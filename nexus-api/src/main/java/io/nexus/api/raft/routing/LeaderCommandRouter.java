@@ -283,8 +283,7 @@ public final class LeaderCommandRouter implements CommandRouter, RoutedCommand.L
                 fail(command, command.possiblyApplied() ? unknown(command) : noLeader(command, nowNanos));
             } else if (command.isRetryDue(nowNanos)) {
                 retry(command);
-            } else if (isSentToFormerLeader(command, leaders)) {
-                command.abandon();
+            } else if (isSentToFormerLeader(command, leaders) && command.abandon()) {
                 retry(command);
             }
         }

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of a client command from submission to response. At most one attempt is current at a time; earlier ones
  * have failed or were abandoned. Thread-safe.
+ *
+ * <p>A refusal and {@link #abandon} can race to end an attempt. Only the thread that clears {@code current} may schedule
+ * or start the next attempt.
  */
 final class RoutedCommand implements CommandAttempt.Callback {
     /** An attempt that states its age is proposed within this time or not at all, and the age includes this time. */
@@ -156,6 +159,7 @@ final class RoutedCommand implements CommandAttempt.Callback {
         target = nodeId;
         leader = isLeader ? nodeId : null;
         attemptCount++;
+        retryAtNanos = never(); // after a refusal, prevents a retry until the listener has set the pause
         current.set(attempt);
         return attempt;
     }
@@ -177,12 +181,17 @@ final class RoutedCommand implements CommandAttempt.Callback {
         retryAtNanos = nanos;
     }
 
-    /** Abandons the current attempt. If it can no longer be withdrawn, the command may have been applied. */
-    void abandon() {
+    /**
+     * Abandons the current attempt. If it can no longer be withdrawn, the command may have been applied.
+     *
+     * @return false if no attempt was in flight
+     */
+    boolean abandon() {
         CommandAttempt abandoned = current.getAndSet(null);
         if (abandoned != null && !abandoned.withdraw()) {
             possiblyApplied = true;
         }
+        return abandoned != null;
     }
 
     @Override
@@ -195,10 +204,6 @@ final class RoutedCommand implements CommandAttempt.Callback {
         if (refusal.outcomeUnknown()) {
             possiblyApplied = true;
         }
-        if (current.get() != attempt) {
-            return; // the attempt was abandoned
-        }
-        retryAtNanos = never(); // prevents a retry until the listener has set the pause
         if (current.compareAndSet(attempt, null)) {
             listener.refused(this, refusal);
         }

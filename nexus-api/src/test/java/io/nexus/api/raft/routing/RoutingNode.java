@@ -62,6 +62,7 @@ final class RoutingNode implements AutoCloseable, RaftGroupView, Peers {
     private final ForwardLinks links;
     private final LeaderCommandRouter router;
     private final Server server;
+    private volatile Runnable beforeLeaderLookup = () -> {};
 
     RoutingNode(String id, List<String> seats) {
         this(id, seats, CLUSTER);
@@ -86,11 +87,7 @@ final class RoutingNode implements AutoCloseable, RaftGroupView, Peers {
     }
 
     RoutingNode start() {
-        try {
-            server.start();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        startWithoutTimer();
         pulse.scheduleWithFixedDelay(
                 () -> {
                     router.sweep(System.nanoTime());
@@ -119,6 +116,19 @@ final class RoutingNode implements AutoCloseable, RaftGroupView, Peers {
 
     void host(int segment, FakeLog log) {
         batchers.open(segment, log);
+    }
+
+    void beforeLeaderLookup(Runnable action) {
+        beforeLeaderLookup = action;
+    }
+
+    /** Starts the server alone, for a test that calls {@link LeaderCommandRouter#sweep} itself. */
+    void startWithoutTimer() {
+        try {
+            server.start();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     void knowOwner(int segment, @Nullable String nodeId) {
@@ -177,6 +187,7 @@ final class RoutingNode implements AutoCloseable, RaftGroupView, Peers {
 
     @Override
     public @Nullable String leader(int segment) {
+        beforeLeaderLookup.run();
         String known = owners.get(segment);
         LeaderHints.Hint hint = hints.hint(segment);
         return known != null || hint == null ? known : hint.nodeId();
