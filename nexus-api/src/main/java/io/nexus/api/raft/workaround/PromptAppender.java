@@ -1,5 +1,6 @@
 package io.nexus.api.raft.workaround;
 
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -12,7 +13,7 @@ import org.apache.ratis.util.AwaitForSignal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replicates a Raft log to one follower. It differs from the appender of Ratis 3.3.0 in six ways.
+ * Replicates a Raft log to one follower. It differs from the appender of Ratis 3.3.0 in seven ways.
  *
  * <ul>
  *   <li>Its thread is woken only if there is something to send. Ratis wakes it five times for each entry, which is a
@@ -22,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  *       would otherwise lag behind the read replicas. {@code CommitNewsIntegrationTest} covers this.
  *   <li>It resends entries that the follower has lost; see {@link LostEntryDetector}.
  *       {@code TruncatedFollowerLogIntegrationTest} covers this.
+ *   <li>It resends an entry whose acknowledgement was lost; see {@link #resendIfUnacknowledged}.
+ *       {@code LostAcknowledgementIntegrationTest} covers this.
  *   <li>It sends nothing while the disk is stalled; see {@link ElectionGuard}.
  *   <li>It omits the replicas' commit indexes while the follower has acknowledged an uncommitted entry. Ratis keeps
  *       matchIndex when a follower restarts, so the leader may commit an entry that the follower has lost; see
@@ -32,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PromptAppender extends GrpcLogAppender {
     private static final long STALL_POLL_MILLIS = 100;
+    private static final long RESEND_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final CommitIndexNotifier commitNotifier;
     private final ElectionGuard guard;
@@ -39,6 +43,8 @@ public final class PromptAppender extends GrpcLogAppender {
     private final LatchedSignal wakeUp = new LatchedSignal(getFollower().getName());
     /** The highest commit index that a request to the follower has carried so far. */
     private volatile long sentCommitIndex = RaftLog.INVALID_LOG_INDEX;
+    /** When the last request with entries was built. Guarded by the lock under which Ratis builds requests. */
+    private long entriesSentNanos = System.nanoTime();
 
     public PromptAppender(
             RaftServer.Division group,
@@ -119,9 +125,32 @@ public final class PromptAppender extends GrpcLogAppender {
         if (request == null) {
             return null;
         }
+        if (request.getEntriesCount() > 0) {
+            entriesSentNanos = System.nanoTime();
+        } else {
+            resendIfUnacknowledged();
+        }
         // A follower advances its commit index only up to the last entry that the request matches.
         long lastMatchedIndex = request.getPreviousLog().getIndex() + request.getEntriesCount();
         sentCommitIndex = Math.max(sentCommitIndex, Math.min(request.getLeaderCommit(), lastMatchedIndex));
         return acknowledgedUncommitted ? request.toBuilder().clearCommitInfos().build() : request;
+    }
+
+    /**
+     * Lowers nextIndex to the last entry if that entry is uncommitted and Ratis no longer waits for its acknowledgement.
+     *
+     * <p>Ratis 3.3.0 keeps nextIndex when a stream breaks, and a successful heartbeat does not raise matchIndex. For
+     * example, the follower stores entry 7 and its reply is lost: nextIndex stays 8 and matchIndex stays 6 until the
+     * leader appends again. If entry 7 is the first of the term, the leader accepts no command and never appends again.
+     */
+    private void resendIfUnacknowledged() {
+        long lastSent = getFollower().getNextIndex() - 1;
+        if (System.nanoTime() - entriesSentNanos >= RESEND_INTERVAL_NANOS
+                && !hasPendingDataRequests()
+                && !hasAppendEntries()
+                && lastSent
+                        > Math.max(getFollower().getMatchIndex(), getRaftLog().getLastCommittedIndex())) {
+            getFollower().setNextIndex(lastSent);
+        }
     }
 }

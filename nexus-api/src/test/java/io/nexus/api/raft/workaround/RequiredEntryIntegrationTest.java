@@ -7,13 +7,11 @@ import io.nexus.api.cluster.TestCluster;
 import io.nexus.api.raft.HostedGroup;
 import io.nexus.api.raft.TestNode;
 import java.io.IOException;
-import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.AfterEach;
@@ -41,10 +39,7 @@ class RequiredEntryIntegrationTest {
         leader = cluster.found().owner(0);
         leader.decide(0, 1, 1);
         group = leader.groups().hosted(0);
-        // Ratis has no public way to reach the appenders of a leader.
-        Object leaderState = call(call(group.division(), "getRole"), "getLeaderStateNonNull");
-        appender = (PromptAppender)
-                ((Stream<?>) call(leaderState, "getLogAppenders")).findFirst().orElseThrow();
+        appender = Appenders.first(group);
     }
 
     @AfterEach
@@ -88,11 +83,5 @@ class RequiredEntryIntegrationTest {
         tracker.open(id, replica);
         tracker.recordAppend(appender.newAppendEntriesRequest(0, true));
         return tracker.objection(id, candidateLastEntry);
-    }
-
-    private static Object call(Object target, String name) throws ReflectiveOperationException {
-        Method method = target.getClass().getDeclaredMethod(name);
-        method.setAccessible(true);
-        return method.invoke(target);
     }
 }
