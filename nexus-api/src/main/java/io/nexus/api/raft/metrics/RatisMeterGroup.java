@@ -64,6 +64,11 @@ final class RatisMeterGroup implements RatisMetricRegistry {
         }
     }
 
+    /** Removes the series about other replicas. Ratis adds them again when this replica next becomes the leader. */
+    void removeFollowerSeries() {
+        series.values().removeIf(all -> all.stream().anyMatch(one -> one.peer != null && !one.peer.equals(nodeId)));
+    }
+
     @Override
     public LongCounter counter(String name) {
         return counters.computeIfAbsent(name, this::newCounter);

@@ -69,9 +69,25 @@ public final class RatisMeters extends MetricRegistries {
         return raced == null ? created : raced;
     }
 
+    /**
+     * Keeps the {@code server} registry of a running replica. Ratis 3.3.0 removes it when a leader steps down, but goes on
+     * using it and never registers it again.
+     */
     @Override
     public boolean remove(MetricRegistryInfo info) {
+        RatisMeterGroup group = groups.get(info);
+        if (group != null && info.getMetricsComponentName().equals("server") && isRunning(info.getPrefix())) {
+            group.removeFollowerSeries();
+            return false;
+        }
         return groups.remove(info) != null;
+    }
+
+    /** A replica that closes removes its {@code leader_election} registry just before its {@code server} registry. */
+    private boolean isRunning(String replica) {
+        return groups.keySet().stream()
+                .anyMatch(info -> info.getPrefix().equals(replica)
+                        && info.getMetricsComponentName().equals("leader_election"));
     }
 
     @Override
