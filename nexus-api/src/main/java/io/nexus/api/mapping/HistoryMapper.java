@@ -3,6 +3,7 @@ package io.nexus.api.mapping;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.DryRunResult;
 import io.nexus.api.service.history.HistoryEntry;
+import io.nexus.api.service.history.HistoryWarning;
 import io.nexus.api.service.history.ReservationPeriod;
 import io.nexus.api.service.history.UnitView;
 import io.nexus.api.service.lookup.LookupService.ExplainResult;
@@ -10,6 +11,7 @@ import io.nexus.api.service.lookup.LookupService.HistoryResponse;
 import io.nexus.api.v1.ExplainResponse;
 import io.nexus.api.v1.WhoHadResponse;
 import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.rows.Doubt;
 import java.util.HexFormat;
 
 /** Converts allocation history and dry run results to {@code nexus.v1} messages. Stateless. */
@@ -26,6 +28,7 @@ public final class HistoryMapper {
                 .setKnownFromMs(history.knownFromMillis());
         history.entries().forEach(entry -> response.addTenures(historyEntry(entry)));
         history.reservations().forEach(period -> response.addReservations(reservationPeriod(period)));
+        history.warnings().forEach(warning -> response.addWarnings(warning(warning)));
         history.asOf().forEach(asOf -> response.addAsOf(ProtoMapper.asOf(asOf)));
         return response.build();
     }
@@ -105,7 +108,19 @@ public final class HistoryMapper {
                 .setAllocTypeValue(source.type().code())
                 .setFromMs(source.fromMillis())
                 .setToMs(source.toMillis())
+                .setReported(source.isReported())
                 .setReason(source.reason() == null ? "" : source.reason().name())
+                .build();
+    }
+
+    private static io.nexus.api.v1.HistoryWarning warning(HistoryWarning source) {
+        Doubt doubt = source.doubt();
+        return io.nexus.api.v1.HistoryWarning.newBuilder()
+                .setKind(doubt.kind().name())
+                .setPoolId(source.poolId())
+                .setFromMs(doubt.fromMillis())
+                .setToMs(doubt.toMillis() == Doubt.OPEN ? 0 : doubt.toMillis())
+                .setMessage(source.message())
                 .build();
     }
 }

@@ -1,11 +1,15 @@
 package io.nexus.api.mapping;
 
+import io.nexus.api.v1.HistoryWarning;
 import io.nexus.api.v1.ReservedTime;
 import io.nexus.api.v1.Tenure;
 import io.nexus.api.v1.WhoHadResponse;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -46,9 +50,48 @@ public record HistoryTable(List<String> columns, List<List<Object>> rows) {
                 history.getReservationsList().stream().map(HistoryTable::row).toList());
     }
 
+    public static HistoryTable warnings(WhoHadResponse history) {
+        return new HistoryTable(
+                List.of("kind", "pool_id", "from", "to", "message"),
+                history.getWarningsList().stream().map(HistoryTable::row).toList());
+    }
+
+    /**
+     * Returns the table for a CSV file. An answer with warnings gets the column {@code warnings}: each entry has their kinds
+     * there, and each message has a row of its own, so that a file without entries warns too.
+     */
+    public static HistoryTable csv(WhoHadResponse history, boolean listsReservations) {
+        HistoryTable table = listsReservations ? reservations(history) : holders(history);
+        if (history.getWarningsCount() == 0) {
+            return table;
+        }
+        String kinds = history.getWarningsList().stream()
+                .map(HistoryWarning::getKind)
+                .distinct()
+                .collect(Collectors.joining(" "));
+        List<Object> blank = Collections.nCopies(table.columns.size(), "");
+        List<List<Object>> rows = new ArrayList<>();
+        table.rows.forEach(row -> rows.add(append(row, kinds)));
+        history.getWarningsList().forEach(warning -> rows.add(append(blank, warning.getMessage())));
+        return new HistoryTable(append(table.columns, "warnings"), rows);
+    }
+
+    private static <T> List<T> append(List<T> cells, T last) {
+        return Stream.concat(cells.stream(), Stream.of(last)).toList();
+    }
+
     /** Returns the header and then the rows, as CSV lines without terminators. */
     public Stream<String> lines() {
         return Stream.concat(Stream.of(columns), rows.stream()).map(CsvLine::of);
+    }
+
+    private static List<Object> row(HistoryWarning warning) {
+        return List.of(
+                warning.getKind(),
+                warning.getPoolId(),
+                time(warning.getFromMs()),
+                time(warning.getToMs()),
+                warning.getMessage());
     }
 
     private static List<Object> row(ReservedTime time) {

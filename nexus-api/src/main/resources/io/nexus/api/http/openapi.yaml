@@ -3773,6 +3773,7 @@ components:
         from: {type: string, format: date-time}
         to: {type: string, format: date-time}
         reason: {type: string, description: Reason why the allocation ended.}
+        reported: {type: boolean, description: Only accounting shows this use; the session had no lease.}
 
     UnitView:
       type: object
@@ -3873,6 +3874,18 @@ components:
         reservations: {type: array, items: {$ref: '#/components/schemas/ReservedTimeV1'}}
         count: {type: integer}
         truncated: {type: boolean}
+        warnings:
+          type: array
+          description: The periods in the time range for which the history may be wrong or incomplete.
+          items:
+            type: object
+            required: [kind, pool_id, message]
+            properties:
+              kind: {type: string, description: 'LOST_WRITES, MISDATED, SUSPECT or RESTORING. Releases may add kinds.'}
+              pool_id: {type: string}
+              from: {type: string, format: date-time, description: Absent if unknown.}
+              to: {type: string, format: date-time, description: Absent while the period lasts.}
+              message: {type: string}
         known_from: {type: string, format: date-time}
         as_of: {type: array, items: {$ref: '#/components/schemas/AsOf'}}
         answered_by: {type: string, description: Id of the responding node.}

@@ -154,7 +154,12 @@ public final class ScanningLookups implements Lookups {
                         question.fromMillis(),
                         question.toMillis());
         return CompletableFuture.completedFuture(new HistoryResult(
-                past.entries(), past.reservations(), past.truncated(), List.of(), past.knownFromMillis()));
+                past.entries(),
+                past.reservations(),
+                past.truncated(),
+                List.of(),
+                past.knownFromMillis(),
+                past.warnings()));
     }
 
     @Override

@@ -126,7 +126,7 @@ final class BackupSegment {
                 summaryOf(key).avoidedLosses = LearningRow.decode(value).avoidedLosses();
             case RowKeys.CUTOFFS -> summaryOf(key).cutoffs = CutoffsRow.decode(value);
             case RowKeys.ALLOCATION, RowKeys.BLOCK -> summaryOf(key).addressRowCount++;
-            case RowKeys.HISTORY, RowKeys.PAST_RESERVATION -> summaryOf(key).historyRowCount++;
+            case RowKeys.HISTORY, RowKeys.HISTORY_NOTE, RowKeys.PAST_RESERVATION -> summaryOf(key).historyRowCount++;
             case RowKeys.RESERVATION -> {
                 summaryOf(key).addressRowCount++;
                 summaryOf(key).reserved.add(RowKeys.unit(key));
@@ -180,7 +180,7 @@ final class BackupSegment {
             return;
         }
         forEachRow((kind, key, value) -> {
-            if (kind == RowKeys.HISTORY || kind == RowKeys.PAST_RESERVATION) {
+            if (kind == RowKeys.HISTORY || kind == RowKeys.HISTORY_NOTE || kind == RowKeys.PAST_RESERVATION) {
                 consumer.accept(RowKeys.instance(key), new RowChange(key, value));
                 return;
             }

@@ -150,6 +150,7 @@ record AddressReclaimer(BatchTransaction transaction, AllocateHandler allocateHa
                 || allocateOrQuarantine(~disputed.ended().commandId(), unit, report, leaseSeconds) != null) {
             return;
         }
+        ReportedUseRecorder.onHandOver(transaction, unit, report);
         sessions.add(SessionStates.heir(heir));
         UnitState lease = transaction.unit(disputed.pool(), disputed.unit());
         LeaseUsage.Binding binding = new LeaseUsage.Binding(AccessLine.UNKNOWN, 1, false, 0, 0)
@@ -169,7 +170,7 @@ record AddressReclaimer(BatchTransaction transaction, AllocateHandler allocateHa
                 && transaction.subscribers().find(unit.pool(), former.holder()) == null) {
             return former.holder();
         }
-        String name = report.subscriber().isEmpty() ? "session:" + report.sessionId() : report.subscriber();
+        String name = name(report);
         Identity identity = Identity.of(name);
         for (int probe = 0; transaction.subscribers().find(unit.pool(), identity) != null; probe++) {
             identity = report.line().identity(name, report.bng(), probe);
@@ -177,7 +178,11 @@ record AddressReclaimer(BatchTransaction transaction, AllocateHandler allocateHa
         return identity;
     }
 
-    private static byte[] mac(SessionReport report) {
+    static String name(SessionReport report) {
+        return report.subscriber().isEmpty() ? "session:" + report.sessionId() : report.subscriber();
+    }
+
+    static byte[] mac(SessionReport report) {
         byte[] octets =
                 ByteBuffer.allocate(Long.BYTES).putLong(report.line().mac()).array();
         return report.line().mac() == 0 ? new byte[0] : Arrays.copyOfRange(octets, MAC_OFFSET, Long.BYTES);

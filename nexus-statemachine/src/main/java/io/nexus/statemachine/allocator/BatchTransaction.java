@@ -54,6 +54,7 @@ final class BatchTransaction implements AutoCloseable {
     private final List<UnitState> changedInOrder = new ArrayList<>();
     private final PoolUpdates pools;
     private final HistoryUpdates history;
+    private final HistoryNotes notes;
     private final SuspectAddresses suspects;
     private SuspectSelector suspectSelector = new SuspectSelector(this, true);
     private final List<DisputedUnit> disputed = new ArrayList<>();
@@ -85,7 +86,8 @@ final class BatchTransaction implements AutoCloseable {
         this.incarnation = incarnation;
         this.seq = seq;
         this.pools = new PoolUpdates(rows);
-        this.history = new HistoryUpdates(rows, clockMillis);
+        this.notes = new HistoryNotes(rows, clockMillis);
+        this.history = new HistoryUpdates(rows, notes, clockMillis);
     }
 
     /** Returns the state machine's clock, which is constant during a batch. */
@@ -176,6 +178,10 @@ final class BatchTransaction implements AutoCloseable {
     /** Returns the history rows that this batch adds or deletes. */
     HistoryUpdates history() {
         return history;
+    }
+
+    HistoryNotes notes() {
+        return notes;
     }
 
     /** Returns this batch's changes to pool, counter, cutoff and reservation rows. */
@@ -302,6 +308,11 @@ final class BatchTransaction implements AutoCloseable {
     }
 
     private void change(UnitState unitState, @Nullable UnitRow row) {
+        if (unitState.currentRow() instanceof FormerRow former
+                && former.suspicion() != null
+                && (row == null || row.suspicion() == null)) {
+            notes.suspicionEnded(unitState.pool(), unitState.unit(), former);
+        }
         unitState.pool().gatewayIds().changed(unitState.unit(), unitState.currentRow(), row);
         unitState.pool().widePrefixes().changed(unitState.unit(), unitState.currentRow(), row);
         if (unitState.pool().bngs().changed(unitState.unit(), unitState.currentRow(), row)) {
@@ -358,6 +369,7 @@ final class BatchTransaction implements AutoCloseable {
         }
         pools.addReservations(updates);
         updates.addAll(history.updates());
+        updates.addAll(notes.updates());
         return updates;
     }
 

@@ -27,7 +27,7 @@ final class HistorySweeper {
 
     private static final long MILLIS_PER_SECOND = 1_000;
     private static final byte[] START = RowKeys.allOf(RowKeys.HISTORY);
-    private static final byte[] RESERVATIONS = RowKeys.allOf(RowKeys.PAST_RESERVATION); // sorts after HISTORY
+    private static final byte[] KINDS = {RowKeys.HISTORY, RowKeys.PAST_RESERVATION, RowKeys.HISTORY_NOTE}; // ascending
 
     private final Map<Integer, Long> retentionSeconds = new ConcurrentHashMap<>(); // by instance
     private byte[] next = START;
@@ -49,12 +49,11 @@ final class HistorySweeper {
         }
         lastMillis = nowMillis;
         Slice slice = new Slice(nowMillis);
-        if (RowKeys.kind(next) == RowKeys.HISTORY) {
-            rows.scan(START, next, slice::visit);
-            next = RESERVATIONS;
-        }
-        if (slice.seen < ROWS_PER_SLICE) {
-            rows.scan(RESERVATIONS, next, slice::visit);
+        for (byte kind : KINDS) {
+            if (kind >= RowKeys.kind(next) && slice.seen < ROWS_PER_SLICE) {
+                byte[] all = RowKeys.allOf(kind);
+                rows.scan(all, kind == RowKeys.kind(next) ? next : all, slice::visit);
+            }
         }
         next = slice.seen < ROWS_PER_SLICE ? START : slice.last;
         pauseMillis = slice.found > ROWS_PER_SLICE / 2 ? SHORT_PAUSE_MILLIS : PAUSE_MILLIS;
@@ -74,6 +73,9 @@ final class HistorySweeper {
         }
 
         boolean visit(byte[] key, byte[] value) {
+            if (RowKeys.isPoolNote(key)) {
+                return true; // it has a bounded size, and names no subscriber
+            }
             int instance = RowKeys.instance(key);
             long age = nowMillis - RowKeys.endedAtMillis(key);
             if (age

@@ -39,6 +39,7 @@ final class HistoryUpdates {
             EnumSet.of(EndReason.RELEASED, EndReason.GATEWAY_RELEASED, EndReason.DECLINED);
 
     private final Rows rows;
+    private final HistoryNotes notes;
     private final long nowMillis;
     private final List<RowUpdate> updates = new ArrayList<>();
     private final Set<ByteBuffer> deleted = new HashSet<>(); // keys; never iterated
@@ -63,8 +64,9 @@ final class HistoryUpdates {
         }
     }
 
-    HistoryUpdates(Rows rows, long nowMillis) {
+    HistoryUpdates(Rows rows, HistoryNotes notes, long nowMillis) {
         this.rows = rows;
+        this.notes = notes;
         this.nowMillis = nowMillis;
     }
 
@@ -195,6 +197,7 @@ final class HistoryUpdates {
             if (pool.isInside(unit) && isBeyondRetention(pool, ended)) {
                 changed |= delete(RowKeys.history(pool.instance(), unit, ended))
                         || delete(RowKeys.pastReservation(pool.instance(), unit, ended));
+                changed |= notes.delete(pool, unit, ended);
             }
         }
         return changed ? Accepted.CHANGED : Accepted.UNCHANGED;

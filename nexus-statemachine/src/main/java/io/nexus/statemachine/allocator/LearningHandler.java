@@ -12,6 +12,7 @@ import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.rows.BngRow;
+import io.nexus.statemachine.rows.Doubt;
 import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.LearningRow.BngProgress;
 import io.nexus.statemachine.rows.LearningRow.Loss;
@@ -65,6 +66,9 @@ final class LearningHandler {
         LearningRow before = pool.lostWrites().row();
         if (command instanceof LearningCommand.Begin begin) {
             if (before.loss().endedMillis() == 0 || before.loss().id() != begin.loss()) {
+                transaction
+                        .notes()
+                        .doubt(pool, Doubt.Kind.LOST_WRITES, Math.min(now, begin.lostSinceMillis()), Doubt.OPEN);
                 begin(pool, begin.loss(), begin.waitMillis(), Math.max(begin.earlierLosses(), before.avoidedLosses()));
             } else if (isListening(pool) && begin.waitMillis() > before.loss().waitMillis()) {
                 begin(pool, begin.loss(), begin.waitMillis(), before.loss().earlier());
@@ -270,6 +274,9 @@ final class LearningHandler {
 
     private void set(PoolState pool, LearningRow row) {
         pool.lostWrites().set(row);
+        if (!isListening(pool)) {
+            transaction.notes().endDoubt(pool, Doubt.Kind.LOST_WRITES, now);
+        }
         transaction.pools().touch(pool);
     }
 

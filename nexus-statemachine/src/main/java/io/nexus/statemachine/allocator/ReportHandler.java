@@ -26,6 +26,7 @@ import io.nexus.statemachine.model.AddressConflict.Party;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.EndReason;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Heartbeat;
 import io.nexus.statemachine.model.LeaseMatch;
 import io.nexus.statemachine.model.LeaseUsage;
@@ -40,6 +41,7 @@ import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.LineKeys;
 import io.nexus.statemachine.rows.RecentRow;
 import io.nexus.statemachine.rows.Suspicion;
+import io.nexus.statemachine.rows.UnitRow;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -168,7 +170,7 @@ final class ReportHandler {
         }
         isPortShared = fitting > 1;
         isSessionOpen = candidates.containsValue(Reference.UNNAMED) && any(candidates.keySet(), this::listsSession);
-        candidates.forEach((unit, reference) -> apply(commandId, transaction.unit(pool, unit), reference));
+        candidates.forEach((unit, reference) -> applyAndRecord(commandId, transaction.unit(pool, unit), reference));
         if (report.is(Flag.STOP) && report.sessionKey() != 0 && !hasStopped) {
             context.deduplicator.remember(new RecentRow.Refused(stopKey, seconds(transaction.clockMillis())));
         }
@@ -250,6 +252,29 @@ final class ReportHandler {
                 ? rowForReport(lease, Reference.UNNAMED).usage().binding()
                 : null;
         return binding != null && matcher.singlesOut(binding.line(), Reference.UNNAMED, false);
+    }
+
+    /** Applies the report to a unit. If the packet names the address, the history then shows the session's use of it. */
+    private void applyAndRecord(long commandId, UnitState unitState, Reference reference) {
+        UnitRow before = unitState.currentRow();
+        int earlierMatches = matches.size();
+        apply(commandId, unitState, reference);
+        if (reference != Reference.NAMED
+                || report.requiredFeatureLevel() < FeatureLevel.LEVEL_3
+                || rules.isLate(hasStopped, beganAfterStop)
+                || pool.plan().isWithheld(unitState.unit())) {
+            return;
+        }
+        UnitState after = transaction.unit(pool, unitState.unit());
+        ReportedUseRecorder recorder = new ReportedUseRecorder(transaction, after, command, hasStopped);
+        if (matches.size() == earlierMatches || !conflicts.isEmpty()) {
+            recorder.record(null);
+        } else if (before instanceof AllocationRow lease
+                && (!after.isAllocated() || after.matchesGeneration(lease.generation()))) {
+            recorder.onOwnLease(lease);
+        } else {
+            recorder.record(after.row().holder());
+        }
     }
 
     private void apply(long commandId, UnitState unitState, Reference reference) {

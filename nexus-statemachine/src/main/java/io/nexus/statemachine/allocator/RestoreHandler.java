@@ -13,6 +13,7 @@ import io.nexus.statemachine.command.RestoreCommand.BeginRestore;
 import io.nexus.statemachine.command.RestoreCommand.RestoreRows;
 import io.nexus.statemachine.model.BlockLayout;
 import io.nexus.statemachine.model.Claimant;
+import io.nexus.statemachine.model.Expiry;
 import io.nexus.statemachine.model.Invariant;
 import io.nexus.statemachine.model.LeftOut;
 import io.nexus.statemachine.model.LeftOut.Why;
@@ -22,11 +23,14 @@ import io.nexus.statemachine.model.Restoration;
 import io.nexus.statemachine.model.Restoration.Stage;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.BlockRow;
+import io.nexus.statemachine.rows.Doubt;
 import io.nexus.statemachine.rows.FormerRow;
+import io.nexus.statemachine.rows.HistoryNoteRow;
 import io.nexus.statemachine.rows.ReservationRow;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.rows.UnitRow;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -150,6 +154,11 @@ final class RestoreHandler {
             return new Conflict(Why.UNUSABLE, "");
         }
         try {
+            if (Arrays.equals(row.key(), RowKeys.poolNote(pool.instance()))) {
+                List<Doubt> doubts = HistoryNoteRow.doubtsIn(value);
+                transaction.notes().restoreDoubts(pool, write ? doubts : List.of());
+                return null;
+            }
             long unit = RowKeys.unit(row.key());
             if (RowKeys.instance(row.key()) != pool.instance() || !pool.isInside(unit)) {
                 return new Conflict(Why.UNUSABLE, "");
@@ -157,6 +166,7 @@ final class RestoreHandler {
             return switch (RowKeys.kind(row.key())) {
                 case RowKeys.HISTORY, RowKeys.PAST_RESERVATION ->
                     restoreHistory(pool, unit, Entry.of(row.key(), value), write);
+                case RowKeys.HISTORY_NOTE -> restoreNote(pool, unit, HistoryNoteRow.decode(value), write);
                 case RowKeys.RESERVATION -> restoreReservation(pool, unit, ReservationRow.decode(value), write);
                 case RowKeys.BLOCK -> restoreBlock(pool, unit, BlockRow.decode(value), write);
                 default -> restoreUnit(pool, unit, UnitRow.decode(value), exact, write);
@@ -172,7 +182,22 @@ final class RestoreHandler {
                     ? units.restoreAllocation(pool, unit, allocation, exact)
                     : units.conflict(pool, unit, allocation, exact);
         }
-        return units.restoreFormer(pool, unit, (FormerRow) row, write);
+        Conflict conflict = units.restoreFormer(pool, unit, (FormerRow) row, write);
+        if (write && row.suspicion() != null && transaction.unit(pool, unit).suspicion() == null) {
+            transaction.notes().suspicionEnded(pool, unit, (FormerRow) row);
+        }
+        return conflict;
+    }
+
+    /** Notes may overlap, so the existing history contradicts none. */
+    private @Nullable Conflict restoreNote(PoolState pool, long unit, HistoryNoteRow note, boolean write) {
+        if (note.endMillis() > Expiry.MILLIS_MAX) {
+            return new Conflict(Why.UNUSABLE, "");
+        }
+        if (write) {
+            transaction.notes().add(pool, unit, note);
+        }
+        return null;
     }
 
     /** Restores a binding, unless the block has been bound or released in this cluster. A routing hint is never a conflict. */

@@ -86,7 +86,7 @@ final class SegmentState {
                 poolOf(key).gatewayIds().load(CutoffsRow.decode(value));
                 poolsWithCutoffs.add(RowKeys.instance(key));
             }
-            case RowKeys.HISTORY, RowKeys.PAST_RESERVATION, RowKeys.SEAT -> {} // no derived state
+            case RowKeys.HISTORY, RowKeys.HISTORY_NOTE, RowKeys.PAST_RESERVATION, RowKeys.SEAT -> {} // no derived state
             case RowKeys.RECENT -> recent.add(RowKeys.seq(key), RecentRow.decode(value));
             case RowKeys.BNG -> {
                 poolOf(key).bngTable().load(BngRow.decode(value));

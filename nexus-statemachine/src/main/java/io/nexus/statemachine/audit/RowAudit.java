@@ -10,6 +10,7 @@ import io.nexus.statemachine.rows.BlockSummaryRow;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.CountersRow;
 import io.nexus.statemachine.rows.ExpiryGuardRow;
+import io.nexus.statemachine.rows.HistoryNoteRow;
 import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.PoolRow;
 import io.nexus.statemachine.rows.RecentRow;
@@ -100,6 +101,7 @@ final class RowAudit {
             case RowKeys.LEARNING -> LearningRow.decode(value);
             case RowKeys.BNG -> BngRow.decode(value);
             case RowKeys.EXPIRY_GUARD -> ExpiryGuardRow.decode(value);
+            case RowKeys.HISTORY_NOTE -> HistoryNoteRow.decode(value);
             case RowKeys.HISTORY -> history.row(poolOf(key), key, value);
             case RowKeys.RESERVATION -> reservation(key, ReservationRow.decode(value));
             case RowKeys.PAST_RESERVATION -> {

@@ -15,7 +15,8 @@ final class LearningCommandCodec {
                     .vint31(begin.instance())
                     .u64(begin.loss())
                     .vint(begin.waitMillis())
-                    .vint31(begin.earlierLosses());
+                    .vint31(begin.earlierLosses())
+                    .vint(begin.lostSinceMillis());
         } else {
             writer.u8(END).vint31(command.instance()).bool(((LearningCommand.End) command).isComplete());
         }
@@ -23,7 +24,8 @@ final class LearningCommandCodec {
 
     static LearningCommand read(int type, ByteReader reader) {
         return type == BEGIN
-                ? new LearningCommand.Begin(reader.vint31(), reader.u64(), reader.vint(), reader.vint31())
+                ? new LearningCommand.Begin(
+                        reader.vint31(), reader.u64(), reader.vint(), reader.vint31(), reader.vint())
                 : new LearningCommand.End(reader.vint31(), reader.bool());
     }
 }

@@ -20,9 +20,17 @@ public sealed interface LearningCommand extends Command.Further {
      * @param loss identifies the restore, recovery or request; a duplicate can only prolong the wait
      * @param waitMillis how long all callers wait at least, even if RADIUS does not use the pool
      * @param earlierLosses the number of losses whose choices the pool was still avoiding when its backup was taken
+     * @param lostSinceMillis the log time up to which the history is complete; 0 if unknown, and at most now
      */
-    record Begin(int instance, long loss, long waitMillis, int earlierLosses) implements LearningCommand {
+    record Begin(int instance, long loss, long waitMillis, int earlierLosses, long lostSinceMillis)
+            implements LearningCommand {
+        /** Creates the command for a loss whose start is unknown. */
+        public Begin(int instance, long loss, long waitMillis, int earlierLosses) {
+            this(instance, loss, waitMillis, earlierLosses, 0);
+        }
+
         public Begin {
+            lostSinceMillis = Math.max(0, lostSinceMillis);
             if (waitMillis < 0 || waitMillis > ExpiryLimits.MILLIS_MAX || earlierLosses < 0) {
                 throw new IllegalArgumentException("The wait must be between 0 and 365 days");
             }

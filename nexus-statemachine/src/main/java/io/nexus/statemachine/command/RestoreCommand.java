@@ -49,6 +49,7 @@ public sealed interface RestoreCommand extends Command.Further {
         private static final int ALLOCATION_KEY_BYTES = 9;
         private static final byte ALLOCATION_KEY_KIND = 0x03;
         private static final byte BLOCK_KEY_KIND = 0x19;
+        private static final byte HISTORY_NOTE_KEY_KIND = 0x1D;
         private static final int ROW_VERSION_WITH_SESSIONS = 5;
         private static final int ROW_VERSION_WITH_DISPLACED = 7;
 
@@ -56,7 +57,7 @@ public sealed interface RestoreCommand extends Command.Further {
             rows = List.copyOf(rows);
         }
 
-        /** A replica of an earlier release cannot decode a block, or the later forms of a lease with RADIUS sessions. */
+        /** A replica of an earlier release cannot decode a block, a history note, or the later forms of a lease with RADIUS sessions. */
         @Override
         public int requiredFeatureLevel() {
             int version = 0;
@@ -64,6 +65,9 @@ public sealed interface RestoreCommand extends Command.Further {
             for (RowChange row : rows) {
                 byte[] key = row.key();
                 byte[] value = row.value();
+                if (key.length > 0 && key[0] == HISTORY_NOTE_KEY_KIND) {
+                    return FeatureLevel.LEVEL_3;
+                }
                 hasBlock |= key.length > 0 && key[0] == BLOCK_KEY_KIND;
                 boolean isAllocation = key.length == ALLOCATION_KEY_BYTES && key[0] == ALLOCATION_KEY_KIND;
                 if (isAllocation && value != null && value.length > 0) {

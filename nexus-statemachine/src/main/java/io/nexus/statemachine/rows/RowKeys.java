@@ -25,6 +25,7 @@ public final class RowKeys {
     public static final byte BLOCK = 0x19;
     public static final byte BLOCK_SUMMARY = 0x1B;
     public static final byte LEARNING = 0x1C;
+    public static final byte HISTORY_NOTE = 0x1D;
     /** Pool group bindings, see {@link SeatKeys}. */
     public static final byte SEAT = 0x13;
 
@@ -142,6 +143,22 @@ public final class RowKeys {
         return key;
     }
 
+    /** Returns the key of the history note about all units of a pool instance. */
+    public static byte[] poolNote(int instance) {
+        return ofInstance(HISTORY_NOTE, instance, INSTANCE_KEY_BYTES);
+    }
+
+    public static boolean isPoolNote(byte[] key) {
+        return key.length == INSTANCE_KEY_BYTES && key[0] == HISTORY_NOTE;
+    }
+
+    /** Returns the key of a history note about one unit. It has the layout of a HISTORY key. */
+    public static byte[] unitNote(int instance, long unit, long endedAtMillis) {
+        byte[] key = history(instance, unit, endedAtMillis);
+        key[0] = HISTORY_NOTE;
+        return key;
+    }
+
     /** Returns a copy of a HISTORY or PAST_RESERVATION key with a different end time. */
     public static byte[] endingAt(byte[] key, long endedAtMillis) {
         byte[] other = Arrays.copyOf(key, HISTORY_KEY_BYTES);
@@ -217,7 +234,8 @@ public final class RowKeys {
 
     /** Returns the end time in a HISTORY or PAST_RESERVATION key. */
     public static long endedAtMillis(byte[] key) {
-        if (key.length != HISTORY_KEY_BYTES || (key[0] != HISTORY && key[0] != PAST_RESERVATION)) {
+        if (key.length != HISTORY_KEY_BYTES
+                || (key[0] != HISTORY && key[0] != PAST_RESERVATION && key[0] != HISTORY_NOTE)) {
             throw new IllegalArgumentException("not the key of a history row");
         }
         return (getInt(key, LONG_KEY_BYTES) & 0xffff_ffffL) << 32 | (getInt(key, LONG_KEY_BYTES + 4) & 0xffff_ffffL);
@@ -236,6 +254,7 @@ public final class RowKeys {
         byte kind = kind(key);
         boolean hasUnit = isAllocation(key)
                 || kind == HISTORY
+                || kind == HISTORY_NOTE
                 || kind == RESERVATION
                 || kind == PAST_RESERVATION
                 || kind == BLOCK;

@@ -226,7 +226,7 @@ public final class PoolRestorer {
      * Restores one batch of a pool's rows.
      *
      * @param first the number of the pool's rows that precede this batch
-     * @param rows ALLOCATION, RESERVATION, BLOCK, HISTORY and PAST_RESERVATION rows
+     * @param rows ALLOCATION, RESERVATION, BLOCK, HISTORY, HISTORY_NOTE and PAST_RESERVATION rows
      */
     public CompletableFuture<RowsResult> restoreRows(
             PoolMapping mapping, long first, List<RowChange> rows, Restoration.Stage nextStage, CallContext context) {
@@ -258,6 +258,10 @@ public final class PoolRestorer {
         }
 
         void add(RowChange row) {
+            if (RowKeys.isPoolNote(row.key())) {
+                translated.add(new RowChange(RowKeys.poolNote(target.instance()), row.value()));
+                return;
+            }
             byte kind = RowKeys.kind(row.key());
             Prefix prefix = AddressPlan.prefix(source.spec(), RowKeys.unit(row.key()));
             if (kind == RowKeys.BLOCK) {
@@ -277,6 +281,8 @@ public final class PoolRestorer {
                 case RowKeys.RESERVATION -> RowKeys.reservation(target.instance(), unit.getAsLong());
                 case RowKeys.HISTORY ->
                     RowKeys.history(target.instance(), unit.getAsLong(), RowKeys.endedAtMillis(row.key()));
+                case RowKeys.HISTORY_NOTE ->
+                    RowKeys.unitNote(target.instance(), unit.getAsLong(), RowKeys.endedAtMillis(row.key()));
                 case RowKeys.PAST_RESERVATION ->
                     RowKeys.pastReservation(target.instance(), unit.getAsLong(), RowKeys.endedAtMillis(row.key()));
                 default ->
@@ -304,8 +310,8 @@ public final class PoolRestorer {
 
         void addSkipped(LeftOut skipped) {
             RowChange row = translated.get(skipped.row());
-            String prefix = plan.prefix(RowKeys.unit(row.key())).toString();
-            conflicts.add(new Conflict(prefix, subscriber(row), skipReason(skipped)));
+            Prefix prefix = RowKeys.isPoolNote(row.key()) ? target.spec().cidr() : plan.prefix(RowKeys.unit(row.key()));
+            conflicts.add(new Conflict(prefix.toString(), subscriber(row), skipReason(skipped)));
         }
 
         private static String skipReason(LeftOut skipped) {
@@ -329,6 +335,7 @@ public final class PoolRestorer {
                 return switch (RowKeys.kind(row.key())) {
                     case RowKeys.ALLOCATION -> UnitRow.decode(value).holder().subscriber();
                     case RowKeys.HISTORY -> HistoryRow.decode(value).holder().subscriber();
+                    case RowKeys.HISTORY_NOTE -> "";
                     default -> ReservationRow.decode(value).claimant().toString();
                 };
             } catch (RuntimeException e) {

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param fromMillis the start of the period
  * @param toMillis the end of the period; 0 if it has not ended
  * @param reason the cause of the end; null if the period has not ended
+ * @param isReported only accounting shows this use; the session had no lease at the time
  */
 @SuppressWarnings("ArrayRecordComponent") // only tests compare entries, and they compare mac by content
 public record HistoryEntry(
@@ -26,4 +27,5 @@ public record HistoryEntry(
         AllocType type,
         long fromMillis,
         long toMillis,
-        @Nullable EndReason reason) {}
+        @Nullable EndReason reason,
+        boolean isReported) {}

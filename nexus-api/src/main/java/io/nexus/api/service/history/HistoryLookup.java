@@ -134,6 +134,7 @@ public final class HistoryLookup {
                 asOf.stream()
                         .filter(position -> segments.contains(position.segment()))
                         .toList(),
-                rows.knownFromMillis());
+                rows.knownFromMillis(),
+                rows.warnings());
     }
 }

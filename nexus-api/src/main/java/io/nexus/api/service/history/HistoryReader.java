@@ -7,11 +7,16 @@ import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.EndReason;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.Restoration;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.CutoffsRow;
+import io.nexus.statemachine.rows.Doubt;
+import io.nexus.statemachine.rows.FormerRow;
+import io.nexus.statemachine.rows.HistoryNoteRow;
 import io.nexus.statemachine.rows.HistoryRow;
 import io.nexus.statemachine.rows.PoolRow;
 import io.nexus.statemachine.rows.ReservationRow;
+import io.nexus.statemachine.rows.RestorationRow;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.rows.UnitRow;
 import io.nexus.statemachine.storage.NodeStore;
@@ -27,10 +32,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the holders and reservations of an address from this node's store. It combines the history rows, which are in
- * chronological order for each unit, with the current allocation and reservation. Thread-safe; blocks on disk.
+ * chronological order for each unit, with the current allocation and reservation, and with the
+ * {@linkplain HistoryNoteRow notes}. Thread-safe; blocks on disk.
  */
 public final class HistoryReader {
-    /** The maximum number of history entries in a result. The same limit applies to reservation periods. */
+    /** The maximum number of history entries in a result. The same limit applies to reservations and warnings. */
     private static final int ENTRIES_MAX = 10_000;
 
     private static final Comparator<HistoryEntry> ENTRY_ORDER =
@@ -50,7 +56,7 @@ public final class HistoryReader {
      *
      * @param entries the holders, in chronological order
      * @param reservations in chronological order
-     * @param truncated whether either list had more than {@value #ENTRIES_MAX} elements
+     * @param truncated whether a list had more than {@value #ENTRIES_MAX} elements
      * @param segments the segments that were read
      * @param knownFromMillis entries that ended earlier are no longer retained; 0 if there is no such limit
      */
@@ -59,7 +65,8 @@ public final class HistoryReader {
             List<ReservationPeriod> reservations,
             boolean truncated,
             Set<Integer> segments,
-            long knownFromMillis) {}
+            long knownFromMillis,
+            List<HistoryWarning> warnings) {}
 
     /**
      * Returns every holder and reservation of the address during the time range, across all pools that contained it.
@@ -72,6 +79,7 @@ public final class HistoryReader {
     public StoredHistory read(List<PoolEntry> pools, Prefix address, long fromMillis, long toMillis) {
         List<HistoryEntry> found = new ArrayList<>();
         List<ReservationPeriod> reservations = new ArrayList<>();
+        List<HistoryWarning> warnings = new ArrayList<>();
         Set<Integer> segments = new TreeSet<>();
         long knownFromMillis = 0;
         PoolEntry poolWithSmallerUnits = null;
@@ -90,6 +98,7 @@ public final class HistoryReader {
                 if (rows != null) {
                     range.collectEntries(rows, found);
                     range.collectReservations(rows, reservations);
+                    range.collectNotes(rows, found, warnings);
                 }
             }
         }
@@ -98,8 +107,10 @@ public final class HistoryReader {
         }
         found.sort(ENTRY_ORDER);
         reservations.sort(RESERVATION_ORDER);
-        boolean truncated = found.size() > ENTRIES_MAX || reservations.size() > ENTRIES_MAX;
-        return new StoredHistory(truncate(found), truncate(reservations), truncated, segments, knownFromMillis);
+        boolean truncated =
+                found.size() > ENTRIES_MAX || reservations.size() > ENTRIES_MAX || warnings.size() > ENTRIES_MAX;
+        return new StoredHistory(
+                truncate(found), truncate(reservations), truncated, segments, knownFromMillis, truncate(warnings));
     }
 
     private static <T> List<T> truncate(List<T> all) {
@@ -125,7 +136,8 @@ public final class HistoryReader {
             byte[] startKey = RowKeys.history(pool.instance(), unit, Math.max(0, fromMillis + 1));
             int sizeLimit = out.size() + ENTRIES_MAX;
             rows.scan(RowKeys.ofUnit(startKey), startKey, (key, value) -> {
-                HistoryEntry entry = endedEntry(pool, unit, RowKeys.endedAtMillis(key), HistoryRow.decode(value));
+                HistoryEntry entry =
+                        entry(pool, unit, RowKeys.endedAtMillis(key), HistoryRow.decode(value), false, true);
                 boolean isInRange = entry.fromMillis() < toMillis;
                 if (isInRange) {
                     out.add(entry);
@@ -138,6 +150,52 @@ public final class HistoryReader {
             if (current != null && current.fromMillis() < toMillis && !endedBeforeRange) {
                 out.add(current);
             }
+        }
+
+        /** Adds the sessions without a lease, and the warnings. Notes overlap, so any later one may reach into the range. */
+        void collectNotes(StoreSnapshot rows, List<HistoryEntry> entries, List<HistoryWarning> warnings) {
+            List<Doubt> doubts = currentDoubts(rows);
+            byte[] startKey = RowKeys.unitNote(pool.instance(), unit, Math.max(0, fromMillis + 1));
+            rows.scan(RowKeys.ofUnit(startKey), startKey, (key, value) -> {
+                HistoryNoteRow note = HistoryNoteRow.decode(value);
+                HistoryNoteRow.Session session = note.session();
+                boolean lasts = session != null
+                        && session.isOpen()
+                        && session.toMillis() > rows.position().clockMillis();
+                if (session != null && session.fromMillis() < toMillis && (lasts || session.toMillis() > fromMillis)) {
+                    entries.add(entry(pool, unit, session.toMillis(), session.entry(), true, !lasts));
+                }
+                note.doubts().stream()
+                        .filter(doubt -> !lasts || doubt.kind() != Doubt.Kind.SUSPECT)
+                        .forEach(doubts::add);
+                return entries.size() <= 2 * ENTRIES_MAX;
+            });
+            Doubt.merge(doubts).stream()
+                    .filter(doubt -> doubt.overlaps(fromMillis, toMillis))
+                    .forEach(
+                            doubt -> warnings.add(new HistoryWarning(pool.spec().id(), doubt)));
+        }
+
+        /** Returns the doubts about the whole pool, and the one about an address that is still suspect. */
+        private List<Doubt> currentDoubts(StoreSnapshot rows) {
+            List<Doubt> doubts = new ArrayList<>(HistoryNoteRow.doubtsIn(rows.get(RowKeys.poolNote(pool.instance()))));
+            byte[] restoration = rows.get(RowKeys.restoration(pool.instance()));
+            if (restoration != null
+                    && RestorationRow.decode(restoration).restoration().stage() != Restoration.Stage.COMPLETE) {
+                // The backup has no entries from after the lost period, so an abandoned restore does not warn for ever.
+                long end = doubts.stream()
+                        .filter(doubt -> doubt.kind() == Doubt.Kind.LOST_WRITES)
+                        .mapToLong(Doubt::toMillis)
+                        .max()
+                        .orElse(Doubt.OPEN);
+                doubts.add(new Doubt(Doubt.Kind.RESTORING, 0, end));
+            }
+            byte[] current = rows.get(RowKeys.allocation(pool.instance(), unit));
+            if (current != null && UnitRow.decode(current) instanceof FormerRow former && former.suspicion() != null) {
+                long end = former.freeAtMillis() > rows.position().clockMillis() ? Doubt.OPEN : former.freeAtMillis();
+                doubts.add(new Doubt(Doubt.Kind.SUSPECT, former.endedAtMillis(), end));
+            }
+            return doubts;
         }
 
         void collectReservations(StoreSnapshot rows, List<ReservationPeriod> out) {
@@ -166,7 +224,8 @@ public final class HistoryReader {
         }
     }
 
-    private static HistoryEntry endedEntry(PoolEntry pool, long unit, long endedAtMillis, HistoryRow row) {
+    private static HistoryEntry entry(
+            PoolEntry pool, long unit, long endedAtMillis, HistoryRow row, boolean isReported, boolean hasEnded) {
         return new HistoryEntry(
                 pool.spec().id(),
                 pool.spec().space(),
@@ -176,8 +235,9 @@ public final class HistoryReader {
                 row.attachment(),
                 row.type(),
                 endedAtMillis - row.heldMillis(),
-                endedAtMillis,
-                row.reason());
+                hasEnded ? endedAtMillis : 0,
+                hasEnded ? row.reason() : null,
+                isReported);
     }
 
     /**
@@ -201,6 +261,7 @@ public final class HistoryReader {
                 row.type(),
                 row.attachedAtMillis(),
                 end == null ? 0 : end.clockMillis(),
-                end == null ? null : EndReason.GATEWAY_RELEASED);
+                end == null ? null : EndReason.GATEWAY_RELEASED,
+                false);
     }
 }

@@ -16,4 +16,5 @@ public record HistoryResult(
         List<ReservationPeriod> reservations,
         boolean truncated,
         List<ReadPosition> asOf,
-        long knownFromMillis) {}
+        long knownFromMillis,
+        List<HistoryWarning> warnings) {}

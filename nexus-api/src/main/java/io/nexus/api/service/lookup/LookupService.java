@@ -14,6 +14,7 @@ import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.directory.IspPools;
 import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.history.HistoryEntry;
+import io.nexus.api.service.history.HistoryWarning;
 import io.nexus.api.service.history.ReservationPeriod;
 import io.nexus.api.service.history.UnitReader;
 import io.nexus.api.service.history.UnitView;
@@ -166,7 +167,8 @@ public final class LookupService {
             boolean truncated,
             List<ReadPosition> asOf,
             String answeredBy,
-            long knownFromMillis) {}
+            long knownFromMillis,
+            List<HistoryWarning> warnings) {}
 
     /**
      * Finds the holders and reservations of an address during a time range. Fails with OWNER_UNREACHABLE if the local
@@ -182,7 +184,8 @@ public final class LookupService {
                         result.truncated(),
                         result.asOf(),
                         selfId,
-                        result.knownFromMillis()));
+                        result.knownFromMillis(),
+                        result.warnings()));
     }
 
     /**

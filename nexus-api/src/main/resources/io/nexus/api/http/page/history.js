@@ -6,7 +6,7 @@ import { el } from "./dom.js";
 import { downloadButton } from "./download.js";
 import { span } from "./format.js";
 import { get, Refused } from "./source.js";
-import { addressOf, timeline, zonedTime } from "./timeline.js";
+import { addressOf, historyWarnings, timeline, zonedTime } from "./timeline.js";
 import { bngLink, command, facts, failure, findLink, heading, link, note, operand, poolLink, section, viewForm } from "./ui.js";
 
 /** @typedef {import("./timeline.js").Tenure} Tenure */
@@ -19,6 +19,7 @@ import { bngLink, command, facts, failure, findLink, heading, link, note, operan
  * @property {string} [zone]
  * @property {string} [at]
  * @property {string[]} [time_warnings]
+ * @property {{message: string}[]} [warnings]
  * @property {Tenure[]} tenures
  * @property {{reserved_for: string, reserved_from?: string, reserved_to?: string}[]} reservations
  * @property {boolean} truncated
@@ -111,6 +112,7 @@ async function answer(question, context) {
   const around = await get(`api/v1/history/${encodeURIComponent(found.ip)}?${query({ ...range, space })}`).catch(() => null);
   return [
     verdict(found, instant),
+    historyWarnings(found),
     elsewhere,
     [...found.time_warnings ?? [], ...closeChanges(found, around, instant)].map((text) => el("p", { class: "warn" }, text)),
     staleness(found),
@@ -124,11 +126,12 @@ async function answer(question, context) {
  * @param {History} found
  * @param {number} instant
  */
-function verdict({ ip, zone, tenures, reservations, known_from: knownFrom }, instant) {
+function verdict({ ip, zone, tenures, reservations, warnings, known_from: knownFrom }, instant) {
   const subscribers = [...new Set(tenures.map((tenure) => tenure.subscriber_id))];
+  const verb = warnings?.length ? "may have had" : "had";
   const isExpired = knownFrom !== undefined && instant < Date.parse(knownFrom);
   return [
-    el("h3", { class: "verdict" }, subscribers.length > 0 ? [subscribers.map((id, i) => [i > 0 && " and ", findLink(id)]), ` had ${ip}`]
+    el("h3", { class: "verdict" }, subscribers.length > 0 ? [subscribers.map((id, i) => [i > 0 && " and ", findLink(id)]), ` ${verb} ${ip}`]
       : isExpired ? `The holder of ${ip} is no longer known` : `Nexus has no record of a holder of ${ip}`),
     el("p", {}, "at ", zonedTime(instant, "UTC"), zone && zone !== "UTC" && [", which is ", zonedTime(instant, zone), zone.includes("/") && ` in ${zone}`], "."),
     isExpired && subscribers.length === 0 && el("p", { class: "warn" },
@@ -197,6 +200,7 @@ function details(tenure, zone) {
     ["From", zonedTime(tenure.from, zone)],
     ["To", tenure.to ? zonedTime(tenure.to, zone) : "still allocated"],
     ["Allocation", addressOf(tenure)],
+    ["Evidence", tenure.reported && "Accounting alone; the session had no lease"],
     ["Pool", poolLink(tenure.pool_id)],
     ["BNG", tenure.gateway_id && bngLink(tenure.gateway_id)],
     ["Circuit", tenure.circuit_id],
@@ -215,6 +219,7 @@ function holders(listed, { ip, zone, at }, question, range) {
   const { space } = question;
   return el("section", {},
     el("h3", {}, at ? `Holders within ${span(AROUND_MILLIS / 1000)} of this time` : `Holders of ${ip}`),
+    historyWarnings(listed),
     timeline(listed.tenures, { zone, at, ...range }),
     listed.truncated && el("p", { class: "warn" }, "The node returns only the first 10,000 entries. Query a shorter period with --from and --to."),
     note([listed.known_from && ["The history is retained from ", zonedTime(listed.known_from, zone), ". "],

@@ -1,6 +1,7 @@
 // Shows the state of an address in one address space, and its latest holders.
 
 import { el } from "./dom.js";
+import { historyWarnings } from "./timeline.js";
 import { getIfExists, unitCards } from "./unitcard.js";
 import { bngLink, failure, findLink, link, note, table, time } from "./ui.js";
 
@@ -32,6 +33,7 @@ export async function addressResult(ip, { space, leases }, context) {
       units.length + leases.length === 0 && el("p", {}, "No pool contains this address."),
       unitCards(leases, units, context),
       past && latestTenures(past.tenures, { view: "history", ip, space: space === "default" ? "" : space }),
+      past && historyWarnings(past),
     ];
   } catch (problem) {
     return [unitCards(leases, [], context), failure(problem)];

@@ -19,9 +19,11 @@ import { bngLink, findLink, note, table } from "./ui.js";
  * @property {string} from
  * @property {string} [to]
  * @property {string} [reason]
+ * @property {boolean} [reported] only accounting shows this use
  */
 
 const ROWS_MAX = 100;
+const WARNINGS_MAX = 5;
 
 /** @type {Map<string, Intl.DateTimeFormat>} */
 const formats = new Map();
@@ -58,6 +60,18 @@ export function zonedTime(when, zone = "UTC") {
   const shift = (offset.startsWith("-") ? -1000 : 1000) * (hours * 3600 + minutes * 60 + seconds);
   const local = new Date(date.getTime() + shift).toISOString().replace("T", " ").replace(/\.\d+Z$/, "");
   return el("time", { datetime: date.toISOString(), title: date.toISOString() }, `${local} ${offset || "UTC"}`);
+}
+
+/**
+ * Shows the periods for which the history may be wrong.
+ *
+ * @param {{warnings?: {message: string}[]}} history
+ */
+export function historyWarnings({ warnings = [] }) {
+  return [
+    warnings.slice(0, WARNINGS_MAX).map(({ message }) => el("p", { class: "warn" }, message)),
+    warnings.length > WARNINGS_MAX && note(`These are ${WARNINGS_MAX} of ${whole(warnings.length)} warnings; the CSV file has all.`),
+  ];
 }
 
 /** @param {Tenure} tenure */
@@ -103,7 +117,7 @@ export function timeline(tenures, { zone, at, from, to }) {
     note(["The bars run from ", zonedTime(left, zone), " to ", zonedTime(right, zone), ". ", at && "The line marks the time. ",
       rows.length < tenures.length && `The table shows the ${at ? "nearest" : "latest"} ${ROWS_MAX} of ${whole(tenures.length)} entries; the CSV file has all.`]),
     table(rows, [
-      ["Subscriber", (tenure) => findLink(tenure.subscriber_id)],
+      ["Subscriber", (tenure) => [findLink(tenure.subscriber_id), tenure.reported && " (no lease)"]],
       ["Timeline", bar, "period"],
       ["From", (tenure) => zonedTime(tenure.from, zone)],
       ["To", (tenure) => (tenure.to ? zonedTime(tenure.to, zone) : "still allocated")],

@@ -109,8 +109,7 @@ public final class WhoHadCommand implements Callable<Integer> {
                     + ". Check the sender's clock.");
         }
         if (reservationsCsv || csv) {
-            HistoryTable rows = reservationsCsv ? HistoryTable.reservations(response) : HistoryTable.holders(response);
-            rows.lines().forEach(server::printExact);
+            HistoryTable.csv(response, reservationsCsv).lines().forEach(server::printExact);
             notes(response, predatesHistory).forEach(server.err()::println);
             server.err().flush();
         } else if (server.json()) {
@@ -119,7 +118,8 @@ public final class WhoHadCommand implements Callable<Integer> {
             print(response, predatesHistory);
         }
         int found = reservationsCsv ? response.getReservationsCount() : response.getTenuresCount();
-        return found == 0 && !predatesHistory ? ExitCode.NOT_FOUND.code() : ExitCode.OK.code();
+        boolean isConclusive = !predatesHistory && response.getWarningsCount() == 0;
+        return found == 0 && isConclusive ? ExitCode.NOT_FOUND.code() : ExitCode.OK.code();
     }
 
     /** Parses a time, and prints the doubts about it as warnings. */
@@ -153,10 +153,15 @@ public final class WhoHadCommand implements Callable<Integer> {
     }
 
     /**
-     * Returns the caveats that a reader needs before acting on the result: staleness, truncation and expired history.
+     * Returns the caveats that a reader needs before acting on the result: doubts, staleness, truncation and expired history.
      */
     private List<String> notes(WhoHadResponse response, boolean predatesHistory) {
         List<String> notes = new ArrayList<>();
+        response.getWarningsList().forEach(warning -> notes.add("Warning: " + warning.getMessage()));
+        response.getTenuresList().stream()
+                .filter(Tenure::getReported)
+                .forEach(entry -> notes.add("The entry from " + time(entry.getFromMs())
+                        + " rests on accounting alone: its session had no lease."));
         notes.add(Texts.freshness(server.names().of(response.getAnsweredBy()), response.getAsOfList()));
         if (response.getTruncated()) {
             notes.add("The result is truncated. Query a shorter period.");

@@ -112,7 +112,7 @@ public final class HistoryRoutes {
             WhoHadResponse history = HistoryMapper.response(found);
             exchange.asOf(found.asOf());
             if (csv) {
-                HistoryTable table = reservations ? HistoryTable.reservations(history) : HistoryTable.holders(history);
+                HistoryTable table = HistoryTable.csv(history, reservations);
                 exchange.header("X-Nexus-Truncated", Boolean.toString(history.getTruncated()));
                 exchange.text(
                         200, AllocationCsv.CONTENT_TYPE, table.lines().collect(Collectors.joining("\r\n", "", "\r\n")));
@@ -176,7 +176,14 @@ public final class HistoryRoutes {
 
     private static ObjectNode json(WhoHadResponse history) {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
-        addRows(json.putArray("tenures"), HistoryTable.holders(history));
+        ArrayNode entries = json.putArray("tenures");
+        addRows(entries, HistoryTable.holders(history));
+        for (int i = 0; i < entries.size(); i++) {
+            if (history.getTenures(i).getReported()) {
+                ((ObjectNode) entries.get(i)).put("reported", true);
+            }
+        }
+        addRows(json.putArray("warnings"), HistoryTable.warnings(history));
         addRows(json.putArray("reservations"), HistoryTable.reservations(history));
         ArrayNode asOf = json.putArray("as_of");
         history.getAsOfList().forEach(row -> asOf.add(ProtoJson.of(row)));
