@@ -398,6 +398,21 @@ tests:
               summary: Two sessions use one address of pool homes.
               runbook_url: docs/operations/runbook.md#nexusaddressconflict
 
+  - name: NexusPoolLearning
+    interval: 1m
+    input_series:
+      - series: nexus_pool_learning_end_timestamp_seconds{job="nexus", instance="n1", pool="homes"}
+        values: 600x9 stale
+    alert_rule_test:
+      - {alertname: NexusPoolLearning, eval_time: 12m, exp_alerts: []}
+      - alertname: NexusPoolLearning
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {job: nexus, pool: homes, severity: critical}
+            exp_annotations:
+              summary: Pool homes may have lost writes, and refuses new sessions until about 1970-01-01 00:10:00 +0000 UTC.
+              runbook_url: docs/operations/runbook.md#nexuspoollearning
+
   - name: NexusBngSilent
     interval: 1m
     input_series:

@@ -126,6 +126,15 @@ groups:
           summary: A recovered segment of {{ $labels.job }} still blocks new allocations.
           runbook_url: docs/operations/runbook.md#nexusrecoveryunsettled
 
+      - alert: NexusPoolLearning
+        expr: max by (job, pool) (nexus_pool_learning_end_timestamp_seconds) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: Pool {{ $labels.pool }} may have lost writes, and refuses new sessions until about {{ $value | humanizeTimestamp }}.
+          runbook_url: docs/operations/runbook.md#nexuspoollearning
+
       # NexusNoLeader covers a segment that is stale on every node.
       - alert: NexusReplicaStale
         expr: |

@@ -94,6 +94,7 @@ public final class AccessRules {
                 "POST /api/v1/groups",
                 "PUT /api/v1/groups/{id}",
                 "DELETE /api/v1/groups/{id}");
+        add(rules, needs(ADMINISTER).andAudited(), "nexus.v1.PoolService/RepairPool", "POST /api/v1/pools/{id}/repair");
 
         // Blocks
         add(rules, needs(READ).scoped(), "nexus.v1.BlockService/ListBlocks", "GET /api/v1/blocks");

@@ -26,6 +26,8 @@ public record Warning(Kind kind, String nodeId, String message) {
         LEASE_CLOCK_LAG,
         UPGRADE_NOT_FINALIZED,
         RECOVERY_INCOMPLETE,
+        /** A pool refuses new sessions until it knows which addresses lost writes have assigned. */
+        POOL_LEARNING,
         VERIFICATION_FAILED,
         RECORDS_CORRUPT,
         CERTIFICATE_EXPIRY,

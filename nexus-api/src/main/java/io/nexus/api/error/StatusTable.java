@@ -181,7 +181,9 @@ public final class StatusTable {
                 unavailable(reason, 503, "use another node; resume a watch there with its last resume token");
             case SEGMENT_RECOVERING ->
                 unavailable(
-                        reason, 503, "retry after the given delay; a segment recovery or pool restore is in progress");
+                        reason,
+                        503,
+                        "retry after the given delay; a recovery or restore is in progress, or the pool is learning after one");
             case UNIMPLEMENTED ->
                 nonRetryable(reason, Status.Code.UNIMPLEMENTED, 501, "use the alternative named in the message");
             case INVARIANT_BROKEN ->

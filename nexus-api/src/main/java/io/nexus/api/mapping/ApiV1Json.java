@@ -7,6 +7,7 @@ import io.nexus.api.service.AllocationView;
 import io.nexus.api.service.directory.PoolForecast;
 import io.nexus.api.service.pool.PoolService.PoolView;
 import io.nexus.api.service.pool.ShrinkLeaseTracker;
+import io.nexus.api.v1.Learning;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.PoolEntry;
@@ -47,6 +48,7 @@ public final class ApiV1Json {
             "threshold_crossed",
             "state",
             "shrinking",
+            "learning",
             "forecast",
             "as_of");
 
@@ -139,6 +141,9 @@ public final class ApiV1Json {
         if (view.entry().spec().extent().shrinksTo() != null) {
             json.set("shrinking", shrinking(view));
         }
+        if (view.learning() != null) {
+            json.set("learning", learning(view.learning()));
+        }
         BlockSummaryRow blocks = view.usage().blocks();
         if (view.entry().spec().options().blockLength() != 0) {
             json.put("bound_blocks", blocks.boundBlocks()).put("outside_blocks", blocks.outsideLeases());
@@ -156,6 +161,14 @@ public final class ApiV1Json {
                 .put("threshold_crossed", view.usage().crossedThreshold())
                 .put("state", view.state())
                 .set("forecast", forecast(view.forecast()));
+    }
+
+    private static ObjectNode learning(Learning learning) {
+        ObjectNode json = ProtoJson.of(learning);
+        json.remove("expected_end");
+        return learning.getExpectedEnd() == 0
+                ? json
+                : json.put("expected_end", time(learning.getExpectedEnd() * 1_000));
     }
 
     private static ObjectNode shrinking(PoolView view) {

@@ -83,6 +83,9 @@ public final class PoolMapper {
         if (view.entry().spec().extent().shrinksTo() != null) {
             pool.setShrinking(shrinking(view));
         }
+        if (view.learning() != null) {
+            pool.setLearning(view.learning());
+        }
         String leader = view.leader();
         return (leader == null ? pool : pool.setOwner(leader)).build();
     }

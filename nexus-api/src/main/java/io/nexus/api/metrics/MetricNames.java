@@ -36,6 +36,7 @@ public final class MetricNames {
     public static final String POOL_THRESHOLD = "nexus_pool_threshold";
     public static final String POOL_CROSSINGS = "nexus_pool_threshold_crossings_total";
     public static final String POOL_BOUND_BLOCKS = "nexus_pool_bound_blocks";
+    public static final String POOL_LEARNING_END = "nexus_pool_learning_end_timestamp_seconds";
     public static final String POOL_OUTSIDE_BLOCKS = "nexus_pool_leases_outside_blocks";
     public static final String POOL_FULL = "nexus_pool_full_seconds";
     public static final String BNGS = "nexus_bngs";
@@ -146,6 +147,10 @@ public final class MetricNames {
             gauge(POOL_THRESHOLD, "Highest utilization threshold crossed, 0 to 1; 0 if none", "pool"),
             counter(POOL_CROSSINGS, "Utilization threshold crossings seen by this node", "pool", "direction"),
             gauge(POOL_BOUND_BLOCKS, "Blocks bound to BNGs", "pool"),
+            gauge(
+                    POOL_LEARNING_END,
+                    "When a pool that is learning after lost writes expects to resume; absent for other pools",
+                    "pool"),
             gauge(POOL_OUTSIDE_BLOCKS, "Leases outside their BNG's blocks, which need host routes", "pool"),
             gauge(POOL_FULL, "Projected time to exhaustion, for the 100 pools that fill first", "pool"),
             counter(

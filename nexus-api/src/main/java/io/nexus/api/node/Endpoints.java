@@ -10,6 +10,7 @@ import io.nexus.api.admin.verify.Verifications;
 import io.nexus.api.cluster.bootstrap.JoinAuthorizer;
 import io.nexus.api.cluster.bootstrap.NamespaceCheck;
 import io.nexus.api.cluster.bootstrap.PeerAuthorizer;
+import io.nexus.api.common.Warning;
 import io.nexus.api.common.concurrent.ShutdownSequence;
 import io.nexus.api.peer.tls.PeerTls;
 import io.nexus.api.service.Readiness;
@@ -144,7 +145,7 @@ final class Endpoints implements AutoCloseable {
                 join, deadlines, new JoinAuthorizer(tls, PeerAuthorizer.PORT), new AccessInterceptor(access));
     }
 
-    List<String> warnings() {
+    List<Warning> warnings() {
         return services.warnings();
     }
 

@@ -282,7 +282,7 @@ public final class NexusNode implements AutoCloseable {
         }
         Endpoints servers = endpoints;
         if (servers != null) {
-            servers.warnings().forEach(text -> all.add(Kind.BNG_REPORTS.of(text)));
+            all.addAll(servers.warnings());
         }
         RadiusSubsystem subsystem = radius;
         if (subsystem != null) {

@@ -11,6 +11,7 @@ import io.nexus.api.admin.diagnostics.PeerProber;
 import io.nexus.api.admin.diagnostics.RadiusSettingsProbe;
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.cluster.bootstrap.FeatureLevelProbe;
+import io.nexus.api.common.Warning;
 import io.nexus.api.common.concurrent.ShutdownSequence;
 import io.nexus.api.config.RadiusConfig;
 import io.nexus.api.peer.PeerDialer;
@@ -48,6 +49,7 @@ import io.nexus.api.service.pool.BlockMetrics;
 import io.nexus.api.service.pool.BlockService;
 import io.nexus.api.service.pool.CatalogueServices;
 import io.nexus.api.service.pool.IspService;
+import io.nexus.api.service.pool.LearningStatus;
 import io.nexus.api.service.pool.PoolGroupService;
 import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.service.pool.PoolShrinking;
@@ -185,7 +187,8 @@ final class Services implements AutoCloseable {
                 freshness,
                 singleReplicaPools,
                 gate.lookups(),
-                new BlockService(router, freshness, clock, keyspaceThreads));
+                new BlockService(router, freshness, clock, keyspaceThreads),
+                clock);
         sessionCloser = newSessionCloser();
         shrinkMonitor = newShrinkMonitor();
         catalogue = new CatalogueServices(
@@ -366,6 +369,7 @@ final class Services implements AutoCloseable {
     private void registerMetrics() {
         ClusterGauges.register(base.meters(), cluster, base.pools(), base.store());
         CapacityGauge.register(base.meters(), base.pools(), catalogueDirectory);
+        LearningStatus.register(base.meters(), base.pools(), clock);
         BlockMetrics.register(base.meters(), base.pools());
         UtilizationAlerts utilizationAlerts = new UtilizationAlerts(base.meters(), gate.groups(), self);
         utilizationAlerts.register(base.pools());
@@ -375,8 +379,11 @@ final class Services implements AutoCloseable {
         });
     }
 
-    List<String> warnings() {
-        return bngMonitor.warnings();
+    List<Warning> warnings() {
+        return Stream.concat(
+                        LearningStatus.warning(base.pools(), clock.millis()).stream(),
+                        bngMonitor.warnings().stream().map(Warning.Kind.BNG_REPORTS::of))
+                .toList();
     }
 
     /** Starts the background tasks. */

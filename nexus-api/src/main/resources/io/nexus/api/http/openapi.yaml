@@ -981,6 +981,35 @@ paths:
         '503': {$ref: '#/components/responses/WriteUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
 
+  /api/v1/pools/{id}/repair:
+    post:
+      operationId: repairPool
+      tags: [pools]
+      summary: Make a pool learn or resume, or release its suspect addresses
+      parameters:
+        - $ref: '#/components/parameters/Id'
+        - $ref: '#/components/parameters/RetryAge'
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/RepairPoolBody'}}}
+      responses:
+        '200':
+          description: The pool has applied the action.
+          content: {application/json: {schema: {$ref: '#/components/schemas/RepairPoolResponse'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/PoolNotFound'}
+        '409':
+          $ref: '#/components/responses/Error'
+          description: The request conflicts with the current state (POOL_SEALED, REQUEST_ID_REUSED).
+        '410': {$ref: '#/components/responses/RetryExpired'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '429': {$ref: '#/components/responses/RateLimited'}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503': {$ref: '#/components/responses/WriteUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+
   /api/v1/groups:
     get:
       operationId: listGroups
@@ -2876,7 +2905,7 @@ components:
       type: object
       required: [kind, severity, subject, summary, advice, commands]
       properties:
-        kind: {type: string, description: 'ADDRESS_CONFLICT, POOL_CONFLICTS, DISK_STALLED, GROUP_FULL, POOL_FULL, BNG_SILENT, BNG_PATH_SILENT, BNG_INFERENCE_DISPROVED, GROUP_NEARLY_FULL, POOL_NEARLY_FULL, CREDENTIAL_EXPIRY, CERTIFICATE_EXPIRY, BNG_NO_INTERIM_UPDATES or BNG_SLOW_REPORTS. Releases may add kinds.'}
+        kind: {type: string, description: 'ADDRESS_CONFLICT, POOL_CONFLICTS, DISK_STALLED, POOL_LEARNING, GROUP_FULL, POOL_FULL, BNG_SILENT, BNG_PATH_SILENT, BNG_INFERENCE_DISPROVED, GROUP_NEARLY_FULL, POOL_NEARLY_FULL, CREDENTIAL_EXPIRY, CERTIFICATE_EXPIRY, BNG_NO_INTERIM_UPDATES or BNG_SLOW_REPORTS. Releases may add kinds.'}
         severity: {type: string, description: 'CRITICAL if subscribers are affected or about to be, else WARNING.'}
         subject: {type: string, description: 'The address, or the name of the pool, group, BNG, node or credential.'}
         summary: {type: string, description: A headline. The wording may change.}
@@ -3409,6 +3438,27 @@ components:
         utilization: {type: number}
         threshold_crossed: {type: integer, description: 'Highest crossed threshold in percent, or 0.'}
         state: {type: string}
+        learning:
+          type: object
+          description: Present while the pool guards against the writes that a restore or recovery has lost.
+          required: [phase, bngs, awaited_bngs, awaited, summary]
+          properties:
+            phase: {type: string, description: 'WATCHING (for RADIUS), LEARNING (new sessions wait) or AVOIDING (the lost choices).'}
+            expected_end: {type: string, format: date-time, description: The end of the phase if all BNGs report from now on.}
+            bngs: {type: integer}
+            loss_ended_ms: {type: integer, description: When the restore or recovery ended.}
+            awaited_bngs: {type: integer, description: The BNGs that have not reported for long enough.}
+            awaited:
+              type: array
+              description: The 100 slowest of those. Empty for a limited credential.
+              items:
+                type: object
+                required: [name, silent, percent]
+                properties:
+                  name: {type: string}
+                  silent: {type: boolean}
+                  percent: {type: integer}
+            summary: {type: string}
         shrinking:
           type: object
           required: [cidr, allocated]
@@ -3551,6 +3601,28 @@ components:
       required: [changed, token]
       properties:
         changed: {type: boolean}
+        token: {type: string}
+
+    RepairPoolBody:
+      type: object
+      required: [action]
+      properties:
+        action:
+          type: string
+          enum: [learn, resume, complete, release_suspects, release_outside]
+          description: >-
+            `learn`: writes may be lost. `resume`: stop learning, at the risk of duplicate addresses. `complete`: no write is
+            missing, so also return to the usual order of addresses. `release_suspects`: no session uses the suspect addresses.
+            `release_outside`: no session uses those that a shrink removes.
+        wait_seconds: {type: integer, description: 'For `learn`: the pool learns at least this long, even without RADIUS.'}
+        request_id: {type: string, description: Idempotency key of up to 64 bytes.}
+
+    RepairPoolResponse:
+      type: object
+      required: [changed, released, token]
+      properties:
+        changed: {type: boolean}
+        released: {type: integer, description: 'For a release: repeat the call until this is 0.'}
         token: {type: string}
 
     ReleaseBlocksBody:

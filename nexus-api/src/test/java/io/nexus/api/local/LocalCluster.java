@@ -221,7 +221,8 @@ public final class LocalCluster implements AutoCloseable {
                 ages,
                 new SingleReplicaPools(new SteadyCluster(NODE, plan()), 3),
                 lookups,
-                new BlockService(router, ages, leaseClock, threads));
+                new BlockService(router, ages, leaseClock, threads),
+                leaseClock);
         usage = new UsageQueryService(
                 new UsageFiles(Path.of("target", "no-usage-history")),
                 ages,

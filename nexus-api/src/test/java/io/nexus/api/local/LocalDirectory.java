@@ -11,6 +11,7 @@ import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.rows.BlockSummaryRow;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.CountersRow;
+import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.PoolRow;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.storage.NodeStore;
@@ -142,6 +143,13 @@ public final class LocalDirectory implements PoolDirectory {
             }
         }
         return found;
+    }
+
+    @Override
+    public LearningRow learning(int instance) {
+        PoolEntry pool = byInstance(instance);
+        byte[] row = pool == null ? null : store.segment(pool.segment()).get(RowKeys.learning(instance));
+        return row == null ? null : LearningRow.decode(row);
     }
 
     private PoolRow poolRow(int instance) {

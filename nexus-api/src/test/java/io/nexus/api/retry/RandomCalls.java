@@ -57,6 +57,10 @@ final class RandomCalls {
                 2,
                 () -> "pool_id: 'b' prefix: '%s%d/30'".formatted(network("b"), 4 * random.nextInt(2)) + bng());
         add("ReleaseBlocks", 1, () -> "pool_id: 'b'" + bng());
+        add(
+                "RepairPool",
+                2,
+                () -> "pool_id: 'b' action: '" + any(List.of("learn", "resume", "complete", "release_suspects")) + "'");
         add("CreatePool", 4, () -> createPool(any(POOLS)));
         add("UpdatePool", 2, this::updatePool);
         add("DeletePool", 3, () -> "id: '" + any(List.of("c", "d", "d", "r")) + "'");

@@ -11,7 +11,10 @@ import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.DedupCommand.Retry;
 import io.nexus.statemachine.command.SeatCommand;
+import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.RowKeys;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -227,7 +230,22 @@ final class RetrySimulation implements AutoCloseable {
 
     private void pass(long seconds) {
         cluster.nanoClock.addAndGet(TimeUnit.SECONDS.toNanos(seconds));
+        long beforeMillis = cluster.clockMillis.get();
         cluster.passSeconds(seconds);
+        cluster.directory
+                .everOverlapping(
+                        "default", AddressText.parsePrefix("10.0.0.0/8").get())
+                .forEach(pool -> endDuePhase(pool, beforeMillis));
+    }
+
+    /** Any entry ends a learning phase whose time has come. The leader's tick comes first here, so no retry takes the blame. */
+    private void endDuePhase(PoolEntry pool, long sinceMillis) {
+        LearningRow row = cluster.directory.learning(pool.instance());
+        if (row != null && sinceMillis < row.untilMillis() && row.untilMillis() <= cluster.clockMillis.get()) {
+            cluster.router
+                    .submit(pool.segment(), 0, new Command.Tick(), LocalCluster.deadlineNanos())
+                    .join();
+        }
     }
 
     @Override

@@ -89,7 +89,12 @@ final class LifeNode {
         SingleReplicaPools lone = new SingleReplicaPools(cluster, 3);
         ReplicaFreshness ages = new ReplicaFreshness(store, cluster, new NobodyKnown(), lookups);
         pools = new PoolService(
-                router, ages, lone, lookups, new BlockService(router, ages, InstantSource.system(), Runnable::run));
+                router,
+                ages,
+                lone,
+                lookups,
+                new BlockService(router, ages, InstantSource.system(), Runnable::run),
+                InstantSource.system());
         shrinking = new PoolShrinking(router);
         restoring = new PoolRestorer(router, lone, () -> "c");
     }

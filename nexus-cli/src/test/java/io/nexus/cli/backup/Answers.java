@@ -31,6 +31,7 @@ final class Answers {
             "token",
             "owner",
             "forecast",
+            "learning",
             "node_id",
             "next_page_token",
             "known_from_ms");

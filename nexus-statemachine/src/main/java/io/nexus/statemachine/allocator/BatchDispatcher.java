@@ -176,7 +176,7 @@ final class BatchDispatcher {
             PoolState pool = pools.get(release.instance());
             return pool == null
                     ? Rejections.unknownPool(release.instance())
-                    : Accepted.counted(transaction.suspects().release(pool));
+                    : Accepted.counted(transaction.suspects().release(pool, release.onlyOutside()));
         } else if (command instanceof LearningCommand learn) {
             return learning.apply(learn, pools.get(learn.instance()));
         } else if (command instanceof ExpiryCommand expiryCommand) {
@@ -204,7 +204,9 @@ final class BatchDispatcher {
         } else if (command instanceof ShrinkPool shrink) {
             return shrinkHandler.apply(shrink, pools.get(shrink.instance()));
         } else if (command instanceof Command.SealPool seal) {
-            return sealHandler.seal(commandId, seal.instance(), pools.get(seal.instance()));
+            Outcome sealed = sealHandler.seal(commandId, seal.instance(), pools.get(seal.instance()));
+            learning.finishIfSealed(pools.get(seal.instance()));
+            return sealed;
         } else if (command instanceof Command.EndPool end) {
             return endPool(commandId, pools.get(end.instance()));
         }

@@ -265,6 +265,12 @@ final class LearningHandler {
         set(pool, new LearningRow(row.loss(), Phase.AVOIDING, until, List.of()));
     }
 
+    void finishIfSealed(@Nullable PoolState pool) {
+        if (pool != null && pool.isSealed()) {
+            finish(pool);
+        }
+    }
+
     private void finish(PoolState pool) {
         if (state.poolsWithLosses.remove(pool.instance())) {
             set(pool, new LearningRow(pool.lostWrites().row().loss(), Phase.OVER, now, List.of()));

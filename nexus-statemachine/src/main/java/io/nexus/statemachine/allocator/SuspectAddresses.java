@@ -91,19 +91,18 @@ final class SuspectAddresses {
         return suspicion != null && (wasSuspect || lost.isLearning()) ? suspicion.withoutStrictHold() : suspicion;
     }
 
-    /** Returns the suspect units that a shrink removes, or all if the pool is not shrinking. */
+    /** Returns the suspect units that a shrink removes. */
     static RoaringBitmap leaving(PoolState pool) {
         RoaringBitmap units = pool.holds().suspects().clone();
-        if (pool.entry().spec().extent().shrinksTo() != null) {
-            pool.plan().stayingUnits().forEach(range -> units.remove(range.first(), range.last() + 1));
-        }
+        pool.plan().stayingUnits().forEach(range -> units.remove(range.first(), range.last() + 1));
         return units;
     }
 
     /** Lifts the next suspicions on the operator's word, and returns their number. Strict holds and quarantines stay. */
-    int release(PoolState pool) {
+    int release(PoolState pool, boolean onlyOutside) {
+        RoaringBitmap suspects = onlyOutside ? leaving(pool) : pool.holds().suspects();
         RoaringBitmap units =
-                pool.isSealed() ? new RoaringBitmap() : leaving(pool).limit(Math.max(1, ROWS_PER_BATCH - rows));
+                pool.isSealed() ? new RoaringBitmap() : suspects.limit(Math.max(1, ROWS_PER_BATCH - rows));
         for (int bit : units) {
             UnitState unit = transaction.unit(pool, Integer.toUnsignedLong(bit));
             FormerRow former = Objects.requireNonNull(unit.former());

@@ -29,7 +29,7 @@ final class ExpiryCommandCodec {
                 writer.bool(set.limits().isSuspended());
             }
         } else if (command instanceof ExpiryCommand.ReleaseSuspects release) {
-            writer.u8(RELEASE_SUSPECTS).vint31(release.instance());
+            writer.u8(RELEASE_SUSPECTS).vint31(release.instance()).bool(release.onlyOutside());
         } else if (command instanceof ExpiryCommand.DoubtRestart doubt) {
             LeaseUsageCodec.writeBng(writer.u8(DOUBT_RESTART).vint31(doubt.instance()), doubt.bng());
         } else {
@@ -50,7 +50,7 @@ final class ExpiryCommandCodec {
             case SET_LIMITS -> new SetLimits(new ExpiryLimits(reader.vint(), reader.vint()));
             case SET_LIMITS_3 ->
                 new SetLimits(new ExpiryLimits(reader.vint(), reader.vint(), FeatureLevel.LEVEL_3, reader.bool()));
-            case RELEASE_SUSPECTS -> new ExpiryCommand.ReleaseSuspects(reader.vint31());
+            case RELEASE_SUSPECTS -> new ExpiryCommand.ReleaseSuspects(reader.vint31(), reader.bool());
             case DOUBT_RESTART -> new ExpiryCommand.DoubtRestart(reader.vint31(), LeaseUsageCodec.readBng(reader));
             default ->
                 new RelayHeartbeat(

@@ -55,10 +55,11 @@ public sealed interface ExpiryCommand extends Command.Further {
     }
 
     /**
-     * Treats the pool's suspect addresses as released; in a shrinking pool, only those that it gives up. The sender repeats
-     * the command until its count is 0.
+     * Treats the pool's suspect addresses as released. The sender repeats the command until its count is 0.
+     *
+     * @param onlyOutside only those that a shrink removes; none once the shrink has finished
      */
-    record ReleaseSuspects(int instance) implements ExpiryCommand {
+    record ReleaseSuspects(int instance, boolean onlyOutside) implements ExpiryCommand {
         @Override
         public int requiredFeatureLevel() {
             return FeatureLevel.LEVEL_3;

@@ -8,7 +8,7 @@ import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Outcomes;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.access.CatalogueCalls;
-import io.nexus.api.service.pool.LearningService;
+import io.nexus.api.service.pool.PoolRepairService;
 import io.nexus.api.service.pool.SingleReplicaPools;
 import io.nexus.crdt.Digest;
 import io.nexus.crdt.RowChange;
@@ -131,7 +131,7 @@ public final class PoolRestorer {
      */
     public CompletableFuture<TargetPool> restorePool(
             BackupPool backupPool, Precondition precondition, Idempotency idempotency, CallContext context) {
-        long waitMillis = LearningService.waitMillis(backupPool.waitSeconds(), router);
+        long waitMillis = PoolRepairService.waitMillis(backupPool.waitSeconds(), router);
         CatalogueCalls.Call call = new CatalogueCalls(router)
                 .call(
                         "restore pool",

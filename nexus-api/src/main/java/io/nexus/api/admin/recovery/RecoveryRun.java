@@ -7,7 +7,7 @@ import io.nexus.api.admin.recovery.replay.ScratchCopy;
 import io.nexus.api.admin.recovery.replay.StagedCopies;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
-import io.nexus.api.service.pool.LearningService;
+import io.nexus.api.service.pool.PoolRepairService;
 import io.nexus.api.v1.InspectReply;
 import io.nexus.api.v1.RecoverEvent;
 import io.nexus.api.v1.RecoverRequest;
@@ -101,7 +101,7 @@ final class RecoveryRun implements RecoverySequencer.Steps {
         this.request = request;
         this.events = events;
         this.random = random;
-        this.waitMillis = LearningService.waitMillis(request.getWaitSeconds(), context.router());
+        this.waitMillis = PoolRepairService.waitMillis(request.getWaitSeconds(), context.router());
         this.peerClient = new RecoveryPeerClient(context);
         this.orphans = new OrphanCollector(context.files(), peerClient, request.getAcceptDataLoss());
         this.tails = new TailReplay(context.files(), peerClient);

@@ -7,6 +7,7 @@ import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.rows.BngRow;
+import io.nexus.statemachine.rows.LearningRow;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -54,6 +55,17 @@ record ScopedPoolDirectory(PoolDirectory directory, Scope scope) implements Pool
     @Override
     public boolean isRestoring(@Nullable PoolEntry pool) {
         return directory.isRestoring(pool) && (pool != null || all().stream().anyMatch(directory::isRestoring));
+    }
+
+    /** Ignores the scope, because the scope of an ISP has no pools until that ISP is back. */
+    @Override
+    public boolean isRestoringCatalogue() {
+        return directory.isRestoringCatalogue();
+    }
+
+    @Override
+    public @Nullable LearningRow learning(int instance) {
+        return byInstance(instance) == null ? null : directory.learning(instance);
     }
 
     @Override

@@ -8,6 +8,7 @@ enum AlertKind {
     /** Replaces a pool's {@link #ADDRESS_CONFLICT} alerts for a caller that may not read allocations. */
     POOL_CONFLICTS,
     DISK_STALLED,
+    POOL_LEARNING,
     GROUP_FULL,
     POOL_FULL,
     BNG_SILENT,

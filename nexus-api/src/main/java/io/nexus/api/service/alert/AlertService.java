@@ -86,6 +86,7 @@ public final class AlertService {
                 caller.mayRead
                         ? ConflictAlerts.byAddress(conflicts, context.scope())
                         : ConflictAlerts.byPool(conflicts));
+        alerts.addAll(LearningAlerts.of(context, clock.millis()));
         alerts.addAll(CredentialAlerts.of(
                 sources.credentials, credential -> isUnlimited || caller.owns(credential), clock.instant()));
         if (isUnlimited || caller.mayRead) {

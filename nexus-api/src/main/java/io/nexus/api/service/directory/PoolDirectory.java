@@ -7,6 +7,7 @@ import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.rows.BlockSummaryRow;
 import io.nexus.statemachine.rows.BngRow;
+import io.nexus.statemachine.rows.LearningRow;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -71,6 +72,16 @@ public interface PoolDirectory {
      */
     default boolean isRestoring(@Nullable PoolEntry pool) {
         return false;
+    }
+
+    /** Returns whether a running restore may have yet to bring back its pool groups and ISPs, which follow the allocations. */
+    default boolean isRestoringCatalogue() {
+        return false;
+    }
+
+    /** Returns how far the pool has recovered from lost writes, or null if it has never lost any. */
+    default @Nullable LearningRow learning(int instance) {
+        return null;
     }
 
     /** Returns how fast the pool fills, based on this node's observations. */

@@ -15,6 +15,7 @@ import io.nexus.statemachine.rows.BlockSummaryRow;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.CountersRow;
 import io.nexus.statemachine.rows.CutoffsRow;
+import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.PoolRow;
 import io.nexus.statemachine.rows.RestorationRow;
 import io.nexus.statemachine.rows.RowKeys;
@@ -43,7 +44,13 @@ import org.slf4j.LoggerFactory;
 public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     private static final Logger LOG = LoggerFactory.getLogger(StorePoolDirectory.class);
     private static final List<Byte> POOL_ROW_KINDS = List.of(
-            RowKeys.POOL, RowKeys.COUNTERS, RowKeys.CUTOFFS, RowKeys.RESTORATION, RowKeys.BNG, RowKeys.BLOCK_SUMMARY);
+            RowKeys.POOL,
+            RowKeys.COUNTERS,
+            RowKeys.CUTOFFS,
+            RowKeys.RESTORATION,
+            RowKeys.BNG,
+            RowKeys.LEARNING,
+            RowKeys.BLOCK_SUMMARY);
 
     private final NodeStore store;
     private final int segments;
@@ -58,6 +65,11 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     private final Map<Integer, Long> pendingReleases = new ConcurrentHashMap<>();
     /** The pools that are being restored from a backup. */
     private final Set<Integer> restoring = ConcurrentHashMap.newKeySet();
+    /** The pools that have their allocations back, but whose restore goes on. */
+    private final Set<Integer> awaitingHistory = ConcurrentHashMap.newKeySet();
+
+    private final Map<Integer, LearningRow> learning = new ConcurrentHashMap<>();
+
     /** The restored pools that their segments have not opened yet. */
     private final Set<Integer> awaitingRestore = ConcurrentHashMap.newKeySet();
 
@@ -190,6 +202,20 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
                 : restoring.contains(pool.instance()) || awaitingRestore.contains(pool.instance());
     }
 
+    /** An abandoned restore counts only until its pools have resumed. */
+    @Override
+    public boolean isRestoringCatalogue() {
+        return isRestoring(null)
+                || awaitingHistory.stream()
+                        .map(learning::get)
+                        .anyMatch(row -> row != null && row.phase().compareTo(LearningRow.Phase.LEARNING) <= 0);
+    }
+
+    @Override
+    public @Nullable LearningRow learning(int instance) {
+        return learning.get(instance);
+    }
+
     @Override
     public PoolForecast forecast(int instance) {
         PoolUsage usage = usage(instance);
@@ -228,6 +254,7 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
             if (kind == RowKeys.COUNTERS
                     || kind == RowKeys.CUTOFFS
                     || kind == RowKeys.RESTORATION
+                    || kind == RowKeys.LEARNING
                     || kind == RowKeys.BNG
                     || kind == RowKeys.BLOCK_SUMMARY) {
                 apply(changeSet.stream(), change.key(), change.value()); // the common case, which needs no lock
@@ -282,6 +309,8 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
             pendingReleases.remove(pool.instance());
             allocationRates.forget(pool.instance());
             restoring.remove(pool.instance());
+            awaitingHistory.remove(pool.instance());
+            learning.remove(pool.instance());
             bngs.forget(pool.instance());
         }
         pools.forEach(pool -> reindex(pool.instance()));
@@ -300,6 +329,8 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
                 case RowKeys.COUNTERS -> applyCounters(instance, value);
                 case RowKeys.CUTOFFS -> applyCutoffs(instance, value);
                 case RowKeys.RESTORATION -> applyRestoration(instance, value);
+                case RowKeys.LEARNING ->
+                    learning.compute(instance, (same, before) -> value == null ? null : LearningRow.decode(value));
                 case RowKeys.BNG -> bngs.apply(key, value);
                 case RowKeys.BLOCK_SUMMARY ->
                     blocks.compute(instance, (same, before) -> value == null ? null : BlockSummaryRow.decode(value));
@@ -383,9 +414,15 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     }
 
     private void applyRestoration(int instance, byte @Nullable [] value) {
-        boolean isRestoring =
-                value != null && RestorationRow.decode(value).restoration().stage() == Restoration.Stage.FILLING;
-        if (isRestoring) {
+        Restoration.Stage stage = value == null
+                ? null
+                : RestorationRow.decode(value).restoration().stage();
+        if (stage == Restoration.Stage.SERVING) {
+            awaitingHistory.add(instance);
+        } else {
+            awaitingHistory.remove(instance);
+        }
+        if (stage == Restoration.Stage.FILLING) {
             restoring.add(instance);
         } else {
             restoring.remove(instance);

@@ -21,6 +21,7 @@ import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.history.UnitReader;
 import io.nexus.api.service.lookup.Lookups;
 import io.nexus.api.service.read.ReplicaFreshness;
+import io.nexus.api.v1.Learning;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
@@ -31,6 +32,8 @@ import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.rows.LearningRow;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -73,6 +76,7 @@ public final class PoolService {
     private final ShrinkLeaseTracker shrinkLeases;
     private final BlockService blocks;
 
+    private final InstantSource clock;
     private final ProvisioningGuard guard;
 
     /**
@@ -87,7 +91,9 @@ public final class PoolService {
             ReplicaFreshness replicaFreshness,
             SingleReplicaPools singleReplicaPools,
             Lookups lookups,
-            BlockService blocks) {
+            BlockService blocks,
+            InstantSource clock) {
+        this.clock = clock;
         this.router = router;
         this.blocks = blocks;
         this.replicaFreshness = replicaFreshness;
@@ -110,6 +116,7 @@ public final class PoolService {
      * @param forecast the estimated time until the pool is full, from this node's observations
      * @param restoring true while the pool is being restored from a backup and makes no new allocations
      * @param lastEndMillis for a shrinking pool, see {@link ShrinkLeaseTracker#lastEndMillis}
+     * @param learning null unless the pool is guarding against lost writes
      */
     public record PoolView(
             PoolEntry entry,
@@ -118,14 +125,18 @@ public final class PoolService {
             PoolUsage usage,
             PoolForecast forecast,
             boolean restoring,
-            long lastEndMillis) {
-        /** Returns ACTIVE, DRAINING, SHRINKING, RETURNING (being restored) or SEALED. */
+            long lastEndMillis,
+            @Nullable Learning learning) {
+        /** Returns ACTIVE, DRAINING, SHRINKING, LEARNING, RETURNING (being restored) or SEALED. */
         public String state() {
             if (usage.sealed()) {
                 return "SEALED";
             }
             if (restoring) {
                 return "RETURNING";
+            }
+            if (learning != null && learning.getPhase().equals(LearningRow.Phase.LEARNING.name())) {
+                return "LEARNING";
             }
             if (entry.spec().terms().draining()) {
                 return "DRAINING";
@@ -261,6 +272,10 @@ public final class PoolService {
             return "a range";
         }
         return spec.options().allAddresses() ? "all_addresses" : "a radius_attribute";
+    }
+
+    public PoolRepairService repairs() {
+        return new PoolRepairService(router);
     }
 
     public BlockService blocks() {
@@ -452,7 +467,8 @@ public final class PoolService {
                         : new PoolUsage(0, AddressPlan.of(entry.spec()).allocatable(), false),
                 context.directory().forecast(entry.instance()),
                 context.directory().isRestoring(entry),
-                shrinkLeases.lastEndMillis(entry.instance()));
+                shrinkLeases.lastEndMillis(entry.instance()),
+                LearningStatus.of(context.directory().learning(entry.instance()), context.scope(), clock.millis()));
     }
 
     /** Returns the tracker of the leases that shrinking pools are waiting for. */

@@ -1,6 +1,7 @@
 package io.nexus.api.service.radius;
 
 import io.nexus.api.common.concurrent.Futures;
+import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.allocation.LineLeaseService;
@@ -57,6 +58,7 @@ final class LeaseSourceSelector {
             String id = namedPool(packet, attribute);
             if (!leases.isKnown(id, context)) {
                 catalogue.replicaFreshness().requireRecentCatalogue(); // otherwise it is a pool on the BNG
+                requireRestoredCatalogue(context);
             } else if (!context.tenantIds().isForeignToLogin(id, poolIds, isp)) {
                 candidates.add(source(id, context));
             }
@@ -75,6 +77,16 @@ final class LeaseSourceSelector {
                     space.isEmpty() && !sources.isEmpty() ? sources.get(0).space() : space,
                     context);
         });
+    }
+
+    /** Keeps a login from being admitted without an address, only because its ISP or pool group is not restored yet. */
+    static void requireRestoredCatalogue(CallContext context) {
+        if (context.directory().isRestoringCatalogue()) {
+            throw Problem.of(
+                            Reason.SEGMENT_RECOVERING,
+                            "A restore may yet bring back this login's ISP or pool group. Try again shortly, or finish an interrupted restore with --again.")
+                    .exception();
+        }
     }
 
     private List<LeaseSource> withStatics(

@@ -139,6 +139,9 @@ public final class RadiusAccess {
         boolean isUnmanaged = options.poolIds().isEmpty() && isp == null;
         if (isUnmanaged) {
             catalogue.replicaFreshness().requireRecentCatalogue(); // the response is final, and the realm may be new
+            if (!packet.realm().isEmpty()) {
+                LeaseSourceSelector.requireRestoredCatalogue(context);
+            }
         }
         List<String> poolIds = options.poolIds().isEmpty() && isp != null ? isp.pools() : options.poolIds();
         return selector.select(packet, poolIds, isp, options.space(), context).thenCompose(sources -> {
@@ -211,9 +214,13 @@ public final class RadiusAccess {
             LeaseSource source,
             @Nullable Granted granted,
             @Nullable Problem problem) {
-        /** True if the address family is unavailable, as opposed to the login being refused. */
+        /**
+         * True if the address family is unavailable, as opposed to the login being refused. Pools resume one by one after a
+         * restore, and all waiting subscribers would otherwise get a session with only the first family.
+         */
         boolean isUnavailable(LoginTransaction login) {
             return problem != null
+                    && problem.reason() != Reason.SEGMENT_RECOVERING
                     && source.requested() == null
                     && login.permitsPartialLogin(problem)
                     && (problem.reason() == Reason.POOL_EXHAUSTED

@@ -18,6 +18,8 @@ import io.nexus.api.v1.ListReservationsRequest;
 import io.nexus.api.v1.ListReservationsResponse;
 import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.PoolServiceGrpc;
+import io.nexus.api.v1.RepairPoolRequest;
+import io.nexus.api.v1.RepairPoolResponse;
 import io.nexus.api.v1.ReserveRequest;
 import io.nexus.api.v1.ReserveResponse;
 import io.nexus.api.v1.UnreserveRequest;
@@ -127,5 +129,14 @@ public final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
                         request.getId(), Idempotency.of(request.getRequestId(), request.getRetryAgeMs()), context),
                 token ->
                         DeletePoolResponse.newBuilder().setToken(token.encode()).build());
+    }
+
+    @Override
+    public void repairPool(RepairPoolRequest request, StreamObserver<RepairPoolResponse> observer) {
+        UnaryCalls.respond(
+                observer,
+                context -> pools.repairs()
+                        .repair(request, Idempotency.of(request.getRequestId(), request.getRetryAgeMs()), context),
+                response -> response);
     }
 }

@@ -46,6 +46,7 @@ import io.nexus.api.transport.http.route.LookupShortcut;
 import io.nexus.api.transport.http.route.OpenApiRoutes;
 import io.nexus.api.transport.http.route.OperationsRoutes;
 import io.nexus.api.transport.http.route.PageRoutes;
+import io.nexus.api.transport.http.route.PoolRepairRoutes;
 import io.nexus.api.transport.http.route.QueryRoutes;
 import io.nexus.api.transport.http.route.RadiusRoutes;
 import io.nexus.api.transport.http.route.RecordRoutes;
@@ -240,6 +241,7 @@ public final class HttpServer implements AutoCloseable {
         new RecordRoutes(services.records()).register(routes);
         new CatalogueRoutes(services.catalogue()).register(routes);
         new UsageRoutes(services.usage()).register(routes);
+        new PoolRepairRoutes(services.pools().repairs()).register(routes);
         new BlockRoutes(services.pools().blocks()).register(routes);
         new RadiusRoutes(services.radius().access(), services.radius().accounting()).register(routes);
         new VerifyRoutes(services.verifications()).register(routes);

@@ -19,12 +19,18 @@ export function poolView(context) {
   return view("Pool", context, (id) => get(`api/v1/pools/${encodeURIComponent(id)}`), (pool) => {
     const groups = loadGroups().then((all) => all.filter((group) => group.pools.includes(pool.id)));
     return {
-      top: [blockPause(pool), suspects(pool), section("", async () => (await groups).map(groupRoom))],
+      top: [lostWrites(pool), blockPause(pool), suspects(pool), section("", async () => (await groups).map(groupRoom))],
       isInGroup: groups.then((found) => found.length > 0, () => false),
       settings: async () => [poolSettings(pool), await ispsOf([pool.id, ...(await groups).map((group) => group.id)], context)],
       remedies: async () => remedies([pool], (await groups)[0], await loadPools(context, [])),
     };
   });
+}
+
+/** @param {{learning?: {phase: string, summary: string}}} pool */
+function lostWrites({ learning }) {
+  return learning !== undefined
+    && el("p", { class: learning.phase === "LEARNING" ? "bad" : "warn" }, `This pool may have lost writes. ${learning.summary}`);
 }
 
 /** @param {{suspect?: number}} pool */

@@ -67,6 +67,12 @@ final class BlockRecoveryIntegrationTest {
                 assertThat(block.getState()).isEqualTo("PAUSED");
                 assertThat(block.getUntil()).isPositive();
             });
+            assertThat(client.lookupBySubscriber("joe", ReadAt.OWNER)
+                            .join()
+                            .getAllocations(0)
+                            .getIp())
+                    .as("the pool avoids the choices of the lost writes")
+                    .isEqualTo("10.0.0.255");
             assertThat(nodes.fatalities()).isEmpty();
         }
     }

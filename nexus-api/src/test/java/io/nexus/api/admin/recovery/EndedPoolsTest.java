@@ -98,4 +98,12 @@ class EndedPoolsTest {
     void news_forASegmentThatWasNeverRebuilt_isNone() {
         assertThat(copies().commands(SEGMENT, 1, 0)).isEmpty();
     }
+
+    @Test
+    void servedPools_includeOneThatTheSegmentNeverOpened() {
+        PoolEntry unopened = TestLog.pool("unopened", "10.8.0.0/24", 8, SEGMENT);
+        others.addAll(List.of(sealed, unopened, TestLog.pool("elsewhere", "10.9.0.0/24", 9, 1)));
+
+        assertThat(copies(SEGMENT).servedPools(SEGMENT)).containsExactly(same, gone, before, young, unopened);
+    }
 }

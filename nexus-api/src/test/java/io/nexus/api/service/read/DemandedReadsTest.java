@@ -74,7 +74,8 @@ final class DemandedReadsTest extends LookupFixture {
                         ages,
                         new SingleReplicaPools(c, 3),
                         c.lookups,
-                        new BlockService(none, ages, InstantSource.system(), Runnable::run)),
+                        new BlockService(none, ages, InstantSource.system(), Runnable::run),
+                        InstantSource.system()),
                 new LookupService(c.lookups, "c", new Meters()));
     }
 

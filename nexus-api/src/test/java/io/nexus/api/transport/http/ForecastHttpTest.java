@@ -41,7 +41,8 @@ final class ForecastHttpTest {
                         view.usage(),
                         forecast,
                         view.restoring(),
-                        view.lastEndMillis()))
+                        view.lastEndMillis(),
+                        null))
                 .path("forecast");
     }
 }

@@ -87,6 +87,7 @@ final class OpenApiAnswersTest {
         get("/api/v1/blocks?pool_id=shared");
         get("/api/v1/blocks?gateway=a&format=text");
         post("/api/v1/pools/shared/blocks/release", "{\"all\":true}");
+        post("/api/v1/pools/shared/repair", "{\"action\":\"learn\"}");
         get("/api/v1/pools/shared");
         get("/api/v1/pools/p/map?prefix=10.0.0.0/28");
         nexus.cluster.passSeconds(1);

@@ -29,6 +29,7 @@ import io.nexus.api.v1.ReleaseBlocksResponse;
 import io.nexus.api.v1.ReleaseGatewayResponse;
 import io.nexus.api.v1.ReleaseResponse;
 import io.nexus.api.v1.RenewResponse;
+import io.nexus.api.v1.RepairPoolResponse;
 import io.nexus.api.v1.SearchResponse;
 import io.nexus.api.v1.StatusResponse;
 import io.nexus.api.v1.UsageSample;
@@ -94,6 +95,7 @@ final class OpenApiSchemasTest {
                         AddressMap.getDescriptor(),
                         ListBlocksResponse.getDescriptor(),
                         BindBlockResponse.getDescriptor(),
+                        RepairPoolResponse.getDescriptor(),
                         ReleaseBlocksResponse.getDescriptor(),
                         AllocateResponse.getDescriptor(),
                         ListAlertsResponse.getDescriptor(),

@@ -35,6 +35,7 @@ final class RetryHttpTest {
                 new Write("DELETE /api/v1/pools/{id}/reservations/{ip}", null),
                 new Write("POST /api/v1/pools/{id}/blocks", "'prefix':'10.0.0.0/28','gateway_id':'a'"),
                 new Write("POST /api/v1/pools/{id}/blocks/release", "'all':true"),
+                new Write("POST /api/v1/pools/{id}/repair", "'action':'learn'"),
                 new Write("POST /api/v1/groups", "'id':'g','pools':['p']"),
                 new Write("PUT /api/v1/groups/{id}", "'pools':['p']"),
                 new Write("DELETE /api/v1/groups/{id}", null),

@@ -12,6 +12,8 @@ import io.nexus.api.v1.RecoveryServiceGrpc;
 import io.nexus.api.v1.SegmentSurvey;
 import io.nexus.api.v1.StatusRequest;
 import io.nexus.api.v1.SurveyedCopy;
+import io.nexus.cli.command.option.LearningReport;
+import io.nexus.cli.command.option.LearningWaitOption;
 import io.nexus.cli.command.option.NodeChannel;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.common.CommandException;
@@ -53,6 +55,9 @@ public final class SegmentCommand {
         @Mixin
         ServerOptions server = new ServerOptions();
 
+        @Mixin
+        LearningWaitOption wait = new LearningWaitOption();
+
         @Parameters(
                 paramLabel = "SEGMENT",
                 arity = "0..*",
@@ -74,6 +79,7 @@ public final class SegmentCommand {
         String source = "";
 
         private boolean anyLost;
+        private boolean anyPoolsRebuilt;
         private boolean anyUnrecoverable;
 
         @Override
@@ -86,6 +92,9 @@ public final class SegmentCommand {
             if (!server.json() && !execute && anyLost) {
                 server.print(
                         "\nNothing was changed. To recover, add --execute, and --accept-data-loss if data may be missing.");
+            }
+            if (!server.json() && anyPoolsRebuilt) {
+                LearningReport.print(server);
             }
             return anyUnrecoverable ? ExitCode.REFUSED.code() : ExitCode.OK.code();
         }
@@ -116,6 +125,7 @@ public final class SegmentCommand {
                     .setExecute(execute)
                     .setAcceptDataLoss(acceptDataLoss)
                     .setSource(source)
+                    .setWaitSeconds(wait.seconds)
                     .build();
         }
 
@@ -131,6 +141,7 @@ public final class SegmentCommand {
 
         private void print(RecoverEvent event) {
             anyUnrecoverable |= event.getSurvey().getVerdict().equals("HOPELESS");
+            anyPoolsRebuilt |= event.getResult().getSegment() != 0;
             anyLost |= event.getSurvey().getVerdict().equals("LOST");
             if (server.json()) {
                 server.print(JsonOutput.line(event));

@@ -4,6 +4,8 @@ import io.nexus.api.v1.RestoreConflict;
 import io.nexus.cli.backup.BackupChain;
 import io.nexus.cli.backup.ConflictFile;
 import io.nexus.cli.backup.RestoreRun;
+import io.nexus.cli.command.option.LearningReport;
+import io.nexus.cli.command.option.LearningWaitOption;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
@@ -37,6 +39,9 @@ import picocli.CommandLine.Parameters;
 public final class RestoreBackupCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
+
+    @Mixin
+    LearningWaitOption wait = new LearningWaitOption();
 
     @Parameters(
             paramLabel = "DIR",
@@ -90,11 +95,12 @@ public final class RestoreBackupCommand implements Callable<Integer> {
                     "--pool",
                     "--again",
                     "--lost-records",
+                    "--wait",
                     "--conflicts");
             printVerified(backup);
             return ExitCode.OK.code();
         }
-        RestoreRun.Options options = new RestoreRun.Options(pool, merge, lostRecords);
+        RestoreRun.Options options = new RestoreRun.Options(pool, merge, lostRecords, wait.seconds);
         BackupCommand.LazyProgressBar bar = new BackupCommand.LazyProgressBar(server, "restore");
         try (ConflictFile conflictFile = openConflictFile(from)) {
             RestoreRun.Result result = BackupCommand.withNode(
@@ -103,6 +109,9 @@ public final class RestoreBackupCommand implements Callable<Integer> {
                 printJson(result, conflictFile);
             } else {
                 print(result, conflictFile);
+                if (result.pools() > 0) {
+                    LearningReport.print(server);
+                }
             }
             return conflictFile.count() + result.earlierConflicts() == 0 ? ExitCode.OK.code() : ExitCode.REFUSED.code();
         }

@@ -20,6 +20,7 @@ import io.nexus.statemachine.model.Parsed;
 import io.nexus.statemachine.model.TypedAddresses;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -44,7 +45,10 @@ import picocli.CommandLine.Parameters;
             PoolUsageCommand.class,
             PoolMapCommand.class,
             PoolUpdateCommand.class,
-            PoolDeleteCommand.class
+            PoolDeleteCommand.class,
+            PoolRepairCommands.Learn.class,
+            PoolRepairCommands.Resume.class,
+            PoolRepairCommands.ReleaseSuspects.class
         },
         footerHeading = "%nExamples:%n",
         footer = {"  nexus pool create homes --cidr 100.64.0.0/16", "  nexus pool show homes"})
@@ -258,6 +262,13 @@ public final class PoolCommand {
                     "suspect",
                     pool.getSuspect() + " of the free: given out last, because a session may still use them");
         }
+        if (pool.hasLearning()) {
+            table.row("lost writes", pool.getLearning().getSummary());
+            pool.getLearning()
+                    .getAwaitedList()
+                    .forEach(bng -> table.row(
+                            "awaits", bng.getName() + ": " + (bng.getSilent() ? "silent" : bng.getPercent() + " %")));
+        }
         if (pool.hasShrinking()) {
             table.row("shrinking", shrinking(pool));
         }
@@ -307,9 +318,7 @@ public final class PoolCommand {
         Shrinking shrinking = pool.getShrinking();
         String to = "to " + (shrinking.getRange().isEmpty() ? shrinking.getCidr() : shrinking.getRange()) + ", ";
         if (shrinking.getAllocated() == 0) {
-            boolean mayWait = pool.getSpec().getBlockLength() != 0 || PoolAddressOptions.hasPausedBlocks(pool);
-            return to + "no allocations remain outside; finishing "
-                    + (mayWait ? "once no block outside is bound or resting, and any pause is over" : "shortly");
+            return to + "no allocations remain outside; finishing " + shrinkEnd(pool);
         }
         long last = shrinking.getLastEndsAt();
         String until = last == 0
@@ -318,6 +327,20 @@ public final class PoolCommand {
                         ? "; at least one is permanent"
                         : "; the last lease expires at " + Instant.ofEpochSecond(last);
         return to + shrinking.getAllocated() + " still in use outside" + until;
+    }
+
+    private static String shrinkEnd(Pool pool) {
+        List<String> conditions = new ArrayList<>();
+        if (pool.getState().equals("LEARNING")) {
+            conditions.add("the pool has resumed");
+        }
+        if (pool.getSuspect() > 0) {
+            conditions.add("no address outside is suspect (see `nexus pool release-suspects`)");
+        }
+        if (pool.getSpec().getBlockLength() != 0 || PoolAddressOptions.hasPausedBlocks(pool)) {
+            conditions.add("no block outside is bound or resting, and any pause is over");
+        }
+        return conditions.isEmpty() ? "shortly" : "once " + String.join(", and ", conditions);
     }
 
     static String rate(Forecast forecast) {

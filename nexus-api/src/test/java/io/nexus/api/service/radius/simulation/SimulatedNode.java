@@ -96,7 +96,8 @@ final class SimulatedNode {
                 ages,
                 new SingleReplicaPools(view, 3),
                 lagging,
-                new BlockService(router, ages, InstantSource.system(), Runnable::run));
+                new BlockService(router, ages, InstantSource.system(), Runnable::run),
+                InstantSource.system());
         catalogue = new CatalogueServices(
                 new PoolGroupService(directory.catalogueDirectory(), ages, router),
                 new IspService(directory.catalogueDirectory(), ages, router),

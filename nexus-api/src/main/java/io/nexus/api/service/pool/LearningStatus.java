@@ -1,0 +1,118 @@
+package io.nexus.api.service.pool;
+
+import io.nexus.api.common.Warning;
+import io.nexus.api.metrics.Meters;
+import io.nexus.api.metrics.MetricNames;
+import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.directory.PoolDirectory;
+import io.nexus.api.v1.AwaitedBng;
+import io.nexus.api.v1.Learning;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.rows.LearningRow;
+import io.nexus.statemachine.rows.LearningRow.BngProgress;
+import io.nexus.statemachine.rows.LearningRow.Phase;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Describes to the operator how far a pool has <em>learned</em> which addresses are in use, after a restore or recovery has lost
+ * writes. Reads only memory.
+ */
+public final class LearningStatus {
+    private static final int LISTED_MAX = 100;
+    private static final int NAMED_MAX = 3;
+
+    private LearningStatus() {}
+
+    /** Returns null for a pool that behaves as usual. A limited caller may lack the right to list BNGs, so it gets no names. */
+    public static @Nullable Learning of(@Nullable LearningRow row, Scope scope, long nowMillis) {
+        if (row == null || row.phase() == Phase.OVER) {
+            return null;
+        }
+        List<AwaitedBng> awaited = row.bngs().stream()
+                .filter(bng -> !bng.isDone())
+                .map(bng -> awaited(bng, nowMillis))
+                .sorted(Comparator.comparingInt(bng -> bng.getSilent() ? -1 : bng.getPercent()))
+                .toList();
+        Learning.Builder status = Learning.newBuilder()
+                .setPhase(row.phase().name())
+                .setExpectedEnd(row.untilMillis() == Long.MAX_VALUE ? 0 : row.expectedEndMillis(nowMillis) / 1_000)
+                .setLossEndedMs(row.loss().endedMillis())
+                .setBngs(row.bngs().size())
+                .setAwaitedBngs(awaited.size());
+        if (scope.isUnlimited()) {
+            awaited.stream().limit(LISTED_MAX).forEach(status::addAwaited);
+        }
+        return status.setSummary(summary(row.phase(), status.build())).build();
+    }
+
+    private static AwaitedBng awaited(BngProgress progress, long nowMillis) {
+        Bng bng = progress.bng();
+        boolean isSilent = progress.isSilent(nowMillis);
+        long reportedMillis = isSilent ? 0 : progress.lastMillis() - progress.firstMillis();
+        return AwaitedBng.newBuilder()
+                .setName(bng.isAnonymous() ? bng.source() : bng.describe())
+                .setSilent(isSilent)
+                .setPercent((int) (100 * reportedMillis / progress.neededMillis()))
+                .build();
+    }
+
+    private static String summary(Phase phase, Learning status) {
+        Instant end = Instant.ofEpochSecond(status.getExpectedEnd());
+        if (phase == Phase.WATCHING) {
+            return "The pool serves the API. A RADIUS packet before " + end + " makes it learn first.";
+        } else if (phase == Phase.AVOIDING) {
+            return "The pool serves, and avoids the likely choices of lost writes until "
+                    + (status.getExpectedEnd() == 0 ? "`nexus pool resume --complete`" : end) + ".";
+        }
+        String wait = "New sessions wait until about " + end;
+        if (status.getAwaitedBngs() == 0) {
+            return wait + ".";
+        }
+        String names = status.getAwaitedList().stream()
+                .limit(NAMED_MAX)
+                .map(bng -> bng.getName() + (bng.getSilent() ? " is silent" : " is at " + bng.getPercent() + " %"))
+                .collect(Collectors.joining(", "));
+        return wait + ", if the BNGs report. The pool awaits " + status.getAwaitedBngs() + " of " + status.getBngs()
+                + (names.isEmpty() ? "" : ": " + names) + ".";
+    }
+
+    /** Returns the pools that refuse new sessions, by id. */
+    public static Map<String, Learning> waitingPools(PoolDirectory pools, Scope scope, long nowMillis) {
+        Map<String, Learning> waiting = new TreeMap<>();
+        for (PoolEntry pool : pools.all()) {
+            LearningRow row = pools.learning(pool.instance());
+            if (row != null && row.phase() == Phase.LEARNING) {
+                waiting.put(pool.spec().id(), Objects.requireNonNull(of(row, scope, nowMillis)));
+            }
+        }
+        return waiting;
+    }
+
+    /** Returns one warning for all waiting pools, with the details of the slowest. */
+    public static Optional<Warning> warning(PoolDirectory pools, long nowMillis) {
+        Map<String, Learning> waiting = waitingPools(pools, Scope.ALL, nowMillis);
+        String others = waiting.size() > 1 ? " (the slowest of " + waiting.size() + ")" : "";
+        return waiting.entrySet().stream()
+                .max(Comparator.comparingLong(pool -> pool.getValue().getExpectedEnd()))
+                .map(pool -> Warning.Kind.POOL_LEARNING.of(
+                        "pool " + pool.getKey() + others + " is learning which addresses are in use. "
+                                + pool.getValue().getSummary()));
+    }
+
+    public static void register(Meters meters, PoolDirectory pools, InstantSource clock) {
+        meters.family(
+                MetricNames.POOL_LEARNING_END,
+                samples -> waitingPools(pools, Scope.ALL, clock.millis())
+                        .forEach((id, status) -> samples.add((double) status.getExpectedEnd(), "pool", id)));
+    }
+}

@@ -1,0 +1,35 @@
+package io.nexus.api.transport.http.route;
+
+import io.nexus.api.mapping.ProtoJson;
+import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.pool.PoolRepairService;
+import io.nexus.api.transport.http.json.JsonFields;
+import io.nexus.api.v1.RepairPoolRequest;
+import java.util.Set;
+
+/** Serves the operator's decisions about a pool's lost writes and suspect addresses. */
+public final class PoolRepairRoutes {
+    private final PoolRepairService repairs;
+
+    public PoolRepairRoutes(PoolRepairService repairs) {
+        this.repairs = repairs;
+    }
+
+    public void register(Routes routes) {
+        routes.post("/api/v1/pools/{id}/repair", this::repair);
+    }
+
+    private void repair(Exchange exchange) {
+        JsonFields body = exchange.body();
+        RepairPoolRequest request = RepairPoolRequest.newBuilder()
+                .setPoolId(exchange.path("id"))
+                .setAction(body.text("action"))
+                .setWaitSeconds(body.integer("wait_seconds"))
+                .build();
+        Idempotency idempotency = exchange.idempotency(body);
+        body.rejectUnknownFields(Set.of());
+        exchange.respond(
+                repairs.repair(request, idempotency, exchange.context()),
+                response -> exchange.json(200, ProtoJson.of(response)));
+    }
+}

@@ -1,0 +1,60 @@
+package io.nexus.cli.command.option;
+
+import io.nexus.api.client.NexusClientException;
+import io.nexus.api.client.ReadAt;
+import io.nexus.api.v1.ListPoolsRequest;
+import io.nexus.api.v1.Pool;
+import io.nexus.cli.common.CommandException;
+import io.nexus.cli.common.Plurals;
+import io.nexus.cli.common.TerminalText;
+import java.util.List;
+
+/** Tells the operator which pools wait after a restore or recovery, and which serve at a risk. */
+public final class LearningReport {
+    private LearningReport() {}
+
+    /** Returns the pools that are guarding against lost writes, by a linearizable read. */
+    public static List<Pool> poolsWithLosses(ServerOptions server) {
+        ListPoolsRequest request = ListPoolsRequest.newBuilder()
+                .setConsistency(ReadAt.OWNER.consistency())
+                .build();
+        return server.call(client -> client.listPools(request)).getPoolsList().stream()
+                .filter(Pool::hasLearning)
+                .toList();
+    }
+
+    /** Never fails the finished command: a restore may have revoked the caller's key, or another segment may still be lost. */
+    public static void print(ServerOptions server) {
+        try {
+            print(server, poolsWithLosses(server));
+        } catch (NexusClientException | CommandException e) {
+            server.print(
+                    "Pools may refuse new sessions until their BNGs have reported. Run `nexus alerts` to see which.");
+        }
+    }
+
+    private static void print(ServerOptions server, List<Pool> pools) {
+        if (pools.isEmpty()) {
+            server.print(
+                    "No pool is learning. If writes were lost, their addresses may be assigned again; see docs/operations/learning.md.");
+        }
+        int serving = 0;
+        for (Pool pool : pools) {
+            if (pool.getLearning().getPhase().equals("LEARNING")) {
+                server.print(TerminalText.escape("Pool " + pool.getSpec().getId() + " is learning. "
+                        + pool.getLearning().getSummary()));
+            } else {
+                serving++;
+            }
+        }
+        if (serving < pools.size()) {
+            server.print(
+                    "Let accounting reach the cluster. `nexus alerts` shows the progress, and `nexus pool resume` ends the wait.");
+        }
+        if (serving > 0) {
+            server.print(
+                    "The API can allocate at once in " + Plurals.count(serving, "pool")
+                            + ", at some risk of repeating a lost allocation. `nexus pool learn POOL --wait DURATION` makes it wait.");
+        }
+    }
+}
