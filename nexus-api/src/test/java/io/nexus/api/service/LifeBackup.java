@@ -62,7 +62,8 @@ final class LifeBackup {
         List<CompletableFuture<?>> calls = new ArrayList<>();
         for (PoolEntry pool : pools.values()) {
             CountersRow counted = counters.getOrDefault(pool.instance(), new CountersRow(0, 0, 0, 0, 0));
-            PoolRestorer.BackupPool backed = new PoolRestorer.BackupPool(ORIGIN, NUMBER, pool, counted, 0, false, 0, 0);
+            PoolRestorer.BackupPool backed =
+                    new PoolRestorer.BackupPool(ORIGIN, NUMBER, pool, counted, 0, false, 0, 0, 0);
             calls.add(into.restoring
                     .restorePool(backed, PoolRestorer.Precondition.NONE, Idempotency.NONE, into.context())
                     .thenCompose(placed -> rows(into, new PoolRestorer.PoolMapping(NUMBER, pool, placed.entry()))));

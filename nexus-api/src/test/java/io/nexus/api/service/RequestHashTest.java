@@ -208,7 +208,7 @@ class RequestHashTest {
         PoolEntry pool = createPool("p", "10.0.0.0/24");
         PoolRestorer pools = new PoolRestorer(cluster.router, new SingleReplicaPools(new DeadCluster(), 3), () -> "c");
         PoolRestorer.BackupPool backup =
-                new PoolRestorer.BackupPool(5, 6, pool, new CountersRow(0, 0, 0, 253, 0, 0, 0), 0, false, 0, 0);
+                new PoolRestorer.BackupPool(5, 6, pool, new CountersRow(0, 0, 0, 253, 0, 0, 0), 0, false, 0, 0, 0);
         check(pools.restorePool(backup, PoolRestorer.Precondition.NONE, ID, deadline()), "5f3526fb4a3ea7fd 00000036");
         CatalogueRestorer catalogue =
                 new CatalogueRestorer(cluster.router, new PoolGroupReader(cluster.store, Runnable::run));

@@ -16,6 +16,7 @@ import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.rows.SeatKeys;
 import io.nexus.statemachine.rows.UnitRow;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
@@ -37,6 +38,7 @@ final class BackupSegment {
     static final class PoolSummary {
         private final PoolEntry entry;
         private final long historyFromMillis;
+        private final long backupMillis;
         private CountersRow counters = new CountersRow(0, 0, 0, 0, 0);
         private CutoffsRow cutoffs = CutoffsRow.NONE;
         private final Set<Long> reserved = new HashSet<>();
@@ -44,19 +46,26 @@ final class BackupSegment {
         private long addressRowCount;
         private long historyRowCount;
 
-        private PoolSummary(PoolRow row) {
+        private PoolSummary(PoolRow row, Manifest manifest) {
+            Manifest.SegmentPart part = manifest.part(row.entry().segment());
+            this.backupMillis = part == null ? 0 : Instant.parse(part.clock()).toEpochMilli();
             this.entry = row.entry();
             this.historyFromMillis = row.historyFromMillis();
         }
 
         /** Returns the summary of a pool that is in the catalogue but not yet in its segment. */
-        static PoolSummary empty(PoolEntry entry) {
-            return new PoolSummary(new PoolRow(entry, false));
+        static PoolSummary empty(PoolEntry entry, Manifest manifest) {
+            return new PoolSummary(new PoolRow(entry, false), manifest);
         }
 
         /** Returns the latest pool definition that the segment had applied. */
         PoolEntry entry() {
             return entry;
+        }
+
+        /** Returns the log time up to which the backup has the writes of the pool. */
+        long backupMillis() {
+            return backupMillis;
         }
 
         CountersRow counters() {
@@ -120,7 +129,8 @@ final class BackupSegment {
 
     private void summarize(byte kind, byte[] key, byte[] value) {
         switch (kind) {
-            case RowKeys.POOL -> summaries.put(RowKeys.instance(key), new PoolSummary(PoolRow.decode(value)));
+            case RowKeys.POOL ->
+                summaries.put(RowKeys.instance(key), new PoolSummary(PoolRow.decode(value), backup.manifest()));
             case RowKeys.COUNTERS -> summaryOf(key).counters = CountersRow.decode(value);
             case RowKeys.LEARNING ->
                 summaryOf(key).avoidedLosses = LearningRow.decode(value).avoidedLosses();

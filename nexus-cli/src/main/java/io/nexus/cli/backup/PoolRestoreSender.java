@@ -62,6 +62,7 @@ final class PoolRestoreSender {
                         .setPool(ByteString.copyFrom(PoolEntryCodec.encode(source)))
                         .setCounters(ByteString.copyFrom(summary.counters().encode()))
                         .setHistoryFromMs(summary.historyFromMillis())
+                        .setLostSinceMs(summary.backupMillis())
                         .setEnded(deleted)
                         .setMustBeNew(!options.merge())
                         .setWaitSeconds(options.waitSeconds())

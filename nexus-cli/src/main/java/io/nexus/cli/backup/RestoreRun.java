@@ -189,8 +189,8 @@ public final class RestoreRun {
     private void createPools(RestoreTarget target, List<BackupSegment> segments, SegmentMapping mapping) {
         Map<Integer, PoolSummary> summaries = new TreeMap<>();
         segments.forEach(segment -> summaries.putAll(segment.summaries()));
-        selectedPools.forEach(
-                (instance, pool) -> summaries.computeIfAbsent(instance, unused -> PoolSummary.empty(pool)));
+        selectedPools.forEach((instance, pool) ->
+                summaries.computeIfAbsent(instance, unused -> PoolSummary.empty(pool, backup.manifest())));
         summaries
                 .values()
                 .removeIf(summary -> !isSelected(summary.entry())

@@ -106,11 +106,15 @@ final class Answers {
                             .join());
             put(
                     "who had " + ip,
-                    client.whoHad(WhoHadRequest.newBuilder()
+                    client
+                            .whoHad(WhoHadRequest.newBuilder()
                                     .setIp(ip)
                                     .setToMs(FOREVER)
                                     .build())
-                            .join());
+                            .join()
+                            .toBuilder()
+                            .clearWarnings() // a restore adds one
+                            .build());
         }
     }
 

@@ -179,7 +179,7 @@ final class SessionCodecTest {
                 new ExpiryCommand.RelayHeartbeat(1, BNG, new Heartbeat(2, 3, true, false), "n"),
                 "7a01" + BNG_BYTES + "02030100016e");
         assertBytes(new ExpiryCommand.ReleaseSuspects(1, true), "7c0101");
-        assertBytes(new LearningCommand.Begin(1, 2, 3, 4), "7d0100000000000000020304");
+        assertBytes(new LearningCommand.Begin(1, 2, 3, 4, 5), "7d010000000000000002030405");
         assertBytes(new LearningCommand.End(1, true), "7e0101");
         assertBytes(new ExpiryCommand.DoubtRestart(1, BNG), "7b01" + BNG_BYTES);
     }

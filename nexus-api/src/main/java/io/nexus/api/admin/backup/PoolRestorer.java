@@ -71,6 +71,7 @@ public final class PoolRestorer {
      * @param deleted true if the pool had already been deleted at the time of the backup
      * @param waitSeconds how long the restored pool learns at least
      * @param earlierLosses see {@link LearningCommand.Begin}
+     * @param lostSinceMillis the log time of the backup; 0 if unknown
      */
     public record BackupPool(
             long origin,
@@ -80,7 +81,8 @@ public final class PoolRestorer {
             long historyFromMillis,
             boolean deleted,
             long waitSeconds,
-            int earlierLosses) {}
+            int earlierLosses,
+            long lostSinceMillis) {}
 
     /**
      * A pool that is ready to receive rows.
@@ -209,7 +211,8 @@ public final class PoolRestorer {
                 || (isOriginal && waitMillis == 0)) {
             return CompletableFuture.completedFuture(target);
         }
-        Command begin = new LearningCommand.Begin(pool.instance(), source.backup(), waitMillis, source.earlierLosses());
+        Command begin = new LearningCommand.Begin(
+                pool.instance(), source.backup(), waitMillis, source.earlierLosses(), source.lostSinceMillis());
         return submit(pool.segment(), begin, context).thenApply(begun -> target);
     }
 

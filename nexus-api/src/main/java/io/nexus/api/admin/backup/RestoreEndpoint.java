@@ -80,7 +80,8 @@ public final class RestoreEndpoint extends RestoreServiceGrpc.RestoreServiceImpl
                                 historyFrom(request.getHistoryFromMs()),
                                 request.getEnded(),
                                 request.getWaitSeconds(),
-                                earlierLosses(request.getEarlierLosses())),
+                                earlierLosses(request.getEarlierLosses()),
+                                request.getLostSinceMs()),
                         request.getMustBeNew()
                                 ? request.getRepeated()
                                         ? PoolRestorer.Precondition.NEW_OR_RETRIED

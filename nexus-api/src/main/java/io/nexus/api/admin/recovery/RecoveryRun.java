@@ -364,7 +364,8 @@ final class RecoveryRun implements RecoverySequencer.Steps {
             return;
         }
         for (PoolEntry pool : poolCatchUp.servedPools(next.segment())) {
-            Command begin = new LearningCommand.Begin(pool.instance(), next.nonce(), waitMillis, 0);
+            Command begin = new LearningCommand.Begin(
+                    pool.instance(), next.nonce(), waitMillis, 0, next.parent().clockMillis());
             if (execute(next.segment(), begin, random.nextLong()) instanceof Outcome.Rejected) {
                 submit(next.segment(), new Command.OpenPool(pool), random.nextLong()); // the source never had it
                 submit(next.segment(), begin, random.nextLong());
