@@ -34,6 +34,7 @@ import io.nexus.api.raft.routing.RoutingProblems;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.Invariant.InvariantBroken;
 import io.nexus.statemachine.model.NodeEntry;
 import io.nexus.statemachine.ratis.Inspection;
 import io.nexus.statemachine.ratis.StepListener;
@@ -372,6 +373,9 @@ public final class RaftSubsystem implements AutoCloseable {
     }
 
     private void onGroupStopped(int segment, Throwable cause) {
+        if (!(cause instanceof InvariantBroken)) {
+            return; // Ratis closed the replica, which GroupSupervisor reports and restarts.
+        }
         groups.markStopped(segment, String.valueOf(cause.getMessage()));
         LOG.atError()
                 .addKeyValue("segment", segment)

@@ -142,6 +142,7 @@ final class RunningNode implements AutoCloseable {
         LocalState state = new LocalState(self, raft.groups(), store, repairs, System::nanoTime);
         WriterHandoff handoff = new WriterHandoff(raft.groups(), this::feed, this::incarnationReconciler, repairs);
         membership = newMembership(state, handoff);
+        raft.groups().onRestart(repairs::writerChanged);
         raft.checkAuthorsBy(base.fence());
         base.searchIndex().pauseUnder(raft::cpuPressure);
         membership.reportEndedCredentials(base.fence()::recentlyEnded);

@@ -52,7 +52,7 @@ public final class HostedGroup {
         return machine;
     }
 
-    /** Marks the replica as stopped. It serves nothing until the node restarts. */
+    /** Marks the replica as stopped. It serves nothing more; a restart creates another instance. */
     public void stop(String reason) {
         stopReason = reason;
     }

@@ -95,6 +95,13 @@ final class GroupAdmin implements AutoCloseable {
         });
     }
 
+    /** Starts a closed replica again from its directory. The caller runs {@link #onThread}. */
+    void reopen(RaftGroupId group) throws IOException {
+        expectSuccess(server.groupManagement(
+                GroupManagementRequest.newRemove(ids.client(), server.getId(), ids.next(), group, false, false)));
+        add(RaftGroup.valueOf(group), false);
+    }
+
     private void add(RaftGroup group, boolean format) throws IOException {
         expectSuccess(server.groupManagement(
                 GroupManagementRequest.newAdd(ids.client(), server.getId(), ids.next(), group, format)));
@@ -243,7 +250,7 @@ final class GroupAdmin implements AutoCloseable {
     }
 
     /** Runs blocking work on the admin thread. */
-    private CompletableFuture<Void> onThread(Work work) {
+    CompletableFuture<Void> onThread(Work work) {
         return submit(() -> {
             work.run();
             return CompletableFuture.completedFuture(null);
@@ -284,7 +291,7 @@ final class GroupAdmin implements AutoCloseable {
     }
 
     @FunctionalInterface
-    private interface Work {
+    interface Work {
         void run() throws IOException;
     }
 

@@ -36,6 +36,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -58,7 +59,7 @@ import org.slf4j.LoggerFactory;
  * unhosted  the node has no voting replica               removeGroup
  * created   Ratis has asked for the state machine        start, createGroup, createEmpty
  * hosted    the replica runs, and onOpened has seen it   the same calls, once Ratis has started the group
- * stopped   the replica applies nothing more             markStopped
+ * stopped   the replica applies nothing more             markStopped; restart makes it hosted again
  * missing   the topology assigns a group that is absent  GroupSupervisor; the view reports it as stopped
  * </pre>
  *
@@ -92,6 +93,7 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
     private volatile @Nullable RaftServer server;
     private volatile @Nullable GroupAdmin admin;
     private volatile boolean closing;
+    private volatile IntConsumer restartListener = segment -> {};
     private volatile Set<Integer> missing = Set.of();
 
     private record CreatedMachine(RaftGroupId id, Machine machine) {}
@@ -222,7 +224,11 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
 
     private @Nullable HostedGroup hosted(RaftGroupId id) {
         HostedGroup group = hosted.get(GroupIds.segment(id));
-        return group == null || group.incarnation() != GroupIds.incarnation(id) ? null : group;
+        CreatedMachine newest = created.get(GroupIds.segment(id));
+        // During a restart, the closed replica is still listed while Ratis already serves its successor.
+        return group != null && newest != null && newest.id.equals(id) && newest.machine == group.machine()
+                ? group
+                : null;
     }
 
     public Collection<HostedGroup> hosted() {
@@ -248,7 +254,11 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
         return setup.nodeId();
     }
 
-    /** Records that the segment's state machine has stopped applying entries on this node. */
+    boolean hasBrokenInvariant(int segment) {
+        return stopReasons.containsKey(segment);
+    }
+
+    /** Records that a broken invariant has stopped the segment's state machine on this node. */
     public void markStopped(int segment, String reason) {
         stopReasons.put(segment, reason);
         HostedGroup group = hosted.get(segment);
@@ -306,6 +316,30 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
     @Override
     public CompletableFuture<Void> removeMember(int segment, String nodeId) {
         return onHosted(segment, group -> admin().removeMember(group, nodeId));
+    }
+
+    /** Sets the listener that receives the segment of each restarted replica, which has a new state machine. */
+    public void onRestart(IntConsumer listener) {
+        restartListener = listener;
+    }
+
+    /**
+     * Starts a replica that Ratis has closed, with its log, term and vote. The closed replica stays listed meanwhile, so
+     * that no other component takes the group for lost. Does nothing if the replica has been removed.
+     */
+    CompletableFuture<Void> restart(HostedGroup closed) {
+        int segment = closed.segment();
+        return admin().onThread(() -> {
+            if (!closing && hosted.get(segment) == closed) {
+                RaftGroupId id = id(segment);
+                closed.machine().prepareClose();
+                repairLog(directory.of(id), id);
+                admin().reopen(id);
+                register(id);
+                restartListener.accept(segment);
+                LOG.atInfo().addKeyValue("segment", segment).log("Started the closed replica again");
+            }
+        });
     }
 
     private CompletableFuture<Void> onHosted(int segment, Function<HostedGroup, CompletableFuture<Void>> change) {

@@ -264,6 +264,30 @@ class RatisGroupsIntegrationTest {
     }
 
     @Test
+    void replicaThatRatisClosed_startsAgainWithItsLog_unlessAnInvariantBroke() throws Exception {
+        try (TestCluster cluster = cluster(2).found()) {
+            TestNode node = cluster.others(cluster.owner(1)).get(0);
+            node.engine(1).breakDown();
+            cluster.owner(1).decide(1, 1, 1);
+            HostedGroup broken = node.groups().hosted(1);
+            await().atMost(LONG).until(() -> broken.lifeCycle().isClosingOrClosed());
+            node.decide(0, 1, 5);
+            HostedGroup closed = node.groups().hosted(0);
+            long term = closed.state().term();
+
+            closed.division().close();
+            cluster.others(node).get(0).close();
+
+            await().atMost(LONG).until(() -> node.groups().group(0).condition() == Condition.LIVE);
+            cluster.owner(0).decide(0, 6, 9); // The quorum needs the restarted replica.
+            await().atMost(LONG).until(() -> node.seen(0).size() == 9);
+            assertThat(node.groups().group(0).term()).isGreaterThanOrEqualTo(term);
+            assertThat(node.groups().hosted(1)).isSameAs(broken);
+            assertThat(node.fatal()).isEmpty();
+        }
+    }
+
+    @Test
     void store_failure_isFatal() throws Exception {
         try (TestCluster cluster = cluster(1).found()) {
             TestNode owner = cluster.owner(0);
