@@ -30,6 +30,8 @@ public record Warning(Kind kind, String nodeId, String message) {
         POOL_LEARNING,
         VERIFICATION_FAILED,
         RECORDS_CORRUPT,
+        /** The node has replaced a store with a corrupt file, and still keeps the old one. */
+        STORE_REPLACED,
         CERTIFICATE_EXPIRY,
         /** A certificate, key or CRL file has a problem other than the expiry of a certificate. */
         TLS_FILES,

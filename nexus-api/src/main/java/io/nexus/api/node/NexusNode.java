@@ -71,6 +71,7 @@ public final class NexusNode implements AutoCloseable {
     private final String version;
     private final FatalHandler fatal;
     private final Meters meters;
+    private final CorruptCopies corruptCopies = new CorruptCopies();
     private final ExecutorService startupExecutor =
             Threads.daemons("nexus-startup").fixedPool(1);
     private final ExecutorService peerCalls = Threads.daemons("peer-calls").fixedPool(PEER_THREADS);
@@ -96,7 +97,10 @@ public final class NexusNode implements AutoCloseable {
     public NexusNode(NodeConfig config, String version, String machineName, FatalHandler fatal) {
         this.setup = new NodeSetup(config, machineName);
         this.version = version;
-        this.fatal = fatal;
+        this.fatal = (what, cause) -> {
+            StoreOpener.noteFailure(setup.directory(), cause);
+            fatal.fatal(what, cause);
+        };
         this.meters = new Meters(MetricNames.base()
                 .with(ConsensusMetrics.HELP)
                 .with(FeedMetrics.HELP)
@@ -118,9 +122,18 @@ public final class NexusNode implements AutoCloseable {
      * @throws IOException if an address is in use
      */
     public void start() throws IOException {
+        try {
+            startComponents();
+        } catch (RuntimeException e) {
+            StoreOpener.noteFailure(setup.directory(), e);
+            throw e;
+        }
+    }
+
+    private void startComponents() throws IOException {
         ProcessMetrics.register(meters);
         EpollCheck.warnOnce();
-        NodeBase opened = new NodeBaseFactory(setup, meters, fatal, components).open();
+        NodeBase opened = new NodeBaseFactory(setup, meters, fatal, components).open(corruptCopies);
         base = opened;
         CredentialCatchUp credentials =
                 new CredentialCatchUp(opened.credentials(), opened.gate().cluster(), System::nanoTime);
@@ -275,6 +288,7 @@ public final class NexusNode implements AutoCloseable {
         String self = base.identity().nodeId();
         RunningNode node = running;
         List<Warning> all = new ArrayList<>(node == null ? List.of() : node.warnings());
+        corruptCopies.warnings().forEach(text -> all.add(Kind.STORE_REPLACED.about(self, text)));
         base.recordScrubber().warnings().forEach(text -> all.add(Kind.RECORDS_CORRUPT.about(self, text)));
         NodeTls tls = base.tls();
         if (tls != null) {

@@ -22,6 +22,7 @@ import io.nexus.api.peer.tls.RefusalLog;
 import io.nexus.api.raft.log.PersistedTerms;
 import io.nexus.api.raft.transport.RaftPort;
 import io.nexus.api.replication.records.RecordMetrics;
+import io.nexus.api.replication.records.RecordSalvage;
 import io.nexus.api.replication.records.RecordScrubber;
 import io.nexus.api.replication.records.Records;
 import io.nexus.api.service.CommandIds;
@@ -42,11 +43,9 @@ import io.nexus.api.watch.keyspace.RecordSubtrees;
 import io.nexus.api.watch.keyspace.Subtree;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.NodeEntry;
-import io.nexus.statemachine.rows.NexusIndexRule;
 import io.nexus.statemachine.storage.NodeStore;
-import io.nexus.statemachine.storage.RocksNodeStore;
-import io.nexus.statemachine.storage.RocksRecordStore;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.InstantSource;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -71,13 +70,15 @@ final class NodeBaseFactory {
     }
 
     /** Opens all components. {@link NexusNode#start} lists the exceptions. */
-    NodeBase open() throws IOException {
+    NodeBase open(CorruptCopies corruptCopies) throws IOException {
         NodeTls tls = openCertificates();
         RadiusClientsReloader radiusClients =
                 components.register(RadiusClientsReloader.start(setup.config().radius(), AttributeDictionary.names()));
         NodeIdentity identity = components.register(directory.open(setup.immutableSettings(), setup.addresses()));
         NodeEntry self = setup.self(identity.nodeId());
-        NodeStore store = openStore();
+        corruptCopies.load(directory.root());
+        StoreOpener stores = new StoreOpener(setup, identity, corruptCopies, fatal);
+        NodeStore store = openStore(stores);
         AuditLog auditLog = components.register(AuditLog.open(
                 setup.config().security().auditLog(), setup.addresses().name(), InstantSource.system(), meters));
         PeerTls peerTls = tls == null ? null : PeerTlsSetup.open(tls, refusalLog(auditLog), identity, store, self);
@@ -87,7 +88,10 @@ final class NodeBaseFactory {
         int segments = setup.expectedSegments(identity.plan());
         StartupGate gate =
                 new StartupGate(self, segments, setup.immutableSettings().virtualNodes());
-        Records records = openRecords(identity, gate.clockWithFallback(InstantSource.system()));
+        Records records = openRecords(stores, identity, gate.clockWithFallback(InstantSource.system()));
+        Files.deleteIfExists(directory.verificationRequest());
+        RecordSalvage salvage = components.register(new RecordSalvage(records, stores::openRecords));
+        corruptCopies.list().forEach(salvage::start);
         RecordScrubber recordScrubber = startScrubber(records);
         SearchIndex searchIndex = components.register(new SearchIndex(store, records));
         searchIndex.start(setup.maxSegments());
@@ -153,27 +157,20 @@ final class NodeBaseFactory {
         return tls;
     }
 
-    private NodeStore openStore() throws IOException {
+    private NodeStore openStore(StoreOpener stores) throws IOException {
         DiskMetrics.register(meters, directory.root());
         HostPort raft = setup.raftListen();
         RaftPort.requireFree(raft.isWildcard() ? "0.0.0.0" : raft.host(), raft.port());
-        return components.register(RocksNodeStore.open(
-                directory.store(),
-                new NexusIndexRule(),
-                setup.storeOptions(),
-                failure -> fatal.fatal("The store could not be synced to disk.", failure)));
+        return components.register(stores.openSegments());
     }
 
     private RefusalLog refusalLog(AuditLog auditLog) {
         return new RefusalLog(meters, PeerTlsSetup.auditTo(auditLog), System::nanoTime);
     }
 
-    private Records openRecords(NodeIdentity identity, InstantSource time) {
+    private Records openRecords(StoreOpener stores, NodeIdentity identity, InstantSource time) throws IOException {
         return components.register(new Records(new Records.Setup(
-                RocksRecordStore.open(
-                        directory.records(),
-                        setup.recordStoreOptions(),
-                        failure -> fatal.fatal("The record store could not be synced to disk.", failure)),
+                stores.openRecords(),
                 identity.nodeId(),
                 setup.records(),
                 new RecordMetrics(meters),

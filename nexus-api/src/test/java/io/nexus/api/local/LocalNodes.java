@@ -80,6 +80,9 @@ public final class LocalNodes implements AutoCloseable {
             started.start();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        } catch (RuntimeException e) {
+            started.close();
+            throw e;
         }
         running.put(node, started);
     }

@@ -41,9 +41,9 @@ import org.rocksdb.WriteOptions;
  * guard.
  */
 final class RocksColumns {
-    private static final String ROWS = "rows";
+    static final String ROWS = "rows";
     private static final String SUBSCRIBERS = "subscribers";
-    private static final String POSITIONS = "positions";
+    static final String POSITIONS = "positions";
     private static final byte[] FORMAT_KEY = "format".getBytes(StandardCharsets.UTF_8);
     private static final byte[] FORMAT = "nexus-store 2".getBytes(StandardCharsets.UTF_8);
     private static final double MEMTABLE_BLOOM_RATIO = 0.02;

@@ -1,5 +1,6 @@
 package io.nexus.statemachine.storage;
 
+import io.nexus.crdt.Internal;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.model.Invariant;
 import java.nio.ByteBuffer;
@@ -12,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -96,6 +98,19 @@ public final class RocksNodeStore implements NodeStore {
         columns.enter();
         try {
             sharedFlush.run();
+        } finally {
+            columns.leave();
+        }
+    }
+
+    /** Reads all table files, and throws {@link StorageFailure} if one is corrupt. */
+    @Internal
+    public void verifyChecksums() {
+        columns.enter();
+        try {
+            columns.db().verifyChecksum();
+        } catch (RocksDBException e) {
+            throw RocksColumns.cannotRead(e);
         } finally {
             columns.leave();
         }

@@ -1,5 +1,6 @@
 package io.nexus.statemachine.storage;
 
+import io.nexus.crdt.Internal;
 import io.nexus.crdt.records.Conflict;
 import io.nexus.crdt.records.RecordBatch;
 import io.nexus.crdt.records.RecordSnapshot;
@@ -15,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteBatch;
@@ -69,6 +71,19 @@ public final class RocksRecordStore implements RecordDisk {
         } catch (RuntimeException e) {
             store.close();
             throw e;
+        }
+    }
+
+    /** Reads all table files, and throws {@link StorageFailure} if one is corrupt. */
+    @Internal
+    public void verifyChecksums() {
+        RocksDB db = database.enter();
+        try {
+            db.verifyChecksum();
+        } catch (RocksDBException e) {
+            throw new StorageFailure("cannot read from the record store", e);
+        } finally {
+            database.leave();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.nexus.api.cluster.identity;
 
+import io.nexus.api.common.DurableFile;
 import io.nexus.statemachine.model.AddressChangeValidator;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.FeatureLevel;
@@ -31,6 +32,16 @@ public record DataDirectory(Path root) {
 
     public Path store() {
         return root.resolve("store");
+    }
+
+    /** The store that a repair fills before it replaces a corrupt one. */
+    public Path rebuiltStore() {
+        return root.resolve("store.new");
+    }
+
+    /** An empty file that makes the next start verify the checksums of all table files. */
+    public Path verificationRequest() {
+        return root.resolve("verify-tables");
     }
 
     /**
@@ -94,11 +105,23 @@ public record DataDirectory(Path root) {
                 stored = StoredIdentity.blank(UUID.randomUUID().toString());
                 file.write(stored);
             }
+            finishStoreRepair();
             check(stored, configured, addresses);
             return new NodeIdentity(stored, file::write, () -> close(lock));
         } catch (RuntimeException e) {
             close(lock);
             throw e;
+        }
+    }
+
+    /** A repair renames the corrupt store and then the rebuilt one, and the process may have ended in between. */
+    private void finishStoreRepair() {
+        try {
+            if (Files.notExists(store()) && Files.exists(rebuiltStore())) {
+                DurableFile.rename(rebuiltStore(), store());
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot rename " + rebuiltStore(), e);
         }
     }
 

@@ -34,6 +34,7 @@ public final class ClusterObserver {
             Warning.Kind.PEER_TLS_FAILED,
             Warning.Kind.VERIFICATION_FAILED,
             Warning.Kind.RECORDS_CORRUPT,
+            Warning.Kind.STORE_REPLACED,
             Warning.Kind.AUDIT_LOG_FAILED,
             Warning.Kind.RADIUS_UPSTREAM_SILENT);
 
