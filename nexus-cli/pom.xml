@@ -215,6 +215,8 @@
                     <data><type>link</type><linkName>/usr/bin/nexus</linkName><linkTarget>/opt/nexus/bin/nexus</linkTarget></data>
                     <data><type>file</type><src>${project.basedir}/../conf/nexus.env</src><dst>/etc/nexus/nexus.env</dst><conffile>true</conffile></data>
                     <data><type>file</type><src>${project.basedir}/../scripts/nexus.service</src><dst>/lib/systemd/system/nexus.service</dst></data>
+                    <data><type>file</type><src>${project.basedir}/../scripts/nexus-backup.service</src><dst>/lib/systemd/system/nexus-backup.service</dst></data>
+                    <data><type>file</type><src>${project.basedir}/../scripts/nexus-backup.timer</src><dst>/lib/systemd/system/nexus-backup.timer</dst></data>
                     <data><type>file</type><src>${dist.staging}/generated/completion/nexus.bash</src><dst>/usr/share/bash-completion/completions/nexus</dst></data>
                     <data><type>file</type><src>${project.basedir}/src/deb/copyright</src><dst>/usr/share/doc/nexus/copyright</dst></data>
                     <data><type>file</type><src>${project.basedir}/src/deb/lintian-overrides</src><dst>/usr/share/lintian/overrides/nexus</dst></data>

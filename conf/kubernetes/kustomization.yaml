@@ -5,8 +5,10 @@ resources:
   - services.yaml
   - statefulset.yaml
   - disruption-budget.yaml
-# Uncomment this line to serve RADIUS over UDP.
-#components: [radius]
+# Uncomment what you need: RADIUS over UDP, and scheduled backups.
+components:
+#  - radius
+#  - backup
 images:
   # Set newName and newTag to the image that you built from the Containerfile.
   - name: nexus

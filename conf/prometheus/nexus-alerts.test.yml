@@ -956,6 +956,31 @@ tests:
               summary: An audit found inconsistent data on node n1.
               runbook_url: docs/operations/runbook.md#nexusinvariantviolation
 
+  - name: NexusBackupOverdue
+    interval: 1m
+    input_series:
+      - series: nexus_last_backup_timestamp_seconds{job="nexus", instance="n1"}
+        values: 60x20
+      - series: nexus_backup_alert_after_seconds{job="nexus", instance="n1"}
+        values: 600x20
+      - series: nexus_last_backup_timestamp_seconds{job="nexus-ok", instance="n1"}
+        values: 0+60x20
+      - series: nexus_backup_alert_after_seconds{job="nexus-ok", instance="n1"}
+        values: 600x20
+      - series: nexus_last_backup_timestamp_seconds{job="nexus-off", instance="n1"}
+        values: 60x20
+      - series: nexus_backup_alert_after_seconds{job="nexus-off", instance="n1"}
+        values: 0x20
+    alert_rule_test:
+      - {alertname: NexusBackupOverdue, eval_time: 15m, exp_alerts: []}
+      - alertname: NexusBackupOverdue
+        eval_time: 18m
+        exp_alerts:
+          - exp_labels: {job: nexus, severity: warning}
+            exp_annotations:
+              summary: The backups of nexus have stopped.
+              runbook_url: docs/operations/runbook.md#nexusbackupoverdue
+
   - name: NexusReplicaDiverged
     interval: 1m
     input_series:

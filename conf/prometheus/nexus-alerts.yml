@@ -446,6 +446,15 @@ groups:
           summary: An audit found inconsistent data on node {{ $labels.instance }}.
           runbook_url: docs/operations/runbook.md#nexusinvariantviolation
 
+      - alert: NexusBackupOverdue
+        expr: time() - max by (job) (nexus_last_backup_timestamp_seconds) > (max by (job) (nexus_backup_alert_after_seconds) > 0)
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The backups of {{ $labels.job }} have stopped.
+          runbook_url: docs/operations/runbook.md#nexusbackupoverdue
+
       - alert: NexusReplicaDiverged
         expr: increase(nexus_clset_divergence_total[1h]) > 0 or increase(nexus_records_divergence_total[1h]) > 0
         labels:

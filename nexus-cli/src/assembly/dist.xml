@@ -46,6 +46,16 @@
       <fileMode>0644</fileMode>
     </file>
     <file>
+      <source>${project.basedir}/../scripts/nexus-backup.service</source>
+      <outputDirectory>systemd</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
+      <source>${project.basedir}/../scripts/nexus-backup.timer</source>
+      <outputDirectory>systemd</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
       <source>${project.basedir}/../LICENSE</source>
       <outputDirectory>.</outputDirectory>
     </file>

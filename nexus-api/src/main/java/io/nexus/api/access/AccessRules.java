@@ -276,6 +276,7 @@ public final class AccessRules {
                 "nexus.v1.BackupService/DescribeBackup",
                 "nexus.v1.BackupService/ReadSegment",
                 "nexus.v1.BackupService/ReadRecords",
+                "nexus.v1.BackupService/RecordBackup",
                 "nexus.v1.RestoreService/RestorePool",
                 "nexus.v1.RestoreService/RestoreRows",
                 "nexus.v1.RestoreService/RestoreCatalogue",

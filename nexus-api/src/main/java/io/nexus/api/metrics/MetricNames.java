@@ -89,6 +89,8 @@ public final class MetricNames {
     public static final String WATCH_REFUSED = "nexus_watch_refused_total";
     public static final String WATCH_LAG = "nexus_watch_lag_steps";
     public static final String TLS_EXPIRY = "nexus_tls_certificate_expiry_timestamp_seconds";
+    public static final String LAST_BACKUP = "nexus_last_backup_timestamp_seconds";
+    public static final String BACKUP_ALERT_AFTER = "nexus_backup_alert_after_seconds";
     public static final String CREDENTIAL_EXPIRY = "nexus_credential_expiry_timestamp_seconds";
     public static final String TLS_HANDSHAKE_FAILURES = "nexus_tls_handshake_failures_total";
     public static final String PEER_REFUSALS = "nexus_peer_refusals_total";
@@ -240,6 +242,8 @@ public final class MetricNames {
             counter(WATCH_RESYNCS, "Watches that had to resynchronize", "reason"),
             counter(WATCH_REFUSED, "Watches rejected by limits.watchers"),
             gauge(WATCH_LAG, "Change sets not yet delivered to the slowest watcher"),
+            gauge(LAST_BACKUP, "End of the cluster's last complete backup, as Unix time; 0 before the first"),
+            gauge(BACKUP_ALERT_AFTER, "Age at which the last backup raises an alert; 0 if it raises none"),
             gauge(TLS_EXPIRY, "Earliest expiry in the file, as Unix time: node, api, ca or client_ca", "certificate"),
             gauge(
                     CREDENTIAL_EXPIRY,

@@ -64,8 +64,13 @@ final class Endpoints implements AutoCloseable {
                 services.lookups,
                 new StreamEndpoint.Limits(settings.defaultDeadline(), settings.maxDeadline()),
                 base.meters());
-        backups =
-                new BackupEndpoint(base.store(), services.readView, base.gate().integrity(), base.records());
+        backups = new BackupEndpoint(
+                base.store(),
+                services.readView,
+                base.gate().integrity(),
+                base.records(),
+                services.backups,
+                AccessInterceptor::context);
         clusterEndpoint = ServerInterceptors.intercept(
                 new ClusterEndpoint(services.cluster, services.members),
                 new NamespaceCheck(base.setup().config().clset().namespace()));

@@ -24,6 +24,7 @@ import io.nexus.api.service.access.CredentialService;
 import io.nexus.api.service.access.ReplicationConfirmation;
 import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.alert.AlertService;
+import io.nexus.api.service.alert.BackupMonitor;
 import io.nexus.api.service.alert.NodeAlerts;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.allocation.BindingSweeper;
@@ -143,6 +144,7 @@ final class Services implements AutoCloseable {
     final RadiusCounters radiusCounters;
     final CounterCollector counterCollector;
     final RadiusReportService radiusReports;
+    final BackupMonitor backups;
     final AlertService alerts;
     final Journal journal;
     final EventQueryService events;
@@ -214,6 +216,7 @@ final class Services implements AutoCloseable {
                 keyspaceThreads);
         radiusReports = new RadiusReportService(
                 counterCollector, bngs, base.store(), DropCause.adviceByLabel(), clock, keyspaceThreads);
+        backups = new BackupMonitor(base.store(), router, InstantSource.system());
         alerts = newAlertService(readiness);
 
         InstantSource wallClock = InstantSource.system(); // operators compare events with logs
@@ -260,6 +263,7 @@ final class Services implements AutoCloseable {
                 catalogueDirectory,
                 () -> gate.whenOpen(running -> conflicts.survey()),
                 bngMonitor,
+                backups,
                 new CredentialExpiry(base.credentials()::credentials, clock),
                 new NodeAlerts(
                         self,
@@ -370,6 +374,7 @@ final class Services implements AutoCloseable {
         ClusterGauges.register(base.meters(), cluster, base.pools(), base.store());
         CapacityGauge.register(base.meters(), base.pools(), catalogueDirectory);
         LearningStatus.register(base.meters(), base.pools(), clock);
+        backups.registerGauges(base.meters());
         BlockMetrics.register(base.meters(), base.pools());
         UtilizationAlerts utilizationAlerts = new UtilizationAlerts(base.meters(), gate.groups(), self);
         utilizationAlerts.register(base.pools());

@@ -27,6 +27,7 @@ import io.nexus.api.service.access.CallContextFactory;
 import io.nexus.api.service.access.CredentialExpiry;
 import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.alert.AlertService;
+import io.nexus.api.service.alert.BackupMonitor;
 import io.nexus.api.service.alert.NodeAlerts;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.allocation.BngReleaseService;
@@ -210,6 +211,7 @@ public final class LocalCluster implements AutoCloseable {
                                 () -> TimeUnit.MILLISECONDS.toNanos(clockMillis.get()),
                                 threads)::survey,
                         bngMonitor,
+                        new BackupMonitor(store, router, leaseClock),
                         new CredentialExpiry(access::credentials, leaseClock),
                         new NodeAlerts(NODE, () -> plan().nodes(), List::of, () -> false)),
                 leaseClock,

@@ -81,6 +81,8 @@ final class RetryProperties {
             "KeepFound",
             // It changes no state, and names one session, which a BNG can end only once.
             "Disconnect",
+            // A retry only dates the same backup a moment later.
+            "RecordBackup",
             // A join token admits one node id.
             "Join",
             // The feature level never goes down.
@@ -112,6 +114,7 @@ final class RetryProperties {
             // Of the RPCs without a request id.
             "RestoreRows",
             "NoteRecords",
+            "RecordBackup",
             "BeginIncarnation",
             "AdoptOrphans",
             "EndPool",

@@ -42,6 +42,9 @@ import org.jspecify.annotations.Nullable;
  * final name atomically, once everything is on disk.
  */
 public final class BackupRun {
+    /** Ends the name of a directory that holds an incomplete backup. */
+    static final String PARTIAL_SUFFIX = ".part";
+
     private static final String RECORDS_FILE = "records.rows.gz";
 
     private final BackupServiceBlockingStub node;
@@ -91,7 +94,7 @@ public final class BackupRun {
         checkBase(cluster.getClusterId());
         Map<Integer, Long> ages = AgeLimit.ages(cluster);
         maxAge.require(ages);
-        Path stagingDir = target.resolveSibling(target.getFileName() + ".part");
+        Path stagingDir = target.resolveSibling(target.getFileName() + PARTIAL_SUFFIX);
         delete(stagingDir);
         Files.createDirectories(Objects.requireNonNull(stagingDir.getParent()));
         Files.createDirectory(
@@ -294,7 +297,7 @@ public final class BackupRun {
         }
     }
 
-    private static void delete(Path directory) throws IOException {
+    static void delete(Path directory) throws IOException {
         if (Files.isDirectory(directory)) {
             try (Stream<Path> files = Files.list(directory)) {
                 for (Path file : files.toList()) {

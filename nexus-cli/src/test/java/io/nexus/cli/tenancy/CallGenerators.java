@@ -129,6 +129,7 @@ final class CallGenerators {
                 "BackupService/DescribeBackup",
                 "BackupService/ReadSegment",
                 "BackupService/ReadRecords",
+                "BackupService/RecordBackup",
                 "RestoreService/RestorePool",
                 "RestoreService/RestoreRows",
                 "RestoreService/RestoreCatalogue",

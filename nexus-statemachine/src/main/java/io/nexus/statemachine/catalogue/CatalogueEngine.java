@@ -23,6 +23,7 @@ import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.Outcome.Accepted;
 import io.nexus.statemachine.command.Outcome.Rejected;
 import io.nexus.statemachine.command.PoolsPage;
+import io.nexus.statemachine.command.RecordBackup;
 import io.nexus.statemachine.command.RestoreCommand;
 import io.nexus.statemachine.command.ShrinkPool;
 import io.nexus.statemachine.engine.Applied;
@@ -170,6 +171,10 @@ public final class CatalogueEngine implements Engine {
             MembershipDecision decision = new MembershipPolicy(clusterState, current, clockMillis).decide(change);
             store(decision.state(), pending);
             return decision.outcome();
+        }
+        if (command instanceof RecordBackup backup) {
+            LastBackup.store(backup, pending);
+            return Accepted.CHANGED;
         }
         if (command instanceof RestoreCommand restore) {
             return restorer.decide(restore, current, pending);

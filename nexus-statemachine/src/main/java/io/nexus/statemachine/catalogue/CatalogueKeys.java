@@ -36,6 +36,7 @@ import java.nio.charset.StandardCharsets;
  * 0x32 [command u64]               RECEIPT        the result of a DedupCommand.Once: time vint, then a Receipt
  *                                                 (feature level 1)
  * 0x33 [number u32]                CREDENTIAL     one credential (CredentialCodec; feature level 1)
+ * 0x38                             LAST_BACKUP    time u64, alert age u64 (LastBackup; feature level 3)
  * </pre>
  */
 public final class CatalogueKeys {
@@ -58,6 +59,7 @@ public final class CatalogueKeys {
     static final int REMOVAL = 0x31;
     public static final int RECEIPT = 0x32;
     public static final int CREDENTIAL = 0x33;
+    private static final int LAST_BACKUP = 0x38;
 
     private CatalogueKeys() {}
 
@@ -99,6 +101,10 @@ public final class CatalogueKeys {
 
     public static byte[] founder(int segment) {
         return new ByteWriter(3).u8(FOUNDER).u16(segment).toByteArray();
+    }
+
+    static byte[] lastBackup() {
+        return prefix(LAST_BACKUP);
     }
 
     static byte[] nextGroup() {

@@ -29,6 +29,7 @@ import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.LastResort;
 import io.nexus.statemachine.command.LearningCommand;
+import io.nexus.statemachine.command.RecordBackup;
 import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Claimant;
@@ -64,6 +65,7 @@ public final class CommandCodec {
     private static final int REPLACE_NODE = 37;
     private static final int UPDATE_POOL = 48;
     private static final int CREATE_POOL_ON = 54;
+    private static final int RECORD_BACKUP = 134;
 
     private CommandCodec() {}
 
@@ -94,6 +96,8 @@ public final class CommandCodec {
             LearningCommandCodec.write(writer, learning);
         } else if (command instanceof ExpiryCommand expiry) {
             ExpiryCommandCodec.write(writer, expiry);
+        } else if (command instanceof RecordBackup backup) {
+            writer.u8(RECORD_BACKUP).u64(backup.timeSeconds()).u64(backup.alertAfterSeconds());
         } else if (command instanceof BlockCommand block) {
             BlockCommandCodec.write(writer, block);
         } else if (RecoveryCodec.handles(command)) {
@@ -196,6 +200,7 @@ public final class CommandCodec {
                 DedupCodec.read(type, reader);
             case LearningCommandCodec.BEGIN, LearningCommandCodec.END -> LearningCommandCodec.read(type, reader);
             case DedupCodec.LAST_RESORT -> DedupCodec.readLastResort(reader);
+            case RECORD_BACKUP -> new RecordBackup(reader.u64(), reader.u64());
             case SessionCommandCodec.LOGIN,
                     SessionCommandCodec.ROLL_BACK_LOGIN,
                     SessionCommandCodec.REPORT,

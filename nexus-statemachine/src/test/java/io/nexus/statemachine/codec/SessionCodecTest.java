@@ -9,6 +9,7 @@ import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.LastResort;
 import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.command.RecordBackup;
 import io.nexus.statemachine.command.RestoreCommand;
 import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.model.AccessLine;
@@ -182,5 +183,6 @@ final class SessionCodecTest {
         assertBytes(new LearningCommand.Begin(1, 2, 3, 4, 5), "7d010000000000000002030405");
         assertBytes(new LearningCommand.End(1, true), "7e0101");
         assertBytes(new ExpiryCommand.DoubtRestart(1, BNG), "7b01" + BNG_BYTES);
+        assertBytes(new RecordBackup(1, RecordBackup.UNCHANGED), "860000000000000001ffffffffffffffff");
     }
 }

@@ -12,11 +12,15 @@ import io.nexus.api.error.ProblemException;
 import io.nexus.api.error.Problems;
 import io.nexus.api.replication.records.RecordChecksum;
 import io.nexus.api.replication.records.Records;
+import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.alert.BackupMonitor;
 import io.nexus.api.v1.BackupServiceGrpc;
 import io.nexus.api.v1.DescribeBackupRequest;
 import io.nexus.api.v1.DescribeBackupResponse;
 import io.nexus.api.v1.ReadRecordsRequest;
 import io.nexus.api.v1.ReadSegmentRequest;
+import io.nexus.api.v1.RecordBackupRequest;
+import io.nexus.api.v1.RecordBackupResponse;
 import io.nexus.api.v1.RecordRows;
 import io.nexus.api.v1.SegmentRows;
 import io.nexus.crdt.CorruptBytes;
@@ -29,6 +33,7 @@ import io.nexus.crdt.records.Revision;
 import io.nexus.crdt.records.RevisionCodec;
 import io.nexus.crdt.records.VersionVector;
 import io.nexus.statemachine.catalogue.CatalogueKeys;
+import io.nexus.statemachine.command.RecordBackup;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.storage.NodeStore;
 import io.nexus.statemachine.storage.SegmentStore.StoreSnapshot;
@@ -38,6 +43,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
+import java.util.function.Supplier;
 
 /**
  * Implements {@code nexus.v1.BackupService}, which streams segments and records from store snapshots. At most
@@ -52,14 +58,25 @@ public final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBas
     private final NodeStore store;
     private final ClusterView cluster;
     private final Records records;
+    private final BackupMonitor monitor;
+    private final Supplier<CallContext> contexts;
     private final ThreadPoolExecutor readers = Threads.named("backup").onDemandPool(MAX_STREAMS);
     private final ReplicaIntegrity integrity;
 
     /**
      * @param cluster has no cluster id until the node has joined a cluster
      * @param integrity a replica that is not intact is not served
+     * @param contexts returns the context of the current thread's call
      */
-    public BackupEndpoint(NodeStore store, ClusterView cluster, ReplicaIntegrity integrity, Records records) {
+    public BackupEndpoint(
+            NodeStore store,
+            ClusterView cluster,
+            ReplicaIntegrity integrity,
+            Records records,
+            BackupMonitor monitor,
+            Supplier<CallContext> contexts) {
+        this.contexts = contexts;
+        this.monitor = monitor;
         this.integrity = integrity;
         this.store = store;
         this.cluster = cluster;
@@ -110,6 +127,17 @@ public final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBas
     public void readRecords(ReadRecordsRequest request, StreamObserver<RecordRows> observer) {
         ServerCallStreamObserver<RecordRows> out = (ServerCallStreamObserver<RecordRows>) observer;
         start(out, () -> read(out));
+    }
+
+    @Override
+    public void recordBackup(RecordBackupRequest request, StreamObserver<RecordBackupResponse> observer) {
+        long alertAfterSeconds = request.hasAlertAfterSeconds()
+                ? Integer.toUnsignedLong(request.getAlertAfterSeconds())
+                : RecordBackup.UNCHANGED;
+        RestoreEndpoint.respond(
+                observer,
+                () -> monitor.record(alertAfterSeconds, contexts.get()),
+                outcome -> RecordBackupResponse.getDefaultInstance());
     }
 
     /**

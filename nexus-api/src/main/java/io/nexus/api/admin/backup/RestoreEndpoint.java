@@ -269,7 +269,7 @@ public final class RestoreEndpoint extends RestoreServiceGrpc.RestoreServiceImpl
         return contexts.apply(System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS));
     }
 
-    private static <T, R> void respond(
+    static <T, R> void respond(
             StreamObserver<R> observer, Supplier<CompletableFuture<T>> call, Function<T, R> response) {
         CompletableFuture<T> future;
         try {

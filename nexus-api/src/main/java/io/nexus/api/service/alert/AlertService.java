@@ -43,6 +43,7 @@ public final class AlertService {
             CatalogueDirectory catalogue,
             Supplier<CompletableFuture<CurrentConflicts.Survey>> conflicts,
             BngMonitor bngs,
+            BackupMonitor backups,
             CredentialExpiry credentials,
             NodeAlerts nodes) {}
 
@@ -93,6 +94,7 @@ public final class AlertService {
             alerts.addAll(BngAlerts.of(sources.bngs.recent(context.scope())));
         }
         if (isUnlimited) {
+            alerts.addAll(sources.backups.alerts());
             alerts.addAll(sources.nodes.alerts());
         }
 

@@ -71,7 +71,7 @@ public final class AccessInterceptor implements ServerInterceptor {
     }
 
     /** Creates the context of the call that the current thread is handling. */
-    static CallContext context() {
+    public static CallContext context() {
         return admission().context(DeadlineInterceptor.deadlineNanos());
     }
 

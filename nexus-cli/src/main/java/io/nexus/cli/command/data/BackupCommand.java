@@ -2,13 +2,16 @@ package io.nexus.cli.command.data;
 
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
+import io.nexus.api.client.NexusClientException;
 import io.nexus.api.v1.BackupServiceGrpc;
 import io.nexus.api.v1.BackupServiceGrpc.BackupServiceBlockingStub;
 import io.nexus.api.v1.DescribeBackupRequest;
+import io.nexus.api.v1.RecordBackupRequest;
 import io.nexus.cli.backup.AgeLimit;
 import io.nexus.cli.backup.BackupChain;
 import io.nexus.cli.backup.BackupException;
 import io.nexus.cli.backup.BackupRun;
+import io.nexus.cli.backup.BackupSeries;
 import io.nexus.cli.backup.Manifest;
 import io.nexus.cli.command.option.DurationConverter;
 import io.nexus.cli.command.option.NodeChannel;
@@ -18,9 +21,12 @@ import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.output.ProgressBar;
 import io.nexus.cli.output.Table;
 import io.nexus.cli.output.Terminal;
+import io.nexus.statemachine.model.FeatureLevel;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -40,12 +46,16 @@ import picocli.CommandLine.Parameters;
                     + " session and device records."
         },
         footerHeading = "%nExamples:%n",
-        footer = {"  nexus backup /backups/monday", "  nexus backup /backups/tuesday --since /backups/monday"})
+        footer = {
+            "  nexus backup /backups/monday",
+            "  nexus backup /backups/tuesday --since /backups/monday",
+            "  nexus backup /backups --keep 8 --alert-after 13h"
+        })
 public final class BackupCommand implements Callable<Integer> {
     @Mixin
     ServerOptions server = new ServerOptions();
 
-    @Parameters(paramLabel = "DIR", description = "Directory to create.")
+    @Parameters(paramLabel = "DIR", description = "Directory to create; with --keep, its parent.")
     @Nullable
     Path directory;
 
@@ -69,18 +79,37 @@ public final class BackupCommand implements Callable<Integer> {
     @Option(names = "--any-age", description = "Accept replicas of any staleness.")
     boolean anyAge;
 
+    @Option(
+            names = "--keep",
+            paramLabel = "N",
+            description = "Make a full backup under a dated name in DIR, verify it, and then delete all but this"
+                    + " cluster's newest N.")
+    @Nullable
+    Integer keep;
+
+    @Option(
+            names = "--alert-after",
+            paramLabel = DurationConverter.LABEL,
+            converter = DurationConverter.Seconds.class,
+            description = "Make the cluster raise an alert when its last backup is older than this; 0 for never."
+                    + " Default: the previous value, or 26h.")
+    @Nullable
+    Long alertAfterSeconds;
+
     @Override
     public Integer call() throws IOException {
         if (anyAge) {
-            server.warnIgnored("--any-age is given", "--max-age");
+            server.warnIgnored("--any-age is given", "--max-age", "--alert-after");
         }
-        Path target = java.util.Objects.requireNonNull(directory);
-        Manifest manifest = withNode(server, node -> {
-            BackupChain base = since == null ? null : BackupChain.open(since);
-            LazyProgressBar bar = new LazyProgressBar(server, "backup");
-            AgeLimit maxAge = anyAge ? AgeLimit.NONE : new AgeLimit(Duration.ofSeconds(maxAgeSeconds));
-            return new BackupRun(node, target, base, maxAge, bar).run();
-        });
+        if (keep != null && (keep < 1 || since != null || anyAge)) {
+            throw new CommandException(
+                    ExitCode.USAGE, "--keep needs a number of at least 1, and excludes --since and --any-age.");
+        }
+        Path target = withNode(server, this::backUp);
+        Manifest manifest = BackupChain.open(target).manifest();
+        if (!anyAge) {
+            record(manifest);
+        }
         if (server.json()) {
             server.print(new String(
                     java.nio.file.Files.readAllBytes(target.resolve(Manifest.NAME)),
@@ -114,6 +143,37 @@ public final class BackupCommand implements Callable<Integer> {
         server.show(table);
         server.print("The backup is in " + target.toAbsolutePath().normalize());
         return ExitCode.OK.code();
+    }
+
+    /** Returns the directory of the new backup. */
+    private Path backUp(BackupServiceBlockingStub node) throws IOException {
+        Path named = Objects.requireNonNull(directory);
+        BackupChain base = since == null ? null : BackupChain.open(since);
+        LazyProgressBar bar = new LazyProgressBar(server, "backup");
+        AgeLimit maxAge = anyAge ? AgeLimit.NONE : new AgeLimit(Duration.ofSeconds(maxAgeSeconds));
+        BackupSeries.Writer writer = target -> new BackupRun(node, target, base, maxAge, bar).run();
+        if (keep != null) {
+            return new BackupSeries(named, keep).add(Instant.now(), writer);
+        }
+        writer.write(named);
+        return named;
+    }
+
+    /** Tells the cluster of the backup. A failure is only a warning, because the backup itself needs no quorum. */
+    private void record(Manifest manifest) {
+        if (Objects.requireNonNullElse(manifest.featureLevel(), FeatureLevel.BASE) < FeatureLevel.LEVEL_3) {
+            server.warnIgnored("the cluster is below feature level 3", "--alert-after");
+            return;
+        }
+        RecordBackupRequest.Builder request = RecordBackupRequest.newBuilder();
+        if (alertAfterSeconds != null) {
+            request.setAlertAfterSeconds((int) Math.min(alertAfterSeconds, Integer.MAX_VALUE));
+        }
+        try {
+            server.call(client -> client.ask(BackupServiceGrpc.getRecordBackupMethod(), request.build()));
+        } catch (NexusClientException | CommandException e) {
+            server.warn("The backup is complete, but the cluster did not record its time: " + e.getMessage());
+        }
     }
 
     private static String age(@Nullable Long millis) {

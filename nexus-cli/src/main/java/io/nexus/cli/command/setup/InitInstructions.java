@@ -52,7 +52,7 @@ final class InitInstructions {
         String kubectl = "kubectl -n " + namespace + " ";
         out.println("Wrote the pods' secret and an admin profile to " + command.dir + ".");
         if (hasRadius) {
-            step("For RADIUS, uncomment `components` in kustomization.yaml, and put the BNGs' networks into"
+            step("For RADIUS, uncomment `radius` in kustomization.yaml, and put the BNGs' networks into"
                     + " radius/network-policy.yaml.");
             printSecret(KubernetesNames.DIRECTORY);
         }

@@ -104,7 +104,7 @@ final class InitRadiusTest {
 
     @Test
     void kubernetes_getsTheFilesThatTheComponentNames() throws IOException {
-        assertThat(cluster.run(0, "init --kubernetes ipam " + CLIENTS.strip())).contains("uncomment `components`");
+        assertThat(cluster.run(0, "init --kubernetes ipam " + CLIENTS.strip())).contains("uncomment `radius`");
 
         Path pods = cluster.dir.resolve("pods");
         assertThat(cluster.config("pods").radius()).isNull();
