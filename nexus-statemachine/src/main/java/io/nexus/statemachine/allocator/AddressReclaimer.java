@@ -163,9 +163,11 @@ record AddressReclaimer(BatchTransaction transaction, AllocateHandler allocateHa
     /** The last holder if the report may be its own; otherwise the first identity of the user name without a lease. */
     private Identity identity(UnitState unit, SessionReport report) {
         FormerRow former = unit.former();
+        // A report without a name is the last holder's, unless lost writes may have given the address to another line.
         if (former != null
                 && former.holder().duid().length == 0
-                && (former.kind().isForItsOwner() || !report.subscriber().isEmpty())
+                && ((former.kind().isForItsOwner() && !unit.pool().lostWrites().isUnverified(former))
+                        || !report.subscriber().isEmpty())
                 && ReportMatcher.areRelated(former.holder().subscriber(), report.subscriber())
                 && transaction.subscribers().find(unit.pool(), former.holder()) == null) {
             return former.holder();

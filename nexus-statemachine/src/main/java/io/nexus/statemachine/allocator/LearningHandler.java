@@ -44,10 +44,14 @@ import org.jspecify.annotations.Nullable;
  * <p>A pool of the API without a lease time stays AVOIDING, because its lost allocations never end.
  */
 final class LearningHandler {
+    private static final long MINUTE_MILLIS = TimeUnit.MINUTES.toMillis(1);
     private static final long HOUR_MILLIS = TimeUnit.HOURS.toMillis(1);
     private static final long DAY_MILLIS = TimeUnit.DAYS.toMillis(1);
     /** The number of a BNG's leases from which its interval is taken. */
     private static final int SAMPLE = 256;
+
+    /** A BNG with more leases in the pool rarely pauses for half an interval, unless its reports get lost. */
+    private static final int BUSY_LEASES = 64;
 
     private final SegmentState state;
     private final BatchTransaction transaction;
@@ -122,8 +126,39 @@ final class LearningHandler {
     /** Ends the phases whose time has come. Only the first batch of each second looks, and the leader ticks each minute. */
     void advance(long previousMillis) {
         if (previousMillis / 1_000 != now / 1_000) {
-            pools().forEach(this::advance);
+            for (PoolState pool : pools()) {
+                if (pool.lostWrites().isLearning()) {
+                    adjustWait(pool, previousMillis);
+                }
+                advance(pool);
+            }
         }
+    }
+
+    /** Adds an outage to the wait for unknown sessions. Once a minute, replaces the intervals that have proved too long. */
+    private void adjustWait(PoolState pool, long previousMillis) {
+        LearningRow row = pool.lostWrites().row();
+        boolean wasInterrupted =
+                outageEndedMillis() == now && row.untilMillis() > Math.max(previousMillis, earliestEnd(row));
+        List<BngProgress> bngs = new ArrayList<>(row.bngs());
+        if (previousMillis / MINUTE_MILLIS != now / MINUTE_MILLIS) {
+            bngs.replaceAll(each -> remeasured(pool, each));
+        }
+        learn(pool, row.untilMillis() + (wasInterrupted ? now - previousMillis : 0), bngs);
+    }
+
+    private BngProgress remeasured(PoolState pool, BngProgress progress) {
+        if (progress.isDone() || progress.firstMillis() == 0 || !pool.bngs().hasReports(progress.bng())) {
+            return progress;
+        }
+        long interval = intervalOf(pool, progress.bng());
+        return ReportInterval.exceeds(progress.intervalMillis(), interval)
+                ? new BngProgress(progress.bng(), interval, progress.firstMillis(), progress.lastMillis())
+                : progress;
+    }
+
+    private long outageEndedMillis() {
+        return Objects.requireNonNull(transaction.guard().row()).outageEndedMillis();
     }
 
     private void advance(PoolState pool) {
@@ -178,20 +213,46 @@ final class LearningHandler {
             listBngs(pool);
         }
         List<BngProgress> bngs = new ArrayList<>(pool.lostWrites().row().bngs());
-        bngs.replaceAll(each -> identities.contains(each.bng()) || each.bng().mayBeSenderOf(bng)
-                ? heard(each, sentAtMillis, intervalMillis)
-                : each);
-        learn(pool, pool.lostWrites().row().untilMillis(), bngs);
+        long until = pool.lostWrites().row().untilMillis();
+        // The time since a restored report is the age of the backup, and no interval.
+        long interval = sentAtMillis - intervalMillis < pool.lostWrites().endedMillis() ? 0 : intervalMillis;
+        for (int i = 0; i < bngs.size(); i++) {
+            BngProgress each = bngs.get(i);
+            if (identities.contains(each.bng()) || each.bng().mayBeSenderOf(bng)) {
+                until = Math.max(until, endAfterPause(pool, each, sentAtMillis));
+                bngs.set(i, heard(each, sentAtMillis, interval));
+            }
+        }
+        learn(pool, until, bngs);
         if (all(bngs, BngProgress::isDone)) {
             advance(pool);
         }
+    }
+
+    /** If this report ends a pause of a busy BNG, returns when the sessions that the pause hid will have reported; otherwise 0. */
+    private static long endAfterPause(PoolState pool, BngProgress progress, long atMillis) {
+        long interval = progress.intervalMillis();
+        boolean endsPause = !progress.isDone()
+                && !progress.isSilent(atMillis)
+                && atMillis - progress.lastMillis() > interval / 2
+                && pool.bngs().unitsOf(progress.bng()).getLongCardinality() > BUSY_LEASES;
+        return endsPause
+                ? Math.min(atMillis + interval, progress.firstMillis() + SessionLiveness.evidenceMillis(interval))
+                : 0;
     }
 
     /** A BNG whose few sessions in this pool have all ended is heard through its other pools. */
     void onRelay(ExpiryCommand.RelayHeartbeat relay, @Nullable PoolState pool) {
         BngRow bng = pool == null ? null : pool.bngTable().get(relay.bng());
         if (pool != null && bng != null && bng.acceptsRelays()) {
-            onUpdate(pool, relay.bng(), now - relay.heartbeat().ageMillis(), 0);
+            long sentAt = now - relay.heartbeat().ageMillis();
+            long interval = relay.heartbeat().intervalMillis();
+            onUpdate(
+                    pool,
+                    relay.bng(),
+                    sentAt - interval,
+                    0); // a session's first report after the loss is late, so no node relays it
+            onUpdate(pool, relay.bng(), sentAt, interval);
         }
     }
 
@@ -200,8 +261,7 @@ final class LearningHandler {
                 ? intervalMillis
                 : before.intervalMillis();
         BngProgress known = new BngProgress(before.bng(), interval, before.firstMillis(), before.lastMillis());
-        long outageEnded = Objects.requireNonNull(transaction.guard().row()).outageEndedMillis();
-        if (known.isSilent(atMillis) || (!known.isDone() && known.firstMillis() < outageEnded)) {
+        if (known.isSilent(atMillis) || (!known.isDone() && known.firstMillis() < outageEndedMillis())) {
             return new BngProgress(known.bng(), interval, atMillis, atMillis);
         }
         BngProgress next = new BngProgress(known.bng(), interval, known.firstMillis(), atMillis);

@@ -57,7 +57,7 @@ final class LostWrites {
         }
         if (unitRow instanceof AllocationRow lease) {
             return !isAfterLoss(lease.incarnation(), lease.seq())
-                    || lease.usage().inferredAtMillis() == endedMillis()
+                    || isMarked(lease.usage())
                     || lastUseMillis(lease) < endedMillis();
         }
         return !(unitRow instanceof FormerRow former
@@ -70,10 +70,14 @@ final class LostWrites {
      * records as an inference at the very time of the loss. A current report moves that mark away.
      */
     LeaseUsage afterReport(LeaseUsage usage, boolean verifies) {
-        boolean isMarked = usage.inferredAtMillis() == endedMillis();
-        return !isAvoiding() || verifies != isMarked
+        return !isAvoiding() || verifies != isMarked(usage)
                 ? usage
                 : new LeaseUsage(usage.binding(), usage.sessions(), verifies ? endedMillis() - 1 : endedMillis());
+    }
+
+    /** True if the lease has taken a report that verifies nothing, so it may list a session that has another address. */
+    boolean isMarked(LeaseUsage usage) {
+        return usage.inferredAtMillis() == endedMillis();
     }
 
     /** True for an unverified hold, which stays beyond its time because its last holder may have returned. */

@@ -134,8 +134,7 @@ final class ReleaseHandler {
         Allocation allocation = unitState.allocation();
         deduplicator.remember(new RecentRow.Released(commandId, request.fingerprint(), unitState.ended()));
         if (request.declines) {
-            transaction.end(
-                    unitState, Remains.declined(pool.terms(), unitState.row(), transaction), EndReason.DECLINED);
+            transaction.end(unitState, Remains.declined(unitState, transaction), EndReason.DECLINED);
         } else {
             transaction.end(
                     unitState, Remains.released(unitState, transaction.clockMillis(), transaction), EndReason.RELEASED);

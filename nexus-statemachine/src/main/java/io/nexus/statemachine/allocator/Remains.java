@@ -115,12 +115,14 @@ public final class Remains {
                 .withSuspicion(suspicion);
     }
 
-    /**
-     * Returns the quarantine row for a declined address, or null if the pool does not quarantine declined addresses.
-     */
-    static @Nullable FormerRow declined(PoolTerms terms, AllocationRow row, BatchTransaction transaction) {
-        End now = End.of(transaction, transaction.clockMillis());
-        return terms.declineSeconds() == 0 ? null : former(Kind.DECLINED, row, now, 0, terms.declineSeconds());
+    /** Returns the quarantine row for a declined address. In a pool without that quarantine, only a suspicion remains. */
+    static @Nullable FormerRow declined(UnitState lease, BatchTransaction transaction) {
+        long seconds = lease.pool().terms().declineSeconds();
+        if (seconds > 0) {
+            return former(Kind.DECLINED, lease.row(), End.of(transaction, transaction.clockMillis()), 0, seconds);
+        }
+        Suspicion suspicion = transaction.suspects().outlasting(lease);
+        return suspicion == null ? null : suspect(lease, suspicion, transaction);
     }
 
     private static FormerRow former(Kind kind, AllocationRow row, End end, long heldSeconds, long quarantineSeconds) {

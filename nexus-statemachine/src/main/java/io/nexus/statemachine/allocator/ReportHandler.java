@@ -379,7 +379,7 @@ final class ReportHandler {
         }
         return !report.is(Flag.STOP)
                 && timer.sentAtMillis() >= lost.endedMillis()
-                && (reference == Reference.NAMED || tracker.isListed());
+                && (reference == Reference.NAMED || (tracker.isListed() && !lost.isMarked(row.usage())));
     }
 
     private boolean isNew(AllocationRow row) {

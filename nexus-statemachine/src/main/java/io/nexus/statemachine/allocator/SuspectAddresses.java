@@ -106,7 +106,12 @@ final class SuspectAddresses {
         for (int bit : units) {
             UnitState unit = transaction.unit(pool, Integer.toUnsignedLong(bit));
             FormerRow former = Objects.requireNonNull(unit.former());
-            transaction.setFormer(unit, former, Remains.restricted(unit, former.withoutSuspicion(), transaction));
+            FormerRow hold = Remains.restricted(unit, former.withoutSuspicion(), transaction);
+            // A pool that learns would take the hold for verified, although an unknown session may have the address.
+            boolean endsHold = hold != null
+                    && hold.kind().isForItsOwner()
+                    && pool.lostWrites().isLearning();
+            transaction.setFormer(unit, former, endsHold ? Remains.withoutRightToReturn(former, transaction) : hold);
             rows++;
         }
         return units.getCardinality();

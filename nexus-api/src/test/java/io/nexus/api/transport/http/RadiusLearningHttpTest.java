@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.raft.CommandResult;
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.PoolEntry;
 import java.util.List;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -110,7 +112,7 @@ class RadiusLearningHttpTest extends RadiusHttpTestBase {
         http.cluster.passSeconds(600);
 
         assertThat(user(1).access().text("reason")).isEqualTo(WAITS);
-        http.cluster.passSeconds(149);
+        idle(149);
         assertThat(user(1).access().text("reason")).isEqualTo(WAITS);
         http.cluster.passSeconds(1);
         assertThat(user(1).access().status()).isEqualTo(200);
@@ -139,13 +141,7 @@ class RadiusLearningHttpTest extends RadiusHttpTestBase {
         allocate("held", "");
         http.delete("/api/v1/allocations/held");
         loseWrites(0);
-        for (int second = 0; second < 3_900; second++) { // in steps that are no outage
-            http.cluster.passSeconds(1);
-            http.cluster
-                    .router
-                    .submit(http.cluster.directory.byId("p").segment(), commandId++, new Command.Tick(), Long.MAX_VALUE)
-                    .join();
-        }
+        idle(3_900);
 
         assertThat(RadiusLine.holder(http, leased)).isEmpty();
         assertThat(allocate("newcomer", "").text("ip")).isEqualTo("10.1.0.14");
@@ -161,5 +157,129 @@ class RadiusLearningHttpTest extends RadiusHttpTestBase {
         assertThat(allocate("b", ",\"ip\":\"10.1.0.14\"").text("ip")).isEqualTo("10.1.0.14");
         http.cluster.passSeconds(100);
         assertThat(allocate("a", "").text("ip")).isEqualTo("10.1.0.13");
+    }
+
+    /** Lets the time pass in steps that are no outage. */
+    private void idle(int seconds) {
+        for (int left = seconds; left > 0; left--) {
+            http.cluster.passSeconds(1);
+            http.cluster
+                    .router
+                    .submit(http.cluster.directory.byId("p").segment(), commandId++, new Command.Tick(), Long.MAX_VALUE)
+                    .join();
+        }
+    }
+
+    @Test
+    void outage_doesNotCountAsWaitForUnknownSessions() {
+        pool("rotate");
+        loseWrites(0);
+        assertThat(user(1).access().text("reason")).isEqualTo(WAITS);
+
+        http.cluster.passSeconds(600);
+        assertThat(user(1).access().text("reason")).isEqualTo(WAITS);
+        idle(150);
+        assertThat(user(1).access().status()).isEqualTo(200);
+    }
+
+    @Test
+    void ageOfTheBackup_isNotTakenForTheInterval() {
+        http.pool("p", "10.1.0.0/28", "\"ttl\":86400");
+        RadiusLine restored = user(1).up();
+        pass(2, 60, restored);
+        http.cluster.passSeconds(6 * 3_600);
+        loseWrites(0);
+
+        pass(3, 60, restored);
+
+        assertThat(user(2).access().status()).isEqualTo(200);
+    }
+
+    @Test
+    void assumedInterval_givesWayToTheMeasuredOne() {
+        http.pool("p", "10.1.0.0/28", "\"ttl\":86400");
+        RadiusLine unmeasured = user(1).up();
+        loseWrites(0);
+
+        pass(5, 60, unmeasured);
+
+        assertThat(user(2).access().status()).isEqualTo(200);
+    }
+
+    @Test
+    void pauseInTheReportsOfABusyBng_prolongsTheWait() {
+        http.pool("p", "10.1.0.0/25", "\"ttl\":180");
+        List<RadiusLine> lines = IntStream.rangeClosed(1, 65)
+                .mapToObj(number -> user(number).up())
+                .toList();
+        loseWrites(0);
+
+        pass(1, 1, lines.get(0));
+        pass(1, 80, lines.get(1)); // the reports of the other lines were lost meanwhile
+        pass(1, 15, lines.get(2));
+        assertThat(user(99).access().text("reason")).isEqualTo(WAITS);
+        idle(45);
+        assertThat(user(99).access().status()).isEqualTo(200);
+    }
+
+    @Test
+    void newSessionThatNamesNoAddress_verifiesNothing() {
+        pool("rotate");
+        String address = user(1).up().ip();
+        loseWrites(0);
+
+        user(1).with(ID, "lost").report("Start").report(UPDATE);
+        assertThat(user(1).with(ID, "again").access().text("reason")).isEqualTo(WAITS);
+        unknown(2, address).report(UPDATE);
+
+        assertThat(RadiusLine.holder(http, address)).isEqualTo("user2");
+    }
+
+    @Test
+    void releaseOfSuspects_letsNoFormerHolderReturnEarly() {
+        pool("rotate");
+        RadiusLine ann = user(1).up();
+        loseWrites(0);
+        ann.report("Stop");
+
+        PoolEntry pool = http.cluster.directory.byId("p");
+        http.cluster
+                .router
+                .submit(
+                        pool.segment(),
+                        commandId++,
+                        new ExpiryCommand.ReleaseSuspects(pool.instance(), false),
+                        Long.MAX_VALUE)
+                .join();
+
+        assertThat(ann.with(ID, "again").access().text("reason")).isEqualTo(WAITS);
+    }
+
+    @Test
+    void poolWhoseSessionsHaveAllEnded_hearsTheirBngThroughAnotherPool() {
+        pool("rotate");
+        http.pool("q", "10.2.0.0/28", "\"ttl\":180");
+        user(1).up();
+        RadiusLine elsewhere = user(2).query("pool_id=q").up();
+        idle(100);
+        loseWrites(0);
+
+        for (int interval = 0; interval < 3; interval++) {
+            idle(60);
+            elsewhere.report(UPDATE);
+        }
+
+        assertThat(user(3).access().status()).isEqualTo(200);
+    }
+
+    @Test
+    void reportWithoutAName_isNotAttributedToARestoredHold() {
+        pool("rotate");
+        String address = user(1).up().report("Stop").ip();
+        loseWrites(0);
+
+        unknown(2, address).report(UPDATE, "User-Name", "");
+
+        assertThat(RadiusLine.holder(http, address)).isEqualTo("session:S2");
     }
 }

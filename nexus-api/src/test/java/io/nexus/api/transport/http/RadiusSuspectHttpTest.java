@@ -411,4 +411,19 @@ class RadiusSuspectHttpTest extends RadiusSessionTestBase {
 
         assertThat(lines.get(5).access().text("reason")).isEqualTo("POOL_EXHAUSTED");
     }
+
+    @Test
+    void declinedOffer_leavesTheAddressSuspectInAPoolWithoutQuarantine() {
+        http.pool("d", "10.9.0.0/29", "\"ttl\":180", "\"decline_seconds\":0");
+        RadiusLine live = user(1, "d").up();
+        accountingOn(DELAY, "0");
+        String offer = "{\"subscriber_id\":\"a\",\"pool_id\":\"d\",\"ip\":\"" + live.ip() + "\"}";
+        assertThat(http.post("/api/v1/offers", offer).text("ip")).isEqualTo(live.ip());
+
+        assertThat(http.post("/api/v1/allocations/a/decline", "{\"pool_id\":\"d\"}")
+                        .status())
+                .isLessThan(300);
+
+        assertThat(churn("d")).doesNotContain(live.ip());
+    }
 }
