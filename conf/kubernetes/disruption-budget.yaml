@@ -1,4 +1,4 @@
-# A segment has three voting replicas in a cluster of any size, so it tolerates one missing pod.
+# Three pods bootstrap the cluster, so a segment has three voters unless NEXUS_REPLICATION is set, and tolerates one missing pod.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

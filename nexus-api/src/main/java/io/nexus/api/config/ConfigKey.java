@@ -91,7 +91,8 @@ public enum ConfigKey {
             "hashring.replication",
             ValueKind.count(0, 7),
             "0",
-            "Voting replicas per segment, capped at the number of nodes. 0 means 3."),
+            "Voting replicas per segment, capped at the number of nodes. 0 means 3, or 5 in a cluster that was"
+                    + " bootstrapped with five or more nodes at feature level 3."),
     REBALANCE_DELAY(
             "hashring.rebalance_delay",
             ValueKind.duration("1s", "720h"),

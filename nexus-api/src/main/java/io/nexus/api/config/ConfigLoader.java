@@ -257,7 +257,8 @@ public final class ConfigLoader {
                 new NodeConfig.Hashring(
                         get(ConfigKey.VIRTUAL_NODES),
                         replication == 0 ? NodeConfig.Hashring.DEFAULT_REPLICATION : replication,
-                        get(ConfigKey.REBALANCE_DELAY)),
+                        get(ConfigKey.REBALANCE_DELAY),
+                        replication == 0),
                 new NodeConfig.Api(get(ConfigKey.GRPC_ADDR), get(ConfigKey.HTTP_ADDR)),
                 new NodeConfig.Node(get(ConfigKey.DATA_DIR), get(ConfigKey.STORE_MEMORY)),
                 new NodeConfig.Limits(

@@ -125,12 +125,21 @@ public record NodeConfig(
     /**
      * The settings for segment placement.
      *
-     * @param replication the voting replicas per segment, at least 1; the loader replaces a configured 0 with the
-     *     default
+     * @param replication the voting replicas per segment, at least 1; 3 if none is configured
      * @param rebalanceDelay the time before an unreachable node's voting replicas move to other nodes
+     * @param hasDefaultReplication none is configured, so a cluster bootstrapped with five or more nodes has five
      */
-    public record Hashring(int virtualNodes, int replication, Duration rebalanceDelay) {
+    public record Hashring(int virtualNodes, int replication, Duration rebalanceDelay, boolean hasDefaultReplication) {
         static final int DEFAULT_REPLICATION = 3;
+
+        public Hashring(int virtualNodes, int replication, Duration rebalanceDelay) {
+            this(virtualNodes, replication, rebalanceDelay, false);
+        }
+
+        /** Returns {@code hashring.replication} as it was configured, where 0 means the cluster's default. */
+        public int configuredReplication() {
+            return hasDefaultReplication ? 0 : replication;
+        }
     }
 
     /** The listen addresses for clients. */

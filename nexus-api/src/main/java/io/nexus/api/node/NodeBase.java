@@ -6,6 +6,7 @@ import io.nexus.api.admin.verify.AuditEndpoint;
 import io.nexus.api.cluster.ClusterThreads;
 import io.nexus.api.cluster.bootstrap.BootstrapService;
 import io.nexus.api.cluster.identity.NodeIdentity;
+import io.nexus.api.cluster.ring.ReplicationFactor;
 import io.nexus.api.config.RadiusClientsReloader;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.peer.tls.PeerTls;
@@ -22,6 +23,7 @@ import io.nexus.api.tls.NodeTls;
 import io.nexus.api.watch.WatchHub;
 import io.nexus.api.watch.Watches;
 import io.nexus.api.watch.keyspace.Subtree;
+import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.storage.NodeStore;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -58,4 +60,12 @@ record NodeBase(
         RadiusClientsReloader radiusClients,
         @Nullable NodeTls tls,
         @Nullable PeerTls peerTls,
-        DroppedReports droppedReports) {}
+        DroppedReports droppedReports) {
+
+    ReplicationFactor newReplicationFactor() {
+        return new ReplicationFactor(
+                setup().config().hashring().configuredReplication(),
+                store().segment(ClusterPlan.META_SEGMENT),
+                identity()::plan);
+    }
+}

@@ -192,7 +192,8 @@ final class NodeBaseFactory {
         DiskMarks marks = DiskMarks.open(directory.marks(), identity.nodeId());
         BootstrapService bootstrap =
                 components.register(new BootstrapService(identity, setup.bootstrapConfig(), threads, marks, peerTls));
-        bootstrap.joinIfInstructed(setup.config().hashring().replication(), new JoinInstructionFile(directory.root()));
+        bootstrap.joinIfInstructed(
+                setup.config().hashring().configuredReplication(), new JoinInstructionFile(directory.root()));
         bootstrap.checkForRollback(() -> PersistedTerms.read(directory.raft()));
         var unused = bootstrap.mustStop().thenAccept(cause -> fatal.fatal(String.valueOf(cause.getMessage()), cause));
         return bootstrap;

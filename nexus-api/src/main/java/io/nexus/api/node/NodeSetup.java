@@ -8,6 +8,7 @@ import io.nexus.api.cluster.identity.DataDirectory;
 import io.nexus.api.cluster.identity.ImmutableSettings;
 import io.nexus.api.cluster.identity.NodeAddresses;
 import io.nexus.api.cluster.placement.PlacementSettings;
+import io.nexus.api.cluster.ring.ReplicationFactor;
 import io.nexus.api.config.HostPort;
 import io.nexus.api.config.NodeConfig;
 import io.nexus.api.replication.records.RecordSettings;
@@ -83,7 +84,8 @@ record NodeSetup(NodeConfig config, String machineName) {
                 members,
                 config.clset().namespace(),
                 config.cluster().autoJoin(),
-                config.cluster().mayBootstrap());
+                config.cluster().mayBootstrap(),
+                config.hashring().hasDefaultReplication());
     }
 
     NodeEntry self(String nodeId) {
@@ -164,9 +166,8 @@ record NodeSetup(NodeConfig config, String machineName) {
                 config.limits().clockOffsetWarn(), config.limits().clockOffsetMax());
     }
 
-    PlacementSettings placement() {
-        return new PlacementSettings(
-                config.hashring().replication(), config.hashring().rebalanceDelay());
+    PlacementSettings placement(ReplicationFactor replication) {
+        return new PlacementSettings(replication, config.hashring().rebalanceDelay());
     }
 
     int fanOut() {

@@ -216,7 +216,7 @@ final class RunningNode implements AutoCloseable {
                         new CommandIds()::next,
                         metrics,
                         base.pools()::isUnused),
-                setup.placement());
+                setup.placement(base.newReplicationFactor()));
     }
 
     private FeedClient newFeedClient(PeerProgress progress) {

@@ -11,6 +11,7 @@ import io.nexus.api.admin.diagnostics.PeerProber;
 import io.nexus.api.admin.diagnostics.RadiusSettingsProbe;
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.cluster.bootstrap.FeatureLevelProbe;
+import io.nexus.api.cluster.ring.ReplicationFactor;
 import io.nexus.api.common.Warning;
 import io.nexus.api.common.concurrent.ShutdownSequence;
 import io.nexus.api.config.RadiusConfig;
@@ -162,7 +163,7 @@ final class Services implements AutoCloseable {
         self = base.identity().nodeId();
         clock = gate.clockWithFallback(InstantSource.system());
         CommandRouter router = gate.router();
-        int replication = base.setup().config().hashring().replication();
+        ReplicationFactor replication = base.newReplicationFactor();
 
         catalogueDirectory = base.pools().catalogueDirectory();
         groupReader = new PoolGroupReader(base.store(), groupThreads);
@@ -246,7 +247,7 @@ final class Services implements AutoCloseable {
         upgrades =
                 new UpgradeService(gate.cluster(), new FeatureLevelProbe(base.identity(), gate::peers)::probe, router);
         radiusSettings = new RadiusSettingsProbe(base.radiusClients(), this::memberChannels);
-        diagnostics = newDiagnostics();
+        diagnostics = newDiagnostics(replication);
         keyspace = new Keyspace(subtrees(), freshness, keyspaceThreads);
 
         poolRestorer = new PoolRestorer(
@@ -320,13 +321,14 @@ final class Services implements AutoCloseable {
         return new ClusterService(sources, version, System::nanoTime);
     }
 
-    private NodeDiagnostics newDiagnostics() {
+    private NodeDiagnostics newDiagnostics(ReplicationFactor replication) {
         // A restarting node knows its members from node.json before it has rejoined them.
         Supplier<Members> members = () -> gate.isOpen()
                 ? new Members(gate.cluster().plan(), gate.cluster().changes())
                 : new Members(base.identity().plan(), ClusterChanges.NONE);
         return new NodeDiagnostics(
                 base.setup().config(),
+                replication,
                 base.tls(),
                 () -> gate.cluster().plan().featureLevel(),
                 new PeerProber(

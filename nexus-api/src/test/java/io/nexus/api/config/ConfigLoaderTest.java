@@ -42,7 +42,7 @@ final class ConfigLoaderTest {
                                 Duration.ofSeconds(30),
                                 8,
                                 Duration.ofHours(1)),
-                        new NodeConfig.Hashring(150, 3, Duration.ofMinutes(5)),
+                        new NodeConfig.Hashring(150, 3, Duration.ofMinutes(5), true),
                         new NodeConfig.Api(new HostPort("", 9000), new HostPort("", 9001)),
                         new NodeConfig.Node(Path.of("./nexus-data"), Optional.empty()),
                         new NodeConfig.Limits(

@@ -8,6 +8,7 @@ import io.nexus.api.admin.verify.Auditor;
 import io.nexus.api.admin.verify.ClusterAudit;
 import io.nexus.api.admin.verify.Verifications;
 import io.nexus.api.cluster.SteadyCluster;
+import io.nexus.api.cluster.ring.ReplicationFactor;
 import io.nexus.api.common.Warning;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
@@ -264,7 +265,7 @@ public final class LocalCluster implements AutoCloseable {
         membership = new MembershipService(
                 new SteadyCluster(NODE, plan()),
                 router,
-                3,
+                ReplicationFactor.fixed(3),
                 () -> Instant.ofEpochMilli(clockMillis.get()),
                 plan().nodes().get(0));
         RecordSettings settings = new RecordSettings(Duration.ofSeconds(5), Duration.ofMillis(500));

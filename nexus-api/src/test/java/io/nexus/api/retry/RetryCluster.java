@@ -14,6 +14,7 @@ import io.nexus.api.admin.backup.PoolRestorer;
 import io.nexus.api.admin.backup.RestoreEndpoint;
 import io.nexus.api.client.call.Failure;
 import io.nexus.api.cluster.ClusterView;
+import io.nexus.api.cluster.ring.ReplicationFactor;
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.service.access.CatalogueCalls;
 import io.nexus.api.service.access.CredentialDirectory;
@@ -94,7 +95,7 @@ final class RetryCluster implements AutoCloseable {
                     new MembershipService(
                             roster,
                             cluster.router,
-                            3,
+                            ReplicationFactor.fixed(3),
                             () -> Instant.ofEpochMilli(cluster.clockMillis.get()),
                             roster.plan().nodes().get(0))),
             new RestoreEndpoint(

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.api.admin.backup.CatalogueRestorer;
 import io.nexus.api.admin.backup.PoolRestorer;
 import io.nexus.api.cluster.ClusterView;
+import io.nexus.api.cluster.ring.ReplicationFactor;
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.access.CatalogueCalls;
@@ -182,8 +183,8 @@ class RequestHashTest {
     @Test
     void membership() {
         NodeEntry node = LocalCluster.plan().nodes().get(0);
-        MembershipService membership =
-                new MembershipService(new DeadCluster(), cluster.router, 3, InstantSource.system(), node);
+        MembershipService membership = new MembershipService(
+                new DeadCluster(), cluster.router, ReplicationFactor.fixed(3), InstantSource.system(), node);
         check(cluster.membership.createToken(60, ID, deadline()), "930ab8aace2e0102");
         check(membership.drain(node.name(), false, ID, deadline()), "5003ee4e4d21beef 120e659b");
         check(membership.leave(node.name(), true, ID, deadline()), "f767080b78ec55f4 0c79c206");

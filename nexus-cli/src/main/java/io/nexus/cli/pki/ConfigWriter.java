@@ -121,7 +121,7 @@ final class ConfigWriter {
         return hashring == null
                 ? ""
                 : "\nhashring:\n  " + ConfigKey.VIRTUAL_NODES.leaf() + ": " + hashring.virtualNodes() + "\n  "
-                        + ConfigKey.REPLICATION.leaf() + ": " + hashring.replication() + "\n";
+                        + ConfigKey.REPLICATION.leaf() + ": " + hashring.configuredReplication() + "\n";
     }
 
     /** A remote node listens on all interfaces, because its advertised host may be a NAT address. */

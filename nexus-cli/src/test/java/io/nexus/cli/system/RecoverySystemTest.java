@@ -41,7 +41,8 @@ class RecoverySystemTest {
 
     @Test
     void whatASurvivorHadSeen_isThere_andNobodyShares(@TempDir Path dir) throws Exception {
-        cluster = new LocalCluster(5, dir, FreePorts.base(), LAUNCHER, Map.of("NEXUS_SEGMENTS", "6"));
+        cluster = new LocalCluster(
+                5, dir, FreePorts.base(), LAUNCHER, Map.of("NEXUS_SEGMENTS", "6", "NEXUS_REPLICATION", "3"));
         cluster.start();
         cluster.awaitReady(LIMIT, text -> {});
         Map<String, String> given = new ConcurrentHashMap<>();

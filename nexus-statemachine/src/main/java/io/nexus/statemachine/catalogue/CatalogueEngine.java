@@ -217,6 +217,7 @@ public final class CatalogueEngine implements Engine {
                     SEGMENTS_MAX);
         }
         store(clusterState.with(requested), pending);
+        DefaultReplication.record(requested, pending);
         return Accepted.CHANGED;
     }
 

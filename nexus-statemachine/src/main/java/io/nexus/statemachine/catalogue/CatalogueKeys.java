@@ -37,6 +37,7 @@ import java.nio.charset.StandardCharsets;
  *                                                 (feature level 1)
  * 0x33 [number u32]                CREDENTIAL     one credential (CredentialCodec; feature level 1)
  * 0x38                             LAST_BACKUP    time u64, alert age u64 (LastBackup; feature level 3)
+ * 0x34                             FIVE_VOTERS    0x01; see DefaultReplication (feature level 3)
  * </pre>
  */
 public final class CatalogueKeys {
@@ -60,6 +61,7 @@ public final class CatalogueKeys {
     public static final int RECEIPT = 0x32;
     public static final int CREDENTIAL = 0x33;
     private static final int LAST_BACKUP = 0x38;
+    static final int FIVE_VOTERS = 0x34;
 
     private CatalogueKeys() {}
 

@@ -1,6 +1,8 @@
 package io.nexus.api.admin.diagnostics;
 
 import io.grpc.Context;
+import io.nexus.api.cluster.ring.ReplicationFactor;
+import io.nexus.api.config.ConfigKey;
 import io.nexus.api.config.NodeConfig;
 import io.nexus.api.config.SharedSettings;
 import io.nexus.api.tls.NodeTls;
@@ -26,6 +28,7 @@ public final class NodeDiagnostics {
     private static final Duration PROBE_REUSE = Duration.ofSeconds(2);
 
     private final NodeConfig config;
+    private final ReplicationFactor replication;
     private final @Nullable NodeTls tls;
     private final IntSupplier featureLevel;
     private final RadiusSettingsProbe radius;
@@ -37,12 +40,14 @@ public final class NodeDiagnostics {
      */
     public NodeDiagnostics(
             NodeConfig config,
+            ReplicationFactor replication,
             @Nullable NodeTls tls,
             IntSupplier featureLevel,
             PeerProber peers,
             RadiusSettingsProbe radius) {
         this.radius = radius;
         this.config = config;
+        this.replication = replication;
         this.tls = tls;
         this.featureLevel = featureLevel;
         DiskProber diskProber =
@@ -66,7 +71,8 @@ public final class NodeDiagnostics {
                 .setReceivedAtMs(System.currentTimeMillis())
                 .setFeatureLevel(featureLevel.getAsInt())
                 .setSupportedFeatureLevel(FeatureLevel.HIGHEST)
-                .putAllSettings(SharedSettings.of(config));
+                .putAllSettings(SharedSettings.of(config))
+                .putSettings(ConfigKey.REPLICATION.path(), Integer.toString(replication.get()));
         if (tls != null) {
             addTls(report, tls);
         }

@@ -4,6 +4,7 @@ import io.nexus.api.cluster.PeerAddresses;
 import io.nexus.api.cluster.identity.ImmutableSettings;
 import io.nexus.api.cluster.identity.NodeAddresses;
 import io.nexus.api.peer.v1.FoundingSettings;
+import io.nexus.statemachine.catalogue.DefaultReplication;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -17,6 +18,7 @@ import java.util.List;
  * @param namespace must be equal on nodes that bootstrap together; see {@link NamespaceCheck}
  * @param autoJoin whether nodes that the peer list omits may join without a token
  * @param mayBootstrap false if this node may only join a cluster that exists
+ * @param hasDefaultReplication the replication factor is not configured
  */
 public record BootstrapConfig(
         NodeAddresses self,
@@ -25,7 +27,8 @@ public record BootstrapConfig(
         int replicationFactor,
         String namespace,
         boolean autoJoin,
-        boolean mayBootstrap) {
+        boolean mayBootstrap,
+        boolean hasDefaultReplication) {
     public BootstrapConfig {
         if (!self.peerAddr().equals(peers.self())) {
             throw new IllegalArgumentException("advertised peer address " + self.peerAddr()
@@ -39,12 +42,30 @@ public record BootstrapConfig(
             ImmutableSettings settings,
             int replicationFactor,
             String namespace) {
-        this(self, peers, settings, replicationFactor, namespace, false, true);
+        this(self, peers, settings, replicationFactor, namespace, false, true, false);
     }
 
     BootstrapConfig withSegmentCount(int count) {
         return new BootstrapConfig(
-                self, peers, settings.withSegmentCount(count), replicationFactor, namespace, autoJoin, mayBootstrap);
+                self,
+                peers,
+                settings.withSegmentCount(count),
+                replicationFactor,
+                namespace,
+                autoJoin,
+                mayBootstrap,
+                hasDefaultReplication);
+    }
+
+    /** Raises the replication factor to five if five or more nodes bootstrap together, and none of them configures it. */
+    BootstrapConfig withReplicationFor(List<FoundingSettings> others) {
+        boolean isLarge = hasDefaultReplication
+                && others.size() + 1 >= DefaultReplication.LARGE
+                && others.stream().allMatch(FoundingSettings::getDefaultMembers);
+        return isLarge
+                ? new BootstrapConfig(
+                        self, peers, settings, DefaultReplication.LARGE, namespace, autoJoin, mayBootstrap, true)
+                : this;
     }
 
     FoundingSettings toMessage() {
@@ -55,6 +76,7 @@ public record BootstrapConfig(
                 .setFormatVersion(settings.formatVersion())
                 .setVirtualNodes(settings.virtualNodes())
                 .setMembers(replicationFactor)
+                .setDefaultMembers(hasDefaultReplication)
                 .setClusterId(clusterId == null ? "" : clusterId)
                 .setNamespace(namespace)
                 .build();

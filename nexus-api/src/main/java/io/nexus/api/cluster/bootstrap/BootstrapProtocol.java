@@ -14,6 +14,7 @@ import io.nexus.api.common.concurrent.EventThread;
 import io.nexus.api.peer.RpcFailureText;
 import io.nexus.api.peer.v1.FoundReply;
 import io.nexus.api.peer.v1.FoundRequest;
+import io.nexus.api.peer.v1.FoundingSettings;
 import io.nexus.api.peer.v1.HelloReply;
 import io.nexus.api.peer.v1.HelloRequest;
 import io.nexus.api.peer.v1.ReplaceReply;
@@ -315,19 +316,22 @@ public final class BootstrapProtocol implements AutoCloseable {
 
     private void createTopology(StoredIdentity stored, Map<String, CallResult<HelloReply>> results) {
         List<NodeEntry> nodes = new ArrayList<>(List.of(config.self().entry(stored.nodeId())));
+        List<FoundingSettings> others = new ArrayList<>();
         int level = FeatureLevel.HIGHEST;
         for (CallResult<HelloReply> result : results.values()) {
             HelloReply reply = result.reply();
             if (reply != null) {
                 nodes.add(TopologyMapper.fromWire(reply.getNode()));
+                others.add(reply.getSettings());
                 level = Math.min(level, reply.getSupportedFeatureLevel());
             }
         }
         String configured = config.settings().clusterId();
         String clusterId = configured == null ? UUID.randomUUID().toString() : configured;
         int segments = policy.initialSegmentCount(results);
-        identity.accept(InitialTopology.create(config.withSegmentCount(segments), nodes, clusterId)
-                .withFeatureLevel(level));
+        identity.accept(
+                InitialTopology.create(config.withSegmentCount(segments).withReplicationFor(others), nodes, clusterId)
+                        .withFeatureLevel(level));
         log.atInfo()
                 .addKeyValue("cluster", clusterId)
                 .addKeyValue("nodes", nodes.size())

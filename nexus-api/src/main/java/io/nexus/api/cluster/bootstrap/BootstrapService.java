@@ -69,7 +69,7 @@ public final class BootstrapService implements AutoCloseable {
      * Makes a blank node join the cluster named in the file, if the file exists, instead of bootstrapping one. Call
      * before {@link #start}.
      *
-     * @param replicationFactor the replication factor in this node's configuration
+     * @param replicationFactor the replication factor in this node's configuration; 0 for the cluster's default
      * @param file holds the join instruction, and is deleted once the node has joined
      */
     public void joinIfInstructed(int replicationFactor, JoinInstructionFile file) {

@@ -9,6 +9,7 @@ import io.nexus.api.peer.RpcFailureText;
 import io.nexus.api.peer.tls.TlsFailures;
 import io.nexus.api.v1.JoinRequest;
 import io.nexus.api.v1.JoinResponse;
+import io.nexus.statemachine.catalogue.DefaultReplication;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.NodeEntry;
 import java.util.List;
@@ -43,7 +44,7 @@ final class JoinClient {
     private List<String> peers = List.of();
 
     /**
-     * @param replicationFactor the replication factor in this node's configuration
+     * @param replicationFactor the replication factor in this node's configuration; 0 for the cluster's default
      * @param transport sends a join request to a gRPC address
      * @param onJoined called once this node belongs to the cluster
      */
@@ -93,7 +94,8 @@ final class JoinClient {
                         .setHashSeed(settings.hashSeed())
                         .setFormatVersion(settings.formatVersion())
                         .setVirtualNodes(settings.virtualNodes())
-                        .setReplication(replicationFactor)
+                        .setReplication(replicationFactor == 0 ? DefaultReplication.SMALL : replicationFactor)
+                        .setDefaultReplication(replicationFactor == 0)
                         .setSupportedFeatureLevel(FeatureLevel.HIGHEST)
                         .build());
     }

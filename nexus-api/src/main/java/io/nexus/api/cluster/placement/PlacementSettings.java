@@ -1,11 +1,20 @@
 package io.nexus.api.cluster.placement;
 
+import io.nexus.api.cluster.ring.ReplicationFactor;
 import java.time.Duration;
 
 /**
  * The configurable settings of replica placement.
  *
- * @param replicationFactor the replication factor, limited by the number of nodes; must be the same on all nodes
+ * @param replication the replication factor, limited by the number of nodes; must be the same on all nodes
  * @param rebalanceDelay the time after which the replicas of an unreachable node move to a spare node
  */
-public record PlacementSettings(int replicationFactor, Duration rebalanceDelay) {}
+public record PlacementSettings(ReplicationFactor replication, Duration rebalanceDelay) {
+    PlacementSettings(int replicationFactor, Duration rebalanceDelay) {
+        this(ReplicationFactor.fixed(replicationFactor), rebalanceDelay);
+    }
+
+    int replicationFactor() {
+        return replication.get();
+    }
+}

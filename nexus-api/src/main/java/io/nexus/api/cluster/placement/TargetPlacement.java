@@ -28,7 +28,11 @@ final class TargetPlacement {
     }
 
     private record CachedTarget(
-            ClusterPlan plan, List<String> staying, List<String> eligible, List<List<String>> assignments) {}
+            int voters,
+            ClusterPlan plan,
+            List<String> staying,
+            List<String> eligible,
+            List<List<String>> assignments) {}
 
     PlacementSettings settings() {
         return settings;
@@ -55,10 +59,12 @@ final class TargetPlacement {
         List<String> eligible = enough ? reachable : staying;
         CachedTarget target = cached;
         if (target == null
+                || target.voters != settings.replicationFactor()
                 || !target.plan.equals(plan)
                 || !target.staying.equals(staying)
                 || !target.eligible.equals(eligible)) {
-            target = new CachedTarget(plan, staying, eligible, compute(plan, staying, eligible));
+            target = new CachedTarget(
+                    settings.replicationFactor(), plan, staying, eligible, compute(plan, staying, eligible));
             cached = target;
         }
         return SingleReplicaTargets.addTo(target.assignments, snapshot);

@@ -5,6 +5,7 @@ import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.cluster.ClusterView.State;
 import io.nexus.api.cluster.identity.ImmutableSettings;
+import io.nexus.api.cluster.ring.ReplicationFactor;
 import io.nexus.api.error.Problem;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.Idempotency;
@@ -38,18 +39,21 @@ public final class MembershipService {
     private final ClusterView cluster;
     private final CommandRouter router;
     private final CatalogueCalls catalogue;
-    private final int replication;
+    private final ReplicationFactor replication;
     private final InstantSource clock;
     private final NodeEntry self;
 
     /**
      * Creates the service.
      *
-     * @param replication the replication factor in this node's configuration
      * @param self this node with its configured addresses
      */
     public MembershipService(
-            ClusterView cluster, CommandRouter router, int replication, InstantSource clock, NodeEntry self) {
+            ClusterView cluster,
+            CommandRouter router,
+            ReplicationFactor replication,
+            InstantSource clock,
+            NodeEntry self) {
         this.self = self;
         this.cluster = cluster;
         this.router = router;
@@ -110,7 +114,7 @@ public final class MembershipService {
      * Admits a new node if its token is valid and its configuration matches the cluster.
      *
      * @param settings the immutable settings in the new node's configuration
-     * @param nodeReplication the replication factor in that configuration
+     * @param nodeReplication the replication factor in that configuration; 0 for the cluster's default
      * @param supportedLevel the highest feature level of the new node's build
      */
     public CompletableFuture<Joined> join(
@@ -140,13 +144,13 @@ public final class MembershipService {
                             difference.other())
                     .exception();
         }
-        if (nodeReplication != replication) {
+        if (replication.resolve(nodeReplication) != replication.get()) {
             throw Problem.field(
                             "replication",
                             "hashring.replication is %d in this cluster but %d on the new node. Configure the same"
                                     + " value on the new node.",
-                            replication,
-                            nodeReplication)
+                            replication.get(),
+                            replication.resolve(nodeReplication))
                     .exception();
         }
         rejectDuringAddressChange(topology);

@@ -2,6 +2,7 @@ package io.nexus.api.service.pool;
 
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.cluster.ClusterView.State;
+import io.nexus.api.cluster.ring.ReplicationFactor;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.cluster.MembershipService;
@@ -14,14 +15,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the candidate nodes for a single-replica pool, and reports which node stores one. Thread-safe; never blocks.
- *
- * @param replication the replication factor in this node's configuration
  */
-public record SingleReplicaPools(ClusterView cluster, int replication) {
+public record SingleReplicaPools(ClusterView cluster, ReplicationFactor replication) {
+    public SingleReplicaPools(ClusterView cluster, int replication) {
+        this(cluster, ReplicationFactor.fixed(replication));
+    }
 
     /** Treats a replica count that equals the cluster's replication factor as the default. */
     Requests.NewPool normalizeReplicas(Requests.NewPool request) {
-        return request.replicas() > 1 && request.replicas() == replication ? request.withDefaultReplicas() : request;
+        return request.replicas() > 1 && request.replicas() == replication.get()
+                ? request.withDefaultReplicas()
+                : request;
     }
 
     /**

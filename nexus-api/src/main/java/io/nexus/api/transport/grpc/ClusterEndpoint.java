@@ -43,7 +43,7 @@ public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImpl
                         entry(request),
                         request.getToken(),
                         settings(request),
-                        request.getReplication(),
+                        request.getDefaultReplication() ? 0 : request.getReplication(),
                         request.getSupportedFeatureLevel(),
                         context),
                 joined -> JoinResponse.newBuilder()

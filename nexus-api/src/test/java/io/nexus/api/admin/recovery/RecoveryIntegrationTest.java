@@ -57,7 +57,7 @@ final class RecoveryIntegrationTest {
 
     @Test
     void threeOfFiveNodes_goneWithTheirDisks() throws IOException {
-        try (LocalNodes nodes = new LocalNodes(5, dir)) {
+        try (LocalNodes nodes = new LocalNodes(5, 5, dir, Map.of("NEXUS_REPLICATION", "3"))) {
             Map<String, String> given = new ConcurrentHashMap<>();
             try (NexusClient client = new NexusClient(nodes.grpcAddresses(), TIMEOUT)) {
                 createPools(client);

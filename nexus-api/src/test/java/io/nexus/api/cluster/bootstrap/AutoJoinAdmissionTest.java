@@ -72,6 +72,6 @@ class AutoJoinAdmissionTest {
     private static BootstrapConfig config(String host, int replication) {
         NodeAddresses self = new NodeAddresses(host, host + ":9002", host + ":9003", host + ":9000", host + ":9001");
         return new BootstrapConfig(
-                self, PeerAddresses.of(PEERS, host), TestTerms.SETTINGS, replication, "nexus", true, true);
+                self, PeerAddresses.of(PEERS, host), TestTerms.SETTINGS, replication, "nexus", true, true, false);
     }
 }

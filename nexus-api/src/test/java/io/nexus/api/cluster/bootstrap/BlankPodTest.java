@@ -113,7 +113,8 @@ final class BlankPodTest implements BootstrapTransport {
     @Test
     void withBootstrapDisabledThePodWaitsForSurvivorsThatHaveNoAddressYet() {
         BootstrapConfig config = config(address(0));
-        createProtocol(new BootstrapConfig(config.self(), config.peers(), TestTerms.SETTINGS, 3, "nexus", true, false));
+        createProtocol(
+                new BootstrapConfig(config.self(), config.peers(), TestTerms.SETTINGS, 3, "nexus", true, false, false));
         published.removeAll(List.of(3, 4));
         protocol.start();
         awaitWaiting("cluster.bootstrap is false");
@@ -151,7 +152,7 @@ final class BlankPodTest implements BootstrapTransport {
     private static BootstrapConfig config(String self) {
         NodeAddresses addresses = new NodeAddresses(self.split("\\.", -1)[0], self, "r" + self, "g" + self, "h" + self);
         return new BootstrapConfig(
-                addresses, PeerAddresses.of(LISTED, self), TestTerms.SETTINGS, 3, "nexus", true, true);
+                addresses, PeerAddresses.of(LISTED, self), TestTerms.SETTINGS, 3, "nexus", true, true, false);
     }
 
     private InetAddress[] resolve(String host) throws UnknownHostException {

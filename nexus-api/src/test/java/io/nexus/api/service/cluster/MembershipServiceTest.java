@@ -3,6 +3,7 @@ package io.nexus.api.service.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.cluster.SteadyCluster;
+import io.nexus.api.cluster.ring.ReplicationFactor;
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.service.Idempotency;
 import io.nexus.statemachine.command.Command;
@@ -33,7 +34,7 @@ class MembershipServiceTest {
             MembershipService membership = new MembershipService(
                     new SteadyCluster(LocalCluster.NODE, both),
                     cluster.router,
-                    3,
+                    ReplicationFactor.fixed(3),
                     () -> Instant.ofEpochMilli(cluster.clockMillis.get()),
                     first);
 

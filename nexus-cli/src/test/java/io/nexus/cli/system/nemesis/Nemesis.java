@@ -98,6 +98,8 @@ final class Nemesis implements AutoCloseable {
                 radiusClients.toString(),
                 "NEXUS_SEGMENTS",
                 "" + settings.segments,
+                "NEXUS_REPLICATION",
+                "3", // so that a run with five nodes has read replicas
                 "NEXUS_REVOCATION_WINDOW",
                 REVOCATION_WINDOW.toSeconds() + "s");
         this.lab = new Lab(
