@@ -372,6 +372,40 @@ tests:
               summary: Pool homes refuses allocations because it has no free address.
               runbook_url: docs/operations/runbook.md#nexuspoolexhausted
 
+  - name: NexusPoolReserved
+    interval: 1m
+    input_series:
+      - series: nexus_capacity_reserved{job="nexus", instance="n1", pool="homes"}
+        values: 1x5 stale
+      - series: nexus_capacity_reserved{job="nexus", instance="n2", pool="homes"}
+        values: 1x5 stale
+    alert_rule_test:
+      - alertname: NexusPoolReserved
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {job: nexus, pool: homes, severity: critical}
+            exp_annotations:
+              summary: Pool homes has only reserved addresses left.
+              runbook_url: docs/operations/runbook.md#nexuspoolreserved
+      - {alertname: NexusPoolReserved, eval_time: 7m, exp_alerts: []}
+
+  - name: NexusAddressCollision
+    interval: 1m
+    input_series:
+      - series: nexus_address_collisions{job="nexus", instance="n1", pool="homes"}
+        values: 1x5 stale
+      - series: nexus_address_collisions{job="nexus", instance="n2", pool="homes"}
+        values: 1x5 stale
+    alert_rule_test:
+      - alertname: NexusAddressCollision
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {job: nexus, pool: homes, severity: critical}
+            exp_annotations:
+              summary: Addresses of pool homes were given out twice around a recovery.
+              runbook_url: docs/operations/runbook.md#nexusaddresscollision
+      - {alertname: NexusAddressCollision, eval_time: 7m, exp_alerts: []}
+
   - name: NexusAddressConflict
     interval: 1m
     input_series:

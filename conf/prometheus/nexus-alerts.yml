@@ -188,6 +188,24 @@ groups:
           summary: Pool {{ $labels.pool }} refuses allocations because it has no free address.
           runbook_url: docs/operations/runbook.md#nexuspoolexhausted
 
+      - alert: NexusPoolReserved
+        expr: max by (job, pool) (nexus_capacity_reserved) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: Pool {{ $labels.pool }} has only reserved addresses left.
+          runbook_url: docs/operations/runbook.md#nexuspoolreserved
+
+      - alert: NexusAddressCollision
+        expr: max by (job, pool) (nexus_address_collisions) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: Addresses of pool {{ $labels.pool }} were given out twice around a recovery.
+          runbook_url: docs/operations/runbook.md#nexusaddresscollision
+
       # The counter appears with the first conflict, which increase() alone would miss.
       - alert: NexusAddressConflict
         expr: |

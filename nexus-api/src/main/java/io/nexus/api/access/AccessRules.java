@@ -282,6 +282,7 @@ public final class AccessRules {
                 "nexus.v1.RestoreService/RestoreCatalogue",
                 "nexus.v1.RestoreService/RestoreRecords",
                 "nexus.v1.RecoveryService/Recover",
+                "nexus.v1.AlertService/DismissCollisions",
                 "nexus.v1.AuditService/Verify",
                 "nexus.v1.AuditService/Audit",
                 "nexus.v1.AuditService/Digests",

@@ -23,6 +23,8 @@ import io.nexus.api.v1.ConfirmRequest;
 import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.api.v1.DeletePoolRequest;
 import io.nexus.api.v1.DeletePoolResponse;
+import io.nexus.api.v1.DismissCollisionsRequest;
+import io.nexus.api.v1.DismissCollisionsResponse;
 import io.nexus.api.v1.EventServiceGrpc;
 import io.nexus.api.v1.ExplainRequest;
 import io.nexus.api.v1.ExplainResponse;
@@ -359,6 +361,11 @@ public final class NexusClient implements AutoCloseable {
     /** Lists what needs an operator's action now, such as address conflicts and full pool groups. */
     public CompletableFuture<ListAlertsResponse> listAlerts() {
         return read(AlertServiceGrpc.getListAlertsMethod(), ListAlertsRequest.getDefaultInstance());
+    }
+
+    /** Ends up to 1,000 of a pool's ADDRESS_COLLISION alerts, and changes no allocation. */
+    public CompletableFuture<DismissCollisionsResponse> dismissCollisions(DismissCollisionsRequest request) {
+        return ask(AlertServiceGrpc.getDismissCollisionsMethod(), request);
     }
 
     /** Reports what all nodes have seen of RADIUS traffic, and whether it is safe to cut over from shadow mode. */

@@ -32,6 +32,8 @@ public final class MetricNames {
     public static final String STAGE_LATENCY = "nexus_consensus_stage_seconds";
     public static final String RECORD_WRITE_LATENCY = "nexus_records_write_seconds";
     public static final String CAPACITY_UTILIZATION = "nexus_capacity_utilization";
+    public static final String CAPACITY_RESERVED = "nexus_capacity_reserved";
+    public static final String ADDRESS_COLLISIONS = "nexus_address_collisions";
     public static final String POOL_UTILIZATION = "nexus_pool_utilization";
     public static final String POOL_THRESHOLD = "nexus_pool_threshold";
     public static final String POOL_CROSSINGS = "nexus_pool_threshold_crossings_total";
@@ -144,6 +146,14 @@ public final class MetricNames {
             gauge(
                     CAPACITY_UTILIZATION,
                     "Allocated fraction of each pool group, and of each pool outside groups, without draining pools",
+                    "pool"),
+            gauge(
+                    CAPACITY_RESERVED,
+                    "1 while a pool group, or a pool outside groups, has only reserved addresses left; otherwise absent",
+                    "pool"),
+            gauge(
+                    ADDRESS_COLLISIONS,
+                    "Collisions found after a recovery and not dismissed; absent if there are none",
                     "pool"),
             gauge(POOL_UTILIZATION, "Allocated fraction of the pool, 0 to 1", "pool"),
             gauge(POOL_THRESHOLD, "Highest utilization threshold crossed, 0 to 1; 0 if none", "pool"),

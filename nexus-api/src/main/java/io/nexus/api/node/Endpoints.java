@@ -92,7 +92,7 @@ final class Endpoints implements AutoCloseable {
                         ? () -> clusterEndpoint
                         : () -> ServerInterceptors.intercept(clusterEndpoint, new JoinAuthorizer(peerTls, "grpc")),
                 new UpgradeEndpoint(services.upgrades),
-                new AlertEndpoint(services.alerts),
+                new AlertEndpoint(services.alerts, services.collisions),
                 new DiagnosticsEndpoint(services.diagnostics),
                 new UsageEndpoint(services.usage),
                 new BlockEndpoint(services.pools.blocks()),

@@ -26,7 +26,11 @@ import io.nexus.api.service.access.ReplicationConfirmation;
 import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.alert.AlertService;
 import io.nexus.api.service.alert.BackupMonitor;
+import io.nexus.api.service.alert.CollisionAlerts;
+import io.nexus.api.service.alert.CollisionService;
 import io.nexus.api.service.alert.NodeAlerts;
+import io.nexus.api.service.alert.QuorumAlerts;
+import io.nexus.api.service.alert.ReservedRoom;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.allocation.BindingSweeper;
 import io.nexus.api.service.allocation.BngReleaseService;
@@ -147,6 +151,7 @@ final class Services implements AutoCloseable {
     final RadiusReportService radiusReports;
     final BackupMonitor backups;
     final AlertService alerts;
+    final CollisionService collisions;
     final Journal journal;
     final EventQueryService events;
     final CredentialService credentials;
@@ -219,6 +224,7 @@ final class Services implements AutoCloseable {
                 counterCollector, bngs, base.store(), DropCause.adviceByLabel(), clock, keyspaceThreads);
         backups = new BackupMonitor(base.store(), router, InstantSource.system());
         alerts = newAlertService(readiness);
+        collisions = new CollisionService(router);
 
         InstantSource wallClock = InstantSource.system(); // operators compare events with logs
         EventTable eventTable = new EventTable(base.pools(), catalogueDirectory, wallClock);
@@ -260,8 +266,13 @@ final class Services implements AutoCloseable {
     private AlertService newAlertService(Readiness readiness) {
         CurrentConflicts conflicts = new CurrentConflicts(
                 counterCollector, base.store(), base.pools(), clock, System::nanoTime, keyspaceThreads);
+        ReservedRoom reservedRoom = new ReservedRoom(base.store(), base.pools(), clock, System::nanoTime);
+        reservedRoom.registerGauge(base.meters(), catalogueDirectory);
         AlertService.Sources sources = new AlertService.Sources(
                 catalogueDirectory,
+                new QuorumAlerts(gate.cluster(), readiness::warnings),
+                new CollisionAlerts(base.store(), base.pools(), base.meters(), System::nanoTime),
+                reservedRoom,
                 () -> gate.whenOpen(running -> conflicts.survey()),
                 bngMonitor,
                 backups,

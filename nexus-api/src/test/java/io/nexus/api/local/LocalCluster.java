@@ -29,7 +29,10 @@ import io.nexus.api.service.access.CredentialExpiry;
 import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.alert.AlertService;
 import io.nexus.api.service.alert.BackupMonitor;
+import io.nexus.api.service.alert.CollisionAlerts;
 import io.nexus.api.service.alert.NodeAlerts;
+import io.nexus.api.service.alert.QuorumAlerts;
+import io.nexus.api.service.alert.ReservedRoom;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.allocation.BngReleaseService;
 import io.nexus.api.service.bng.BngMonitor;
@@ -204,6 +207,9 @@ public final class LocalCluster implements AutoCloseable {
         alerts = new AlertService(
                 new AlertService.Sources(
                         catalogueDirectory.catalogueDirectory(),
+                        new QuorumAlerts(new SteadyCluster(NODE, plan()), List::of),
+                        new CollisionAlerts(store, directory, meters, () -> 0),
+                        new ReservedRoom(store, directory, leaseClock, () -> 0),
                         new CurrentConflicts(
                                 new CounterCollector(radiusCounters, NODE, () -> plan().nodes(), id -> null, threads),
                                 store,

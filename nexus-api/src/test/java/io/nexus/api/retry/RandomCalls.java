@@ -76,6 +76,7 @@ final class RandomCalls {
         add("CreateCredential", 2, () -> "name: 'k' role: 'bng' kind: 'certificate' common_name: 'k'");
         add("ExpireCredential", 1, () -> credential() + " expires_in_ms: " + random.nextInt(100_000));
         add("RevokeCredential", 1, this::credential);
+        add("DismissCollisions", 1, () -> "pool_id: 'a' all: true");
         add("CreateJoinToken", 1, () -> "");
         add("DrainNode", 1, () -> "node: 'n1' undo: " + random.nextBoolean());
         add("LeaveNode", 1, () -> "node: 'n1' undo: " + random.nextBoolean());

@@ -20,11 +20,13 @@ import io.nexus.api.service.access.CatalogueCalls;
 import io.nexus.api.service.access.CredentialDirectory;
 import io.nexus.api.service.access.CredentialService;
 import io.nexus.api.service.access.ReplicationConfirmation;
+import io.nexus.api.service.alert.CollisionService;
 import io.nexus.api.service.cluster.MembershipService;
 import io.nexus.api.service.lookup.PoolGroupReader;
 import io.nexus.api.service.pool.SingleReplicaPools;
 import io.nexus.api.service.record.RecordKind;
 import io.nexus.api.transport.grpc.AccessInterceptor;
+import io.nexus.api.transport.grpc.AlertEndpoint;
 import io.nexus.api.transport.grpc.AllocationEndpoint;
 import io.nexus.api.transport.grpc.BlockEndpoint;
 import io.nexus.api.transport.grpc.ClusterEndpoint;
@@ -75,6 +77,7 @@ final class RetryCluster implements AutoCloseable {
         PoolGroupReader reader = new PoolGroupReader(cluster.store, Runnable::run);
         BindableService[] services = {
             new AllocationEndpoint(cluster.allocations, cluster.lookupService),
+            new AlertEndpoint(cluster.alerts, new CollisionService(cluster.router)),
             new GatewayEndpoint(cluster.gateways),
             new PoolEndpoint(cluster.pools, cluster.lookupService),
             new BlockEndpoint(cluster.pools.blocks()),

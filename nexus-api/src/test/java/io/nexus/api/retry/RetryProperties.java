@@ -186,7 +186,7 @@ final class RetryProperties {
             Set<String> rpcs = new HashSet<>(simulation.rpcs());
             rpcs.removeAll(Set.of("CreateCredential", "ExpireCredential", "RevokeCredential")); // these need level 1
             rpcs.removeAll(Set.of("BindBlock", "ReleaseBlocks")); // and these level 2
-            rpcs.remove("RepairPool"); // and this level 3
+            rpcs.removeAll(Set.of("RepairPool", "DismissCollisions")); // and these level 3
             for (int step = 0; step < 5_000 && !simulation.succeededRpcs.equals(rpcs); step++) {
                 simulation.newCall();
             }

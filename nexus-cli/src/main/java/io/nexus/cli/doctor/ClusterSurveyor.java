@@ -18,8 +18,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
- * Finds and calls all nodes, in three concurrent rounds: the given addresses, the nodes that those know, and the
- * remaining ports of each node that responded.
+ * Finds and calls all nodes, in four concurrent rounds: the given addresses, the nodes that those know, the
+ * remaining ports of each node that responded, and the members' alerts.
  */
 public final class ClusterSurveyor {
     private final Executor executor = Threads.daemons("doctor")::start;
@@ -53,7 +53,9 @@ public final class ClusterSurveyor {
         List<NodeSurvey> all = new ArrayList<>(concurrently(nodes.values(), this::probeRemainingPorts));
         all.addAll(failedByAddress.values());
         all.sort(Comparator.comparing(NodeSurvey::name));
-        return new Survey(List.copyOf(all), plaintext, Instant.now());
+        List<ClusterFacts> facts =
+                concurrently(all.stream().filter(NodeSurvey::isInCluster).toList(), node -> caller.facts(dialed(node)));
+        return new Survey(List.copyOf(all), plaintext, Instant.now(), facts);
     }
 
     /** Lists the members, and before bootstrap the peers that responded to a node's probe. */
@@ -135,8 +137,8 @@ public final class ClusterSurveyor {
         return NodeStatus.newBuilder().setName(address).setGrpcAddr(address).build();
     }
 
-    private <T> List<NodeSurvey> concurrently(Collection<T> inputs, Function<T, NodeSurvey> call) {
-        List<CompletableFuture<NodeSurvey>> calls = inputs.stream()
+    private <T, R> List<R> concurrently(Collection<T> inputs, Function<T, R> call) {
+        List<CompletableFuture<R>> calls = inputs.stream()
                 .map(input -> CompletableFuture.supplyAsync(() -> call.apply(input), executor))
                 .toList();
         return calls.stream().map(CompletableFuture::join).toList();

@@ -16,6 +16,12 @@ public final class DiagnosisJson {
     public static ObjectNode of(Diagnosis diagnosis) {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         json.put("failures", diagnosis.count(Severity.FAILURE)).put("warnings", diagnosis.count(Severity.WARNING));
+        FaultTolerance tolerance = FaultTolerance.of(diagnosis.survey());
+        if (tolerance == null) {
+            json.putNull("outlasts");
+        } else {
+            json.putObject("outlasts").put("nodes", tolerance.nodes()).put("action", tolerance.advice());
+        }
         ArrayNode findings = json.putArray("findings");
         for (Finding finding : diagnosis.findings()) {
             ObjectNode item = findings.addObject()

@@ -38,6 +38,13 @@ public final class DiagnosisText {
             }
         }
         out.println();
+        FaultTolerance tolerance = FaultTolerance.of(diagnosis.survey());
+        if (tolerance != null) {
+            out.println(tolerance.summary());
+            if (!tolerance.advice().isEmpty()) {
+                out.println(tolerance.advice());
+            }
+        }
         out.println(verdict(diagnosis, colors));
         out.flush();
     }

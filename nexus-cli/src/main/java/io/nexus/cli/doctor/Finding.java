@@ -36,7 +36,8 @@ public record Finding(
         VERSIONS,
         SETTINGS,
         RADIUS,
-        WARNINGS
+        WARNINGS,
+        ALERTS
     }
 
     Finding(Severity severity, Check check, List<String> nodes, String problem, String action) {

@@ -6,9 +6,13 @@ import io.grpc.StatusRuntimeException;
 import io.nexus.api.admin.diagnostics.ProbeFailures;
 import io.nexus.api.client.ClientSecurity;
 import io.nexus.api.client.call.Failure;
+import io.nexus.api.v1.AlertServiceGrpc;
 import io.nexus.api.v1.ClusterServiceGrpc;
 import io.nexus.api.v1.DiagnoseRequest;
 import io.nexus.api.v1.DiagnosticsServiceGrpc;
+import io.nexus.api.v1.HashringRequest;
+import io.nexus.api.v1.ListAlertsRequest;
+import io.nexus.api.v1.ListAlertsResponse;
 import io.nexus.api.v1.NodeReport;
 import io.nexus.api.v1.NodeStatus;
 import io.nexus.api.v1.PortProbe;
@@ -106,6 +110,27 @@ final class NodeCaller {
                 .diagnose(DiagnoseRequest.getDefaultInstance());
         ClockOffset clock = ClockOffset.of(calledMillis, report, System.currentTimeMillis());
         return new NodeSurvey(node.member(), node.ports(), node.status(), report, clock, null);
+    }
+
+    ClusterFacts facts(String address) {
+        ManagedChannel channel = security.newChannelBuilder(address).build();
+        int segments = 0;
+        try {
+            segments = ClusterServiceGrpc.newBlockingStub(channel)
+                    .withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                    .getHashring(HashringRequest.getDefaultInstance())
+                    .getSegmentCount();
+            ListAlertsResponse alerts = AlertServiceGrpc.newBlockingStub(channel)
+                    .withDeadlineAfter(timeout.plus(NODE_PROBE_TIME).toMillis(), TimeUnit.MILLISECONDS)
+                    .listAlerts(ListAlertsRequest.getDefaultInstance());
+            return new ClusterFacts(segments, alerts, "");
+        } catch (StatusRuntimeException e) {
+            boolean isTooOld = e.getStatus().getCode() == Status.Code.UNIMPLEMENTED;
+            return new ClusterFacts(
+                    segments, ListAlertsResponse.getDefaultInstance(), isTooOld ? "" : error(e).message());
+        } finally {
+            channel.shutdownNow();
+        }
     }
 
     private static CallError error(StatusRuntimeException failure) {

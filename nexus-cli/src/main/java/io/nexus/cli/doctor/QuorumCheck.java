@@ -78,7 +78,7 @@ final class QuorumCheck {
         }
     }
 
-    private static boolean isRunning(Survey survey, String nodeId) {
+    static boolean isRunning(Survey survey, String nodeId) {
         return survey.byId(nodeId)
                 .filter(node -> node.responded() ? node.isInCluster() : !survey.isDown(node))
                 .isPresent();

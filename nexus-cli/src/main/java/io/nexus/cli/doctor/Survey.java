@@ -10,8 +10,9 @@ import java.util.Optional;
  *
  * @param nodes every node that was named or discovered, once
  * @param plaintext whether this machine called the nodes without TLS
+ * @param facts one entry for each responding member
  */
-public record Survey(List<NodeSurvey> nodes, boolean plaintext, Instant time) {
+public record Survey(List<NodeSurvey> nodes, boolean plaintext, Instant time, List<ClusterFacts> facts) {
     List<NodeSurvey> responding() {
         return nodes.stream().filter(NodeSurvey::responded).toList();
     }

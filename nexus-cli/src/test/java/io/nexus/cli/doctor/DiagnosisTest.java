@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.api.common.Warning.Kind;
 import io.nexus.api.v1.CertificateSummary;
 import io.nexus.api.v1.DiskProbe;
+import io.nexus.api.v1.ListAlertsResponse;
 import io.nexus.api.v1.NodeReport;
 import io.nexus.api.v1.NodeStatus;
 import io.nexus.api.v1.PortProbe;
@@ -22,6 +23,7 @@ import io.nexus.cli.doctor.NodeSurvey.CallError;
 import io.nexus.cli.doctor.NodeSurvey.ClockOffset;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,7 +38,40 @@ final class DiagnosisTest {
     private final Node n1 = new Node("n1");
     private final Node n2 = new Node("n2");
     private final Node n3 = new Node("n3");
-    private final List<Node> nodes = List.of(n1, n2, n3);
+    private final List<Node> nodes = new ArrayList<>(List.of(n1, n2, n3));
+    private final ListAlertsResponse.Builder alerts = ListAlertsResponse.newBuilder();
+
+    @Test
+    void faultTolerance_countsRunningVoters_withoutSingleReplicaSegments() {
+        n1.status.addSegmentsBuilder().setSegment(2).addMembers("n1").setPools(1);
+        assertThat(FaultTolerance.of(diagnose().survey()))
+                .isEqualTo(new FaultTolerance(
+                        1, "The cluster outlasts the loss of any 1 node, except for its single-replica pools.", ""));
+        stop(n3);
+        assertThat(FaultTolerance.of(diagnose().survey()).nodes()).isZero();
+        stop(n2);
+        assertThat(FaultTolerance.of(diagnose().survey())).isNull();
+    }
+
+    @Test
+    void fiveNodesWithThreeVoters_getTheCommandThatRaisesThem() {
+        nodes.addAll(List.of(new Node("n4"), new Node("n5")));
+        assertThat(DiagnosisJson.of(diagnose()).at("/outlasts/action").asText()).contains("NEXUS_REPLICATION=5");
+        nodes.forEach(node -> node.status.getSegmentsBuilder(0).addMembers("n4").addMembers("n5"));
+        assertThat(FaultTolerance.of(diagnose().survey()))
+                .isEqualTo(new FaultTolerance(2, "The cluster outlasts the loss of any 2 nodes.", ""));
+    }
+
+    @Test
+    void collisionFails_andAFullPoolWarns() {
+        alerts.addAlertsBuilder()
+                .setKind("ADDRESS_COLLISION")
+                .setSeverity("CRITICAL")
+                .setSummary("10.0.0.2");
+        assertThat(only(FAILURE, Check.ALERTS).problem()).contains("10.0.0.2");
+        alerts.getAlertsBuilder(0).setKind("POOL_FULL").setSummary("homes");
+        assertThat(only(WARNING, Check.ALERTS).problem()).contains("homes");
+    }
 
     @Test
     void healthyCluster_hasNoFindings() {
@@ -357,7 +392,11 @@ final class DiagnosisTest {
     }
 
     private Diagnosis diagnose() {
-        return Diagnosis.of(new Survey(nodes.stream().map(Node::survey).toList(), false, NOW));
+        return Diagnosis.of(new Survey(
+                nodes.stream().map(Node::survey).toList(),
+                false,
+                NOW,
+                List.of(new ClusterFacts(1, alerts.build(), ""))));
     }
 
     private Finding only(Severity severity, Check check) {

@@ -43,6 +43,7 @@ final class DoctorIntegrationTest {
                 JsonNode json = JsonOutput.parsed(healthy.out());
                 assertThat(json.get("findings"))
                         .allMatch(finding -> finding.get("check").asText().equals("disk"));
+                assertThat(json.at("/outlasts/nodes").asText()).isEqualTo("0");
                 assertThat(json.get("nodes")).hasSize(2).allSatisfy(DoctorIntegrationTest::assertFullyChecked);
                 assertThat(healthy.out()).doesNotContain(security.adminKey(), ApiKeys.hash(security.adminKey()));
             });

@@ -77,9 +77,9 @@ final class CallGenerators {
         add("id=new_pool request_id?", "PoolService/DeletePool");
         add("ip subscriber_id request_id?", "POST /api/v1/pools/{id}/reservations");
         add("pool_id ip mac request_id?", "PoolService/Reserve");
-        add("pool_id ip request_id?", "PoolService/Unreserve");
         add("pool_id request_id?", "PoolService/RepairPool");
         add("request_id", "POST /api/v1/pools/{id}/repair");
+        add("pool_id ip request_id?", "PoolService/Unreserve", "AlertService/DismissCollisions");
         add("pool_id prefix=cidr gateway_id", "BlockService/BindBlock", "BlockService/ReleaseBlocks");
         add("prefix=cidr gateway_id", "POST /api/v1/pools/{id}/blocks", "POST /api/v1/pools/{id}/blocks/release");
         add(

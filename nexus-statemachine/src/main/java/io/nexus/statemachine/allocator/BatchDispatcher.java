@@ -4,6 +4,7 @@ import io.nexus.statemachine.allocator.session.RuleListener;
 import io.nexus.statemachine.command.BlockCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand;
+import io.nexus.statemachine.command.DismissCollisions;
 import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.LastResort;
 import io.nexus.statemachine.command.LearningCommand;
@@ -53,6 +54,7 @@ final class BatchDispatcher {
     private final SealHandler sealHandler;
     private final ShrinkHandler shrinkHandler;
     private final BindingTable bindings;
+    private final CollisionUpdates collisions;
     private final PoolGroupBindingHandler bindingHandler;
     private final SegmentDeduplicator retryHandler;
     private final LoginHandler logins;
@@ -79,6 +81,7 @@ final class BatchDispatcher {
         sealHandler = new SealHandler(transaction, deduplicator, bngReleases, state.expiry, recovery.restoreProgress());
         shrinkHandler = new ShrinkHandler(transaction, deduplicator, bngReleases, recovery.restoreProgress());
         bindings = new BindingTable(stored);
+        collisions = new CollisionUpdates(stored);
         bindingHandler = new PoolGroupBindingHandler(
                 pools, bindings, transaction, deduplicator, allocateHandler, renewHandler, releaseHandler);
         retryHandler = new SegmentDeduplicator(
@@ -165,6 +168,8 @@ final class BatchDispatcher {
             return bindingHandler.apply(commandId, seat);
         } else if (command instanceof SessionCommand session) {
             return dispatchSession(commandId, session);
+        } else if (command instanceof DismissCollisions dismiss) {
+            return collisions.dismiss(dismiss);
         } else if (command instanceof BlockCommand block) {
             return new BlockHandler(transaction).apply(block, pools.get(block.instance()));
         } else if (command instanceof ExpiryCommand.DoubtRestart doubt) {
@@ -193,7 +198,8 @@ final class BatchDispatcher {
             state.needsBlockPause = recovery.needsBlockPause(pools.values());
             return begun;
         } else if (command instanceof Command.AdoptOrphans adopt) {
-            return learning.addingOldRows(() -> recovery.adopt(adopt, transaction, pools), instance -> true);
+            return learning.addingOldRows(
+                    () -> recovery.adopt(adopt, transaction, pools, collisions), instance -> true);
         } else if (command instanceof RestoreCommand restore) {
             return learning.addingOldRows(
                     () -> new RestoreHandler(recovery.restoreProgress(), transaction, reserveHandler, pools)
@@ -310,6 +316,7 @@ final class BatchDispatcher {
         recovery.write(updates);
         state.guard.write(updates);
         updates.addAll(bindings.updates());
+        collisions.write(updates);
         if (!updates.isEmpty() || deduplicator.hasNewEntries()) {
             deduplicator.write(transaction.clockMillis(), transaction.seq(), updates);
         }

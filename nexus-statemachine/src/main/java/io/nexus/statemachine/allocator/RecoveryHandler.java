@@ -19,6 +19,7 @@ import io.nexus.statemachine.model.Incarnation;
 import io.nexus.statemachine.model.Orphan;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.CollisionRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.RecoveryRow;
 import io.nexus.statemachine.rows.RowKeys;
@@ -172,7 +173,11 @@ final class RecoveryHandler {
      * this segment, whose unit is reserved for another subscriber, that has expired, or that its holder has released
      * since.
      */
-    Outcome adopt(AdoptOrphans command, BatchTransaction transaction, Map<Integer, PoolState> pools) {
+    Outcome adopt(
+            AdoptOrphans command,
+            BatchTransaction transaction,
+            Map<Integer, PoolState> pools,
+            CollisionUpdates collisions) {
         RecoveryRow now = row;
         boolean ofRecovery = command.incarnation() != 0;
         if (ofRecovery && (now == null || now.incarnation() != command.incarnation() || now.settled())) {
@@ -181,7 +186,7 @@ final class RecoveryHandler {
         AdoptionCounts count = new AdoptionCounts();
         List<Allocation> allocations = new ArrayList<>();
         for (Orphan orphan : command.orphans()) {
-            UnitState unitState = adopt(orphan, transaction, pools.get(orphan.instance()), count);
+            UnitState unitState = adopt(orphan, transaction, pools.get(orphan.instance()), count, collisions);
             if (unitState != null) {
                 allocations.add(unitState.allocation());
             }
@@ -205,7 +210,11 @@ final class RecoveryHandler {
     }
 
     private @Nullable UnitState adopt(
-            Orphan orphan, BatchTransaction transaction, @Nullable PoolState pool, AdoptionCounts count) {
+            Orphan orphan,
+            BatchTransaction transaction,
+            @Nullable PoolState pool,
+            AdoptionCounts count,
+            CollisionUpdates collisions) {
         AllocationRow imported = pool == null || pool.isSealed() ? null : decode(orphan.row());
         if (imported == null
                 || pool == null
@@ -220,6 +229,15 @@ final class RecoveryHandler {
             AllocationRow local = unitState.row();
             boolean same = local.holder().equals(imported.holder());
             count.collided += same ? 0 : 1;
+            if (!same && transaction.guard().tracksEvidence()) {
+                collisions.add(
+                        pool.instance(),
+                        new CollisionRow(
+                                orphan.unit(),
+                                imported.holder().subscriber(),
+                                local.holder().subscriber(),
+                                transaction.clockMillis()));
+            }
             if (same && imported.outlasts(local)) {
                 transaction.replace(unitState, extended(local, imported, transaction));
             }

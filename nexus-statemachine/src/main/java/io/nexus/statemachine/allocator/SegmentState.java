@@ -7,6 +7,7 @@ import io.nexus.statemachine.rows.BlockRow;
 import io.nexus.statemachine.rows.BlockSummaryRow;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.BranchesRow;
+import io.nexus.statemachine.rows.CollisionRow;
 import io.nexus.statemachine.rows.CountersRow;
 import io.nexus.statemachine.rows.CutoffsRow;
 import io.nexus.statemachine.rows.FormerRow;
@@ -103,6 +104,7 @@ final class SegmentState {
             case RowKeys.EXPIRY_GUARD -> guard.load(value);
             case RowKeys.RECOVERY -> recovery.load(value);
             case RowKeys.RESTORATION -> recovery.restoreProgress().load(poolOf(key), value);
+            case RowKeys.COLLISION -> CollisionRow.decode(value);
             case RowKeys.BRANCHES -> BranchesRow.decode(value); // only validated; readers use this row
             default -> Invariant.check(false, "a row has unknown kind %d in segment %d", RowKeys.kind(key), segment);
         }

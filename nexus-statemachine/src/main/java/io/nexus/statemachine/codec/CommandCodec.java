@@ -26,6 +26,7 @@ import io.nexus.statemachine.command.Command.Unreserve;
 import io.nexus.statemachine.command.Command.UpdatePool;
 import io.nexus.statemachine.command.CredentialCommand;
 import io.nexus.statemachine.command.DedupCommand;
+import io.nexus.statemachine.command.DismissCollisions;
 import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.LastResort;
 import io.nexus.statemachine.command.LearningCommand;
@@ -66,6 +67,7 @@ public final class CommandCodec {
     private static final int UPDATE_POOL = 48;
     private static final int CREATE_POOL_ON = 54;
     private static final int RECORD_BACKUP = 134;
+    private static final int DISMISS_COLLISIONS = 133;
 
     private CommandCodec() {}
 
@@ -98,6 +100,8 @@ public final class CommandCodec {
             ExpiryCommandCodec.write(writer, expiry);
         } else if (command instanceof RecordBackup backup) {
             writer.u8(RECORD_BACKUP).u64(backup.timeSeconds()).u64(backup.alertAfterSeconds());
+        } else if (command instanceof DismissCollisions dismiss) {
+            writer.u8(DISMISS_COLLISIONS).vint31(dismiss.instance()).vint(dismiss.unit());
         } else if (command instanceof BlockCommand block) {
             BlockCommandCodec.write(writer, block);
         } else if (RecoveryCodec.handles(command)) {
@@ -201,6 +205,7 @@ public final class CommandCodec {
             case LearningCommandCodec.BEGIN, LearningCommandCodec.END -> LearningCommandCodec.read(type, reader);
             case DedupCodec.LAST_RESORT -> DedupCodec.readLastResort(reader);
             case RECORD_BACKUP -> new RecordBackup(reader.u64(), reader.u64());
+            case DISMISS_COLLISIONS -> new DismissCollisions(reader.vint31(), reader.vint());
             case SessionCommandCodec.LOGIN,
                     SessionCommandCodec.ROLL_BACK_LOGIN,
                     SessionCommandCodec.REPORT,

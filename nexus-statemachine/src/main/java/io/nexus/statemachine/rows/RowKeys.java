@@ -18,6 +18,9 @@ public final class RowKeys {
     public static final byte PAST_RESERVATION = 0x16;
     public static final byte CUTOFFS = 0x14;
     public static final byte RESTORATION = 0x1A;
+    /** See {@link CollisionRow#key}. */
+    public static final byte COLLISION = 0x1F;
+
     /** See {@link BngRow#key}. */
     public static final byte BNG = 0x17;
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexus.crdt.RowChange;
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.DismissCollisions;
 import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.LastResort;
 import io.nexus.statemachine.command.LearningCommand;
@@ -184,5 +185,6 @@ final class SessionCodecTest {
         assertBytes(new LearningCommand.End(1, true), "7e0101");
         assertBytes(new ExpiryCommand.DoubtRestart(1, BNG), "7b01" + BNG_BYTES);
         assertBytes(new RecordBackup(1, RecordBackup.UNCHANGED), "860000000000000001ffffffffffffffff");
+        assertBytes(new DismissCollisions(1, 2), "850102");
     }
 }

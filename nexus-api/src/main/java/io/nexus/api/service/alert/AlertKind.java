@@ -4,6 +4,10 @@ import io.nexus.api.v1.Alert;
 
 /** The kinds of alerts, in the order in which alerts of one severity are listed. The names are part of the API. */
 enum AlertKind {
+    SEGMENT_NO_QUORUM,
+    ADDRESS_COLLISION,
+    /** Replaces a pool's {@link #ADDRESS_COLLISION} alerts for a caller that may not read allocations. */
+    POOL_COLLISIONS,
     ADDRESS_CONFLICT,
     /** Replaces a pool's {@link #ADDRESS_CONFLICT} alerts for a caller that may not read allocations. */
     POOL_CONFLICTS,

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lists the <em>alerts</em>: the conditions that need an operator's action now. It reads counters and cached surveys, so
- * it needs no quorum, and its cost does not depend on the number of allocations.
+ * it needs no quorum, and polling adds little load.
  *
  * <p>A caller without a scope learns of all BNGs, credentials and nodes, as it does from the metrics. A limited caller
  * learns of its own pools and its own credential. Thread-safe; never blocks.
@@ -41,6 +41,9 @@ public final class AlertService {
 
     public record Sources(
             CatalogueDirectory catalogue,
+            QuorumAlerts quorums,
+            CollisionAlerts collisions,
+            ReservedRoom reservedRoom,
             Supplier<CompletableFuture<CurrentConflicts.Survey>> conflicts,
             BngMonitor bngs,
             BackupMonitor backups,
@@ -82,7 +85,10 @@ public final class AlertService {
                 .filter(context.scope()::allowsGroup)
                 .toList();
 
-        List<Alert> alerts = new ArrayList<>(CapacityAlerts.of(context.directory(), groups, response));
+        List<Alert> alerts =
+                new ArrayList<>(CapacityAlerts.of(context.directory(), groups, sources.reservedRoom, response));
+        alerts.addAll(sources.quorums.alerts(context.directory(), isUnlimited));
+        alerts.addAll(sources.collisions.alerts(context, caller.mayRead));
         alerts.addAll(
                 caller.mayRead
                         ? ConflictAlerts.byAddress(conflicts, context.scope())

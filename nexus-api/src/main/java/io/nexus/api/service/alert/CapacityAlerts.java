@@ -2,6 +2,7 @@ package io.nexus.api.service.alert;
 
 import io.nexus.api.common.Remedy;
 import io.nexus.api.service.alert.AlertKind.Severity;
+import io.nexus.api.service.alert.ReservedRoom.Reserved;
 import io.nexus.api.service.directory.Capacity;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.v1.Alert;
@@ -10,12 +11,15 @@ import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.PoolSpec;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds each {@link Capacity} that is full or nearly full. It is nearly full from 90%, if the forecast gives it less
@@ -29,18 +33,24 @@ final class CapacityAlerts {
     private CapacityAlerts() {}
 
     /** Returns the alerts, fullest first, and lists their pools in the response. */
-    static List<Alert> of(PoolDirectory directory, List<GroupEntry> groups, ListAlertsResponse.Builder response) {
+    static List<Alert> of(
+            PoolDirectory directory,
+            List<GroupEntry> groups,
+            ReservedRoom reservedRoom,
+            ListAlertsResponse.Builder response) {
         List<Capacity> capacities = new ArrayList<>(Capacity.all(directory, groups));
         capacities.sort(Comparator.comparingDouble(Capacity::utilization).reversed());
         List<Alert> alerts = new ArrayList<>();
         Set<String> full = new TreeSet<>();
         Set<String> nearlyFull = new TreeSet<>();
+        Map<String, Reserved> exhausted = reservedRoom.exhausted(capacities);
         for (Capacity capacity : capacities) {
+            Reserved reserved = exhausted.get(capacity.id());
             long secondsToFull = capacity.forecast(directory).secondsToFull();
             boolean isFullSoon = secondsToFull >= 0 && secondsToFull < FULL_SOON.toSeconds();
-            if (capacity.mayBeFull() || isFullSoon || isHigh(capacity)) {
-                alerts.add(alert(capacity, isFullSoon ? forecast(secondsToFull) : ""));
-                Set<String> ids = capacity.isFull() ? full : nearlyFull;
+            if (reserved != null || capacity.mayBeFull() || isFullSoon || isHigh(capacity)) {
+                alerts.add(alert(capacity, reserved, isFullSoon ? forecast(secondsToFull) : ""));
+                Set<String> ids = capacity.isFull() || reserved != null ? full : nearlyFull;
                 capacity.pools().forEach(pool -> ids.add(pool.spec().id()));
             }
         }
@@ -65,12 +75,16 @@ final class CapacityAlerts {
         return " and will be full within " + (seconds / 3_600 + 1) + " h at the current rate";
     }
 
-    private static Alert alert(Capacity capacity, String forecast) {
+    private static Alert alert(Capacity capacity, @Nullable Reserved reserved, String forecast) {
         GroupEntry group = capacity.group();
         String name = (group == null ? "Pool " : "Group ") + capacity.id();
-        Alert.Builder alert = capacity.isFull()
+        Alert.Builder alert = capacity.isFull() || reserved != null
                 ? (group == null ? AlertKind.POOL_FULL : AlertKind.GROUP_FULL)
-                        .alert(Severity.CRITICAL, capacity.id(), name + " is full and cannot serve new subscribers")
+                        .alert(
+                                Severity.CRITICAL,
+                                capacity.id(),
+                                name + (reserved == null ? " is full" : " has only reserved addresses left")
+                                        + " and cannot serve new subscribers")
                 : (group == null ? AlertKind.POOL_NEARLY_FULL : AlertKind.GROUP_NEARLY_FULL)
                         .alert(
                                 Severity.WARNING,
@@ -79,7 +93,7 @@ final class CapacityAlerts {
                                         ? name + " has no free address and may refuse new subscribers"
                                         : name + " is " + (int) (100 * capacity.allocated() / capacity.size())
                                                 + "% allocated" + forecast);
-        String free = describeRoom(capacity);
+        String free = reserved == null ? describeRoom(capacity) : describe(reserved);
         PoolSpec last = capacity.pools().get(capacity.pools().size() - 1).spec();
         return (group == null
                         ? alert.setAdvice(free + "Grow the pool.").addCommands(grow(last))
@@ -87,6 +101,15 @@ final class CapacityAlerts {
                                 .addCommands(createLike(last))
                                 .addCommands(extend(group)))
                 .build();
+    }
+
+    private static String describe(Reserved reserved) {
+        return (reserved.byOperator() == 0 ? "" : "Static reservations cover " + reserved.byOperator() + ". ")
+                + (reserved.forLines() == 0
+                        ? ""
+                        : "Nexus keeps " + reserved.forLines()
+                                + " for lines that may still be online, as after an Accounting-On, and frees the first at "
+                                + Instant.ofEpochSecond(reserved.firstEndMillis() / 1_000) + ". ");
     }
 
     private static String describeRoom(Capacity capacity) {

@@ -2,8 +2,12 @@ package io.nexus.api.transport.grpc;
 
 import io.grpc.stub.StreamObserver;
 import io.nexus.api.access.Permission;
+import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.alert.AlertService;
+import io.nexus.api.service.alert.CollisionService;
 import io.nexus.api.v1.AlertServiceGrpc;
+import io.nexus.api.v1.DismissCollisionsRequest;
+import io.nexus.api.v1.DismissCollisionsResponse;
 import io.nexus.api.v1.ListAlertsRequest;
 import io.nexus.api.v1.ListAlertsResponse;
 import io.nexus.statemachine.model.Credential;
@@ -11,8 +15,10 @@ import io.nexus.statemachine.model.Credential;
 /** Serves {@code nexus.v1.AlertService}, which lists what needs an operator's action now. */
 public final class AlertEndpoint extends AlertServiceGrpc.AlertServiceImplBase {
     private final AlertService alerts;
+    private final CollisionService collisions;
 
-    public AlertEndpoint(AlertService alerts) {
+    public AlertEndpoint(AlertService alerts, CollisionService collisions) {
+        this.collisions = collisions;
         this.alerts = alerts;
     }
 
@@ -21,5 +27,15 @@ public final class AlertEndpoint extends AlertServiceGrpc.AlertServiceImplBase {
         Credential credential = AccessInterceptor.admission().credential();
         AlertService.Caller caller = new AlertService.Caller(credential, Permission.READ.isGrantedTo(credential));
         UnaryCalls.respond(observer, context -> alerts.list(caller, context), response -> response);
+    }
+
+    @Override
+    public void dismissCollisions(
+            DismissCollisionsRequest request, StreamObserver<DismissCollisionsResponse> observer) {
+        UnaryCalls.respond(
+                observer,
+                context -> collisions.dismiss(
+                        request, Idempotency.of(request.getRequestId(), request.getRetryAgeMs()), context),
+                response -> response);
     }
 }

@@ -46,6 +46,7 @@ function linkOf({ kind, subject: id }) {
     case "POOL": return { text: "Show pool", target: { view: "pool", id } };
     case "GROUP": return { text: "Show group", target: { view: "group", id } };
     case "BNG": return { text: "Show BNG", target: { view: "bng", id } };
+    case "SEGMENT":
     case "DISK":
     case "CERTIFICATE": return CLUSTER_LINK;
     default: return undefined;

@@ -3,9 +3,17 @@ package io.nexus.api.transport.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.nexus.api.local.LocalCluster;
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.Credential.Limits;
+import io.nexus.statemachine.model.ExpiryLimits;
+import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.Orphan;
+import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Role;
+import io.nexus.statemachine.rows.RowKeys;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -203,6 +211,83 @@ final class AlertHttpTest {
         assertThat(headlines(alertsWith(tenant))).containsExactly("WARNING CREDENTIAL_EXPIRY tenant");
         assertThat(alertsWith(tenant).get("totals").get("CREDENTIAL_EXPIRY").asInt())
                 .isEqualTo(1);
+    }
+
+    @Test
+    void reservations_exhaustAPool_andAGroupOnlyAsAWhole() {
+        http.pool("p", "10.0.0.0/30", ALL_ADDRESSES);
+        for (int i = 0; i < 3; i++) {
+            http.post(
+                    "/api/v1/pools/p/reservations",
+                    "{\"ip\":\"10.0.0." + i + "\",\"subscriber_id\":\"user" + i + "\"}");
+        }
+        fill("p", 0, 1);
+        assertThat(headlines(alerts())).isEmpty();
+
+        fill("p", 3, 4);
+        assertThat(http.allocate("newcomer", "p").body()).contains("POOL_EXHAUSTED");
+        assertThat(headlines(alerts())).containsExactly("CRITICAL POOL_FULL p");
+        assertThat(alerts().toString()).contains("Static reservations cover 2.");
+
+        http.pool("q", "10.0.1.0/31", ALL_ADDRESSES);
+        http.post("/api/v1/groups", "{\"id\":\"town\",\"pools\":[\"p\",\"q\"]}");
+        assertThat(headlines(alerts())).isEmpty();
+        fill("town", 4, 6);
+        assertThat(headlines(alerts())).containsExactly("CRITICAL GROUP_FULL town");
+    }
+
+    @Test
+    void collision_showsEachCallerWhatItMayRead() {
+        collide(FeatureLevel.LEVEL_3);
+        http.pool("other", "10.0.1.0/24");
+        http.cluster.router.reload();
+
+        assertThat(headlines(alerts())).containsExactly("CRITICAL ADDRESS_COLLISION 10.0.0.0");
+        assertThat(alerts().toString()).contains("allocation of user0", "user1 held");
+        assertThat(alertsOf(Role.READER, "p").toString()).contains("10.0.0.0").doesNotContain("user");
+        assertThat(alertsOf(Role.MONITOR).toString())
+                .contains("POOL_COLLISIONS")
+                .doesNotContain("10.0.0.0", "user");
+        assertThat(headlines(alertsOf(Role.READER, "other"))).isEmpty();
+    }
+
+    @Test
+    void collision_atLevel2_isNotRecorded() {
+        collide(FeatureLevel.LEVEL_2);
+
+        assertThat(headlines(alerts())).isEmpty();
+    }
+
+    /** Submits user0's former allocation twice, as two returning disks would, while user1 has the address. */
+    private void collide(int level) {
+        http.cluster.router.featureLevel(level);
+        http.pool("p", "10.0.0.0/29", ALL_ADDRESSES, "\"policy\":\"lowest\",\"hold_seconds\":0");
+        PoolEntry pool = http.cluster.directory.byId("p");
+        http.cluster
+                .router
+                .submit(
+                        pool.segment(),
+                        3,
+                        new ExpiryCommand.SetLimits(ExpiryLimits.DEFAULT.at(level, false)),
+                        LocalCluster.deadlineNanos())
+                .join();
+        fill("p", 0, 1);
+        Orphan lost = new Orphan(
+                pool.instance(),
+                0,
+                http.cluster.store.segment(pool.segment()).get(RowKeys.allocation(pool.instance(), 0)));
+        release("user0", "p");
+        fill("p", 1, 2);
+        for (int disk = 1; disk <= 2; disk++) {
+            http.cluster
+                    .router
+                    .submit(
+                            pool.segment(),
+                            disk,
+                            new Command.AdoptOrphans(0, List.of(lost), false),
+                            LocalCluster.deadlineNanos())
+                    .join();
+        }
     }
 
     private String expiringKey(String name, Role role, String pool) {

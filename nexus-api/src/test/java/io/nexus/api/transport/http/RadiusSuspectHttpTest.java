@@ -426,4 +426,15 @@ class RadiusSuspectHttpTest extends RadiusSessionTestBase {
 
         assertThat(churn("d")).doesNotContain(live.ip());
     }
+
+    @Test
+    void accountingOnThatReservesAFullPool_raisesAnAlertUntilTheReservationsEnd() {
+        up(5, "p");
+        accountingOn();
+        assertThat(http.get("/api/v1/alerts").body())
+                .contains("Pool p has only reserved addresses left", "Nexus keeps 5");
+
+        http.cluster.passSeconds(100);
+        assertThat(http.get("/api/v1/alerts").body()).doesNotContain("POOL_FULL");
+    }
 }

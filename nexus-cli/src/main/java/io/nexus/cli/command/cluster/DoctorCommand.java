@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
         name = "doctor",
         description = {
             "Check every node and say how to fix each problem.",
-            "Checks ports, quorum, disks, clocks, certificates, versions and settings, also before bootstrap and without"
+            "Checks ports, quorum, disks, clocks, certificates, versions, settings and alerts, also before bootstrap and without"
                     + " a quorum. Needs the admin role. Exits with code 8 if a check fails, and with 5 if no node responds."
         },
         footerHeading = "%nExamples:%n",

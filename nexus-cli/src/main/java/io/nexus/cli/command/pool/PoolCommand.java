@@ -44,6 +44,7 @@ import picocli.CommandLine.Parameters;
             PoolCommand.Show.class,
             PoolUsageCommand.class,
             PoolMapCommand.class,
+            DismissCollisionsCommand.class,
             PoolUpdateCommand.class,
             PoolDeleteCommand.class,
             PoolRepairCommands.Learn.class,

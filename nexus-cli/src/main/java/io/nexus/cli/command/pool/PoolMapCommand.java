@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "map",
         description = {
-            "Show the allocated, held, reserved and free parts of a pool or group.",
+            "Show the used and free parts of a pool or group.",
             "Adjacent parts that are entirely in the same state share a row. ~ marks an estimate; a narrower"
                     + " --prefix gives exact counts."
         },

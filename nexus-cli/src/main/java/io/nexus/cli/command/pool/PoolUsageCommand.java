@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "usage",
         description = {
-            "Show the utilization history and forecasts of a pool or pool group.",
+            "Show the utilization and forecasts of a pool or group.",
             "The table has the peak of each of the last 60 days. --json has the peak of each hour."
         },
         footerHeading = "%nExamples:%n",

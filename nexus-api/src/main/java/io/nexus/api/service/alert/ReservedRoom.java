@@ -1,0 +1,135 @@
+package io.nexus.api.service.alert;
+
+import io.nexus.api.metrics.Meters;
+import io.nexus.api.metrics.MetricNames;
+import io.nexus.api.service.directory.Capacity;
+import io.nexus.api.service.directory.CatalogueDirectory;
+import io.nexus.api.service.directory.PoolDirectory;
+import io.nexus.api.service.directory.PoolDirectory.PoolUsage;
+import io.nexus.statemachine.model.AddressPlan;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.rows.FormerRow;
+import io.nexus.statemachine.rows.RowKeys;
+import io.nexus.statemachine.rows.UnitRow;
+import io.nexus.statemachine.storage.NodeStore;
+import io.nexus.statemachine.storage.Rows;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+
+/**
+ * Finds each {@link Capacity} whose whole room is reserved, so that it refuses new subscribers although its counters show
+ * free addresses. It reads a pool's allocation rows only if reservations and suspect addresses could cover the pool's room.
+ * Thread-safe; blocks on disk.
+ */
+public final class ReservedRoom {
+    private final NodeStore store;
+    private final PoolDirectory pools;
+    private final InstantSource clock;
+    private final ThrottledScan<Map<Integer, Reserved>> byInstance;
+
+    /**
+     * The unallocated addresses that no new subscriber can get.
+     *
+     * @param byOperator those with a static reservation
+     * @param forLines the suspect ones that are kept for their own lines, as after an Accounting-On
+     * @param firstEndMillis when the first of the latter becomes available
+     */
+    record Reserved(long byOperator, long forLines, long firstEndMillis) {
+        static final Reserved NONE = new Reserved(0, 0, Long.MAX_VALUE);
+
+        Reserved plus(Reserved other) {
+            return new Reserved(
+                    byOperator + other.byOperator,
+                    forLines + other.forLines,
+                    Math.min(firstEndMillis, other.firstEndMillis));
+        }
+    }
+
+    /** Takes the directory of all pools and the lease clock. */
+    public ReservedRoom(NodeStore store, PoolDirectory pools, InstantSource clock, LongSupplier nanos) {
+        this.store = store;
+        this.pools = pools;
+        this.clock = clock;
+        this.byInstance = new ThrottledScan<>(this::scan, nanos);
+    }
+
+    public void registerGauge(Meters meters, CatalogueDirectory catalogue) {
+        meters.family(
+                MetricNames.CAPACITY_RESERVED,
+                samples -> exhausted(Capacity.all(pools, catalogue.groups()))
+                        .keySet()
+                        .forEach(id -> samples.add(1, "pool", id)));
+    }
+
+    /** Returns the reservations of the capacities that they exhaust, by the id of the pool or group. */
+    Map<String, Reserved> exhausted(List<Capacity> capacities) {
+        Map<Integer, Reserved> found = byInstance.get();
+        Map<String, Reserved> exhausted = new TreeMap<>();
+        for (Capacity capacity : capacities) {
+            Reserved sum = capacity.pools().stream()
+                    .map(pool -> found.getOrDefault(pool.instance(), Reserved.NONE))
+                    .reduce(Reserved.NONE, Reserved::plus);
+            if (!capacity.isFull() && (double) (sum.byOperator + sum.forLines) >= capacity.room()) {
+                exhausted.put(capacity.id(), sum);
+            }
+        }
+        return exhausted;
+    }
+
+    private Map<Integer, Reserved> scan() {
+        Map<Integer, Long> reservations = new HashMap<>();
+        for (int segment :
+                pools.all().stream().mapToInt(PoolEntry::segment).distinct().toArray()) {
+            store.segment(segment)
+                    .scan(
+                            RowKeys.allOf(RowKeys.RESERVATION),
+                            (key, value) -> reservations.merge(RowKeys.instance(key), 1L, Long::sum));
+        }
+        Map<Integer, Reserved> found = new HashMap<>();
+        for (Capacity alone : Capacity.all(pools, List.of())) {
+            PoolEntry pool = alone.pools().get(0);
+            PoolUsage usage = pools.usage(pool.instance());
+            long suspect = usage == null ? 0 : usage.suspect();
+            if (!alone.isFull()
+                    && (double) (reservations.getOrDefault(pool.instance(), 0L) + suspect) >= alone.room()) {
+                found.put(pool.instance(), count(pool, alone.blocked() > 0, suspect > 0));
+            }
+        }
+        return found;
+    }
+
+    /** @param areHoldsBlocked the pool's room already excludes its held addresses, which must not count twice */
+    private Reserved count(PoolEntry pool, boolean areHoldsBlocked, boolean hasSuspects) {
+        Rows rows = store.segment(pool.segment());
+        AddressPlan plan = AddressPlan.of(pool.spec());
+        long[] byOperator = {0};
+        rows.scan(RowKeys.reservationsOf(pool.instance()), (key, value) -> {
+            long unit = RowKeys.unit(key);
+            byte[] row = rows.get(RowKeys.allocation(pool.instance(), unit));
+            boolean isRoom = row == null
+                    || (UnitRow.decode(row) instanceof FormerRow former
+                            && (former.suspicion() != null || !areHoldsBlocked));
+            byOperator[0] += isRoom && !plan.isWithheld(unit) ? 1 : 0;
+        });
+        LongSummaryStatistics ends = new LongSummaryStatistics();
+        if (hasSuspects) {
+            long now = clock.millis();
+            rows.scan(RowKeys.allocationsOf(pool.instance()), (key, value) -> {
+                long unit = RowKeys.unit(key);
+                if (UnitRow.decode(value) instanceof FormerRow former
+                        && former.suspicion() != null
+                        && former.reusableAtMillis() > now
+                        && !plan.isWithheld(unit)
+                        && rows.get(RowKeys.reservation(pool.instance(), unit)) == null) {
+                    ends.accept(former.reusableAtMillis());
+                }
+            });
+        }
+        return new Reserved(byOperator[0], ends.getCount(), ends.getMin());
+    }
+}

@@ -1,0 +1,46 @@
+package io.nexus.statemachine.allocator;
+
+import io.nexus.statemachine.command.DismissCollisions;
+import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.rows.CollisionRow;
+import io.nexus.statemachine.storage.RowUpdate;
+import io.nexus.statemachine.storage.Rows;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Collects a batch's changes to the {@linkplain CollisionRow collision rows}. An instance lives for one batch. */
+final class CollisionUpdates {
+    private final Rows stored;
+    private final Map<byte[], RowUpdate> updates = new TreeMap<>(Arrays::compareUnsigned);
+
+    CollisionUpdates(Rows stored) {
+        this.stored = stored;
+    }
+
+    void add(int instance, CollisionRow row) {
+        byte[] key = row.key(instance);
+        byte[] before = stored.get(key);
+        if (before == null) {
+            updates.putIfAbsent(key, new RowUpdate(key, null, row.encode()));
+        }
+    }
+
+    /** Leaves the collisions that this batch has found, because the operator cannot have seen them. */
+    Outcome dismiss(DismissCollisions command) {
+        byte[] prefix = command.unit() == DismissCollisions.ALL_UNITS
+                ? CollisionRow.prefix(command.instance())
+                : CollisionRow.prefix(command.instance(), command.unit());
+        int earlier = updates.size();
+        stored.scan(prefix, prefix, (key, value) -> {
+            updates.computeIfAbsent(key.clone(), copy -> new RowUpdate(copy, value.clone(), null));
+            return updates.size() - earlier < DismissCollisions.ROWS_MAX;
+        });
+        return Outcome.Accepted.counted(updates.size() - earlier);
+    }
+
+    void write(List<RowUpdate> to) {
+        to.addAll(updates.values());
+    }
+}
