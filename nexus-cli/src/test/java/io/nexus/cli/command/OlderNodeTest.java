@@ -25,6 +25,7 @@ class OlderNodeTest {
                 "search jane",
                 "pool usage p",
                 "pool map p",
+                "pool dismiss-collisions p --all",
                 "bng list",
                 "radius report"
             })
