@@ -177,6 +177,8 @@ final class BatchDispatcher {
             return pool != null && transaction.suspects().doubtRestart(pool, doubt.bng())
                     ? Accepted.CHANGED
                     : Accepted.UNCHANGED;
+        } else if (command instanceof ExpiryCommand.SetClockOffset offset) {
+            return new ClockOffsetHandler(state, transaction).apply(offset);
         } else if (command instanceof ExpiryCommand.ReleaseSuspects release) {
             PoolState pool = pools.get(release.instance());
             return pool == null
@@ -271,6 +273,7 @@ final class BatchDispatcher {
         state.setHistoryRetention(entry);
         transaction.pools().put(pool, false, transaction.clockMillis());
         recovery.restoreProgress().onPoolOpened(pool);
+        new ClockOffsetHandler(state, transaction).onPoolOpened(pool);
         recovery.pauseBlocks(pool, transaction);
         return Accepted.of(true, entry);
     }

@@ -30,6 +30,7 @@ import org.roaringbitmap.RoaringBitmap;
  * <ul>
  *   <li>A lease with RADIUS sessions stays while {@link SessionLiveness} takes one of them for live.
  *   <li>Any other lease that ran out during an outage of the segment stays for a grace period after the outage.
+ *   <li>A lease without RADIUS sessions gets back the time that {@link ClockSteps} took from it.
  * </ul>
  *
  * <p>The log shows an outage as a gap between two entries in which a leader would have proposed something. A lease that
@@ -41,7 +42,7 @@ final class ExpiryGuard {
     private static final long PROPOSAL_MILLIS_MAX = 5_000;
 
     /** A leader proposes a tick after a minute without entries. */
-    private static final long IDLE_MILLIS_MAX = 90_000;
+    static final long IDLE_MILLIS_MAX = 90_000;
 
     /** Bounds the change set that activates the guard. The other BNGs get their rows when they report or are overdue. */
     private static final int INITIAL_BNG_ROWS_MAX = 4_096;
@@ -49,6 +50,7 @@ final class ExpiryGuard {
     private final Map<Integer, PoolState> pools;
     private final ExpiryIndex expiry;
     private final Map<Integer, PoolState> touched = new TreeMap<>();
+    private final ClockSteps clockSteps = new ClockSteps();
     private @Nullable ExpiryGuardRow stored;
     private volatile @Nullable ExpiryGuardRow row;
     private volatile boolean hasSeenSessions;
@@ -71,6 +73,10 @@ final class ExpiryGuard {
         return row;
     }
 
+    ClockSteps clockSteps() {
+        return clockSteps;
+    }
+
     void onBngRowLoaded() {
         hasSeenSessions = true;
     }
@@ -85,6 +91,7 @@ final class ExpiryGuard {
     /** Starts a batch. Detects an outage since the previous batch, and the end of a grace period. */
     void advance(long previousMillis, long clockMillis) {
         nowMillis = clockMillis;
+        clockSteps.advance(previousMillis, clockMillis);
         ExpiryGuardRow current = row;
         if (current == null) {
             return;
@@ -173,6 +180,9 @@ final class ExpiryGuard {
 
     /** True if a lease that has passed its deadline must stay. */
     boolean keeps(PoolState pool, AllocationRow lease) {
+        if (isShortenedByStep(lease)) {
+            return true;
+        }
         ExpiryGuardRow current = row;
         if (current == null || lease.stage().isOffer()) {
             return false;
@@ -181,10 +191,25 @@ final class ExpiryGuard {
         boolean isInGrace = nowMillis < current.graceEndsMillis()
                 && current.outageBeganMillis() < deadline
                 && deadline <= current.outageEndedMillis()
-                && lease.usage().sessions().stream()
-                        .noneMatch(session -> session.state() != AccountingSession.State.INHERITED
-                                && session.expiresAtMillis() >= deadline);
+                && !hasDeadlineOfSession(lease);
         return isInGrace || liveness(pool).isInUse(lease);
+    }
+
+    /** True if only a clock step has made the lease overdue. A RADIUS session takes a step for an outage, which it outlasts. */
+    boolean isShortenedByStep(AllocationRow lease) {
+        return lease.endedBy(nowMillis) && nowMillis < clockSteps.deadlineMillis(lease) && !hasDeadlineOfSession(lease);
+    }
+
+    /** The step may also have been an outage, so the new deadline includes the grace period. */
+    long deadlineAfterSteps(AllocationRow lease) {
+        ExpiryGuardRow current = row;
+        return Math.max(clockSteps.deadlineMillis(lease), current == null ? 0 : current.graceEndsMillis());
+    }
+
+    private static boolean hasDeadlineOfSession(AllocationRow lease) {
+        return lease.usage().sessions().stream()
+                .anyMatch(session -> session.state() != AccountingSession.State.INHERITED
+                        && session.expiresAtMillis() >= lease.expiresAtMillis());
     }
 
     /** Returns the live sessions of other lines that report the lease's address; none while the guard is inactive. */
@@ -233,6 +258,7 @@ final class ExpiryGuard {
 
     /** Appends this batch's changes to the guard's row and the BNG rows. */
     void write(List<RowUpdate> updates) {
+        clockSteps.write(updates);
         touched.forEach((instance, pool) -> pool.bngTable().write(instance, pool.bngs(), tracksEvidence(), updates));
         touched.clear();
         ExpiryGuardRow current = row;

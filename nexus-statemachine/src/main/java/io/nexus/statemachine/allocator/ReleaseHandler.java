@@ -12,7 +12,9 @@ import io.nexus.statemachine.model.AllocPolicy;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.EndReason;
 import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.RecentRow;
 import java.util.ArrayList;
@@ -194,7 +196,10 @@ final class ReleaseHandler {
             if (former != null) {
                 changed |= expireHold(unitState, former);
             } else if (unitState.isAllocated() && unitState.row().endedBy(transaction.clockMillis())) {
-                if (transaction.guard().keeps(pool, unitState.row())) {
+                if (transaction.guard().isShortenedByStep(unitState.row())) {
+                    postpone(unitState);
+                    changed = true;
+                } else if (transaction.guard().keeps(pool, unitState.row())) {
                     transaction.guard().setAside(unitState);
                 } else {
                     ended.add(unitState.allocation());
@@ -204,6 +209,33 @@ final class ReleaseHandler {
             }
         }
         return changed ? new Accepted(true, ended, null) : Accepted.UNCHANGED;
+    }
+
+    /** Renews a lease for the time that clock steps took from it. That does not verify a lease from before lost writes. */
+    private void postpone(UnitState lease) {
+        AllocationRow row = lease.row();
+        LostWrites lost = lease.pool().lostWrites();
+        LeaseUsage usage = lost.isUnverified(row)
+                ? new LeaseUsage(row.usage().binding(), row.usage().sessions(), lost.endedMillis())
+                : row.usage();
+        transaction.replace(
+                lease,
+                new AllocationRow(
+                        row.type(),
+                        row.generation(),
+                        transaction.incarnation(),
+                        transaction.seq(),
+                        row.commandId(),
+                        row.holder(),
+                        row.mac(),
+                        row.allocatedAtMillis(),
+                        transaction.clockMillis(),
+                        transaction.guard().deadlineAfterSteps(row),
+                        row.stage(),
+                        row.attachment(),
+                        row.attachedAtMillis(),
+                        row.leaseMillis(),
+                        usage));
     }
 
     /** Ends an expired lease or offer. */

@@ -176,7 +176,9 @@ final class RestoreHandler {
         }
     }
 
-    private @Nullable Conflict restoreUnit(PoolState pool, long unit, UnitRow row, boolean exact, boolean write) {
+    private @Nullable Conflict restoreUnit(PoolState pool, long unit, UnitRow stored, boolean exact, boolean write) {
+        UnitRow row =
+                transaction.guard().tracksEvidence() ? FutureRows.redate(stored, transaction.clockMillis()) : stored;
         if (row instanceof AllocationRow allocation) {
             return write
                     ? units.restoreAllocation(pool, unit, allocation, exact)

@@ -55,6 +55,7 @@ final class SegmentState {
         pools.clear();
         expiry.clear();
         guard.load(null);
+        guard.clockSteps().load(null);
         crowds.clear();
         recent.clear();
         sweeper.clear();
@@ -102,6 +103,7 @@ final class SegmentState {
                 }
             }
             case RowKeys.EXPIRY_GUARD -> guard.load(value);
+            case RowKeys.CLOCK -> guard.clockSteps().load(value);
             case RowKeys.RECOVERY -> recovery.load(value);
             case RowKeys.RESTORATION -> recovery.restoreProgress().load(poolOf(key), value);
             case RowKeys.COLLISION -> CollisionRow.decode(value);

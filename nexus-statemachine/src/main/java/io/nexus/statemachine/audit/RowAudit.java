@@ -8,6 +8,7 @@ import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.BlockRow;
 import io.nexus.statemachine.rows.BlockSummaryRow;
 import io.nexus.statemachine.rows.BngRow;
+import io.nexus.statemachine.rows.ClockRow;
 import io.nexus.statemachine.rows.CollisionRow;
 import io.nexus.statemachine.rows.CountersRow;
 import io.nexus.statemachine.rows.ExpiryGuardRow;
@@ -104,6 +105,7 @@ final class RowAudit {
             case RowKeys.EXPIRY_GUARD -> ExpiryGuardRow.decode(value);
             case RowKeys.HISTORY_NOTE -> HistoryNoteRow.decode(value);
             case RowKeys.COLLISION -> CollisionRow.decode(value);
+            case RowKeys.CLOCK -> ClockRow.decode(value);
             case RowKeys.HISTORY -> history.row(poolOf(key), key, value);
             case RowKeys.RESERVATION -> reservation(key, ReservationRow.decode(value));
             case RowKeys.PAST_RESERVATION -> {

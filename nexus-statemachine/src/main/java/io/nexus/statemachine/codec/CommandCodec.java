@@ -222,6 +222,7 @@ public final class CommandCodec {
                     ExpiryCommandCodec.SET_LIMITS_3,
                     ExpiryCommandCodec.RELAY_HEARTBEAT_3,
                     ExpiryCommandCodec.RELEASE_SUSPECTS,
+                    ExpiryCommandCodec.SET_CLOCK_OFFSET,
                     ExpiryCommandCodec.DOUBT_RESTART -> ExpiryCommandCodec.read(type, reader);
             case BlockCommandCodec.BIND, BlockCommandCodec.RELEASE -> BlockCommandCodec.read(type, reader);
             case OPEN_POOL -> new OpenPool(PoolEntryCodec.read(reader));

@@ -16,6 +16,7 @@ final class ExpiryCommandCodec {
     static final int RELAY_HEARTBEAT_3 = 122;
     static final int DOUBT_RESTART = 123;
     static final int RELEASE_SUSPECTS = 124;
+    static final int SET_CLOCK_OFFSET = 130;
 
     private ExpiryCommandCodec() {}
 
@@ -30,6 +31,8 @@ final class ExpiryCommandCodec {
             }
         } else if (command instanceof ExpiryCommand.ReleaseSuspects release) {
             writer.u8(RELEASE_SUSPECTS).vint31(release.instance()).bool(release.onlyOutside());
+        } else if (command instanceof ExpiryCommand.SetClockOffset offset) {
+            writer.u8(SET_CLOCK_OFFSET).svint(offset.offsetMillis()).vint(offset.ageMillis());
         } else if (command instanceof ExpiryCommand.DoubtRestart doubt) {
             LeaseUsageCodec.writeBng(writer.u8(DOUBT_RESTART).vint31(doubt.instance()), doubt.bng());
         } else {
@@ -51,6 +54,7 @@ final class ExpiryCommandCodec {
             case SET_LIMITS_3 ->
                 new SetLimits(new ExpiryLimits(reader.vint(), reader.vint(), FeatureLevel.LEVEL_3, reader.bool()));
             case RELEASE_SUSPECTS -> new ExpiryCommand.ReleaseSuspects(reader.vint31(), reader.bool());
+            case SET_CLOCK_OFFSET -> new ExpiryCommand.SetClockOffset(reader.svint(), reader.vint());
             case DOUBT_RESTART -> new ExpiryCommand.DoubtRestart(reader.vint31(), LeaseUsageCodec.readBng(reader));
             default ->
                 new RelayHeartbeat(

@@ -65,4 +65,23 @@ public sealed interface ExpiryCommand extends Command.Further {
             return FeatureLevel.LEVEL_3;
         }
     }
+
+    /**
+     * Records how far the log's time is from the wall time. Only the leader proposes it.
+     *
+     * @param offsetMillis the wall time minus the log's time; 0 when the two agree again
+     * @param ageMillis for how long the log's time may have been wrong
+     */
+    record SetClockOffset(long offsetMillis, long ageMillis) implements ExpiryCommand {
+        public SetClockOffset {
+            if (ageMillis < 0) {
+                throw new IllegalArgumentException("The age of a clock offset is negative");
+            }
+        }
+
+        @Override
+        public int requiredFeatureLevel() {
+            return FeatureLevel.LEVEL_3;
+        }
+    }
 }

@@ -25,6 +25,7 @@ public final class RowKeys {
     public static final byte BNG = 0x17;
 
     public static final byte EXPIRY_GUARD = 0x18;
+    public static final byte CLOCK = 0x1E;
     public static final byte BLOCK = 0x19;
     public static final byte BLOCK_SUMMARY = 0x1B;
     public static final byte LEARNING = 0x1C;
@@ -82,6 +83,10 @@ public final class RowKeys {
 
     public static byte[] expiryGuard() {
         return new byte[] {EXPIRY_GUARD};
+    }
+
+    public static byte[] clock() {
+        return new byte[] {CLOCK};
     }
 
     public static byte[] recovery() {

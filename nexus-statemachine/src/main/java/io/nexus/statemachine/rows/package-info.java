@@ -28,6 +28,7 @@
  * | 0x17 | instance u32  | digest 16 B |  BNG         {@link io.nexus.statemachine.rows.BngRow}
  * +------+---------------+-------------+
  * | 0x18 |                                EXPIRY_GUARD {@link io.nexus.statemachine.rows.ExpiryGuardRow}
+ * | 0x1E |                                CLOCK       {@link io.nexus.statemachine.rows.ClockRow}
  * +------+---------------+-----------+
  * | 0x19 | instance u32  | unit u32  |    BLOCK       {@link io.nexus.statemachine.rows.BlockRow}
  * +------+---------------+-----------+

@@ -182,6 +182,7 @@ final class SessionCodecTest {
                 "7a01" + BNG_BYTES + "02030100016e");
         assertBytes(new ExpiryCommand.ReleaseSuspects(1, true), "7c0101");
         assertBytes(new LearningCommand.Begin(1, 2, 3, 4, 5), "7d010000000000000002030405");
+        assertBytes(new ExpiryCommand.SetClockOffset(-1, 2), "820102");
         assertBytes(new LearningCommand.End(1, true), "7e0101");
         assertBytes(new ExpiryCommand.DoubtRestart(1, BNG), "7b01" + BNG_BYTES);
         assertBytes(new RecordBackup(1, RecordBackup.UNCHANGED), "860000000000000001ffffffffffffffff");

@@ -1,0 +1,68 @@
+package io.nexus.statemachine.rows;
+
+import io.nexus.crdt.Internal;
+import io.nexus.statemachine.codec.ByteReader;
+import io.nexus.statemachine.codec.ByteWriter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Value of a segment's CLOCK row, which exists once the log's time has differed from the wall time. Needs feature level 3.
+ *
+ * <pre>
+ * | version | offset: svint | count | (from | length)... |          vints, in ms
+ * </pre>
+ *
+ * @param offsetMillis the wall time minus the log's time, as a leader last reported it; 0 while the two agree
+ * @param steps the latest steps, oldest first
+ */
+@Internal
+public record ClockRow(long offsetMillis, List<Step> steps) {
+    public static final ClockRow NONE = new ClockRow(0, List.of());
+
+    /** A cluster may really have been off for this long. A larger offset suggests a wrong clock. */
+    public static final long PLAUSIBLE_MILLIS_MAX = Duration.ofDays(7).toMillis();
+
+    private static final int VERSION = 1;
+    private static final int STEPS_MAX = 32;
+
+    /** An advance of the log's time during which no real time may have passed. */
+    public record Step(long fromMillis, long millis) {}
+
+    public ClockRow {
+        steps = List.copyOf(steps.subList(Math.max(0, steps.size() - STEPS_MAX), steps.size()));
+    }
+
+    public ClockRow withStep(long fromMillis, long millis) {
+        List<Step> more = new ArrayList<>(steps);
+        more.add(new Step(fromMillis, millis));
+        return new ClockRow(offsetMillis, more);
+    }
+
+    public byte[] encode() {
+        ByteWriter out = new ByteWriter().u8(VERSION).svint(offsetMillis).vint(steps.size());
+        steps.forEach(step -> out.vint(step.fromMillis).vint(step.millis));
+        return out.toByteArray();
+    }
+
+    /** Returns {@link #NONE} for null, and throws {@link io.nexus.statemachine.codec.MalformedBytes} for an invalid value. */
+    public static ClockRow decode(byte @Nullable [] value) {
+        if (value == null) {
+            return NONE;
+        }
+        ByteReader in = new ByteReader(value);
+        int version = in.u8();
+        if (version != VERSION) {
+            throw in.malformed("clock row has unknown version " + version);
+        }
+        long offsetMillis = in.svint();
+        List<Step> steps = new ArrayList<>();
+        for (int left = in.vint(STEPS_MAX); left > 0; left--) {
+            steps.add(new Step(in.vint(), in.vint()));
+        }
+        in.end();
+        return new ClockRow(offsetMillis, steps);
+    }
+}
