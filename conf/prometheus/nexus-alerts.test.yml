@@ -872,6 +872,23 @@ tests:
               summary: The lease clock of nexus is 40s from the wall time.
               runbook_url: docs/operations/runbook.md#nexusleaseclockoffset
 
+  - name: NexusLogAhead
+    interval: 1m
+    input_series:
+      - series: nexus_log_ahead_seconds{job="nexus", instance="n1"}
+        values: 40x10
+      - series: nexus_log_ahead_seconds{job="nexus-ok", instance="n1"}
+        values: 0x10
+    alert_rule_test:
+      - {alertname: NexusLogAhead, eval_time: 4m, exp_alerts: []}
+      - alertname: NexusLogAhead
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {job: nexus, severity: warning}
+            exp_annotations:
+              summary: The log of nexus is 40s ahead of the wall time.
+              runbook_url: docs/operations/runbook.md#nexuslogahead
+
   - name: NexusCertificateExpiring
     interval: 1m
     input_series:

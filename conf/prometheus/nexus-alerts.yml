@@ -407,6 +407,15 @@ groups:
           summary: The lease clock of {{ $labels.job }} is {{ $value | humanizeDuration }} from the wall time.
           runbook_url: docs/operations/runbook.md#nexusleaseclockoffset
 
+      - alert: NexusLogAhead
+        expr: max by (job) (nexus_log_ahead_seconds) > 10
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The log of {{ $labels.job }} is {{ $value | humanizeDuration }} ahead of the wall time.
+          runbook_url: docs/operations/runbook.md#nexuslogahead
+
   - name: nexus-security
     rules:
       - alert: NexusCertificateExpiring

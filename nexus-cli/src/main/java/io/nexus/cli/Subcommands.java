@@ -24,6 +24,7 @@ import io.nexus.cli.command.bench.BenchEchoCommand;
 import io.nexus.cli.command.bench.BenchPeersCommand;
 import io.nexus.cli.command.cluster.AlertsCommand;
 import io.nexus.cli.command.cluster.ArchiveCommand;
+import io.nexus.cli.command.cluster.ClockCommand;
 import io.nexus.cli.command.cluster.DemoCommand;
 import io.nexus.cli.command.cluster.DoctorCommand;
 import io.nexus.cli.command.cluster.DrainCommand;
@@ -145,6 +146,7 @@ public final class Subcommands {
                         DrainCommand.class,
                         LeaveCommand.class,
                         RemoveCommand.class,
+                        ClockCommand.class,
                         UpgradeCommand.class),
                 group(
                         "Move, back up and recover data",

@@ -268,6 +268,7 @@ public final class AccessRules {
                 "nexus.v1.ClusterService/LeaveNode",
                 "nexus.v1.ClusterService/RemoveNode",
                 "nexus.v1.UpgradeService/FinalizeUpgrade",
+                "nexus.v1.ClockService/ConfirmClock",
                 "nexus.v1.DiagnosticsService/Diagnose",
                 "nexus.v1.CredentialService/CreateCredential",
                 "nexus.v1.CredentialService/ListCredentials",

@@ -24,6 +24,10 @@ public record Warning(Kind kind, String nodeId, String message) {
         DISK_STALLED,
         CLOCK_OFFSET,
         LEASE_CLOCK_LAG,
+        /** The wall clock is implausibly far ahead of the log. */
+        CLOCK_UNCONFIRMED,
+        /** A log is ahead of the wall clock. */
+        LOG_AHEAD,
         UPGRADE_NOT_FINALIZED,
         RECOVERY_INCOMPLETE,
         /** A pool refuses new sessions until it knows which addresses lost writes have assigned. */

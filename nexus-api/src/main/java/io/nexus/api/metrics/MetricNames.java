@@ -67,6 +67,7 @@ public final class MetricNames {
     public static final String CLOCK_OFFSET = "nexus_clock_offset_seconds";
     public static final String CLOCK_CORRECTED = "nexus_clock_corrected";
     public static final String LEASE_CLOCK_LAG = "nexus_lease_clock_lag_seconds";
+    public static final String LOG_AHEAD = "nexus_log_ahead_seconds";
     public static final String DISK_FREE = "nexus_disk_free_bytes";
     public static final String DISK_SIZE = "nexus_disk_size_bytes";
     public static final String STORE_SIZE = "nexus_store_size_bytes";
@@ -227,6 +228,7 @@ public final class MetricNames {
             gauge(CLOCK_OFFSET, "Local wall clock minus the cluster median"),
             gauge(CLOCK_CORRECTED, "1 while lease timestamps use the cluster median because of clock skew"),
             gauge(LEASE_CLOCK_LAG, "Cluster wall time minus the lease clock; far from 0 after a clock step"),
+            gauge(LOG_AHEAD, "How far the latest log entry is ahead of the cluster wall time"),
             gauge(DISK_FREE, "Space available to the node on the file system of its data directory"),
             gauge(DISK_SIZE, "Size of the file system of the data directory"),
             gauge(STORE_SIZE, "Store size on disk"),

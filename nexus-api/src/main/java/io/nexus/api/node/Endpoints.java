@@ -19,6 +19,7 @@ import io.nexus.api.transport.grpc.AlertEndpoint;
 import io.nexus.api.transport.grpc.AllocationEndpoint;
 import io.nexus.api.transport.grpc.BlockEndpoint;
 import io.nexus.api.transport.grpc.BngEndpoint;
+import io.nexus.api.transport.grpc.ClockEndpoint;
 import io.nexus.api.transport.grpc.ClusterEndpoint;
 import io.nexus.api.transport.grpc.CredentialEndpoint;
 import io.nexus.api.transport.grpc.DeadlineInterceptor;
@@ -92,13 +93,14 @@ final class Endpoints implements AutoCloseable {
                         ? () -> clusterEndpoint
                         : () -> ServerInterceptors.intercept(clusterEndpoint, new JoinAuthorizer(peerTls, "grpc")),
                 new UpgradeEndpoint(services.upgrades),
+                new ClockEndpoint(services.clocks),
                 new AlertEndpoint(services.alerts, services.collisions),
                 new DiagnosticsEndpoint(services.diagnostics),
                 new UsageEndpoint(services.usage),
                 new BlockEndpoint(services.pools.blocks()),
                 new GroupEndpoint(services.catalogue.groups(), services.pools),
                 new IspEndpoint(services.catalogue.isps()),
-                new CredentialEndpoint(services.credentials, services.clock),
+                new CredentialEndpoint(services.credentials, base.gate().credentialClock()),
                 new RecordEndpoint(services.records),
                 new KeyspaceEndpoint(services.keyspace),
                 new QueryEndpoint(services.queries),

@@ -31,7 +31,6 @@ import io.nexus.api.service.directory.StorePoolDirectory;
 import io.nexus.api.tls.NodeTls;
 import io.nexus.statemachine.model.ClusterPlan;
 import java.io.IOException;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -139,7 +138,7 @@ public final class NexusNode implements AutoCloseable {
                 new CredentialCatchUp(opened.credentials(), opened.gate().cluster(), System::nanoTime);
         AccessControl access = newAccessControl(opened, credentials);
         CredentialExpiry expiry = new CredentialExpiry(
-                opened.credentials()::credentials, opened.gate().clockWithFallback(InstantSource.system()));
+                opened.credentials()::credentials, opened.gate().credentialClock());
         expiry.registerGauge(meters);
         NodeReadiness ready =
                 new NodeReadiness(opened, credentials, this::problems, () -> warnings(opened, access, expiry));
@@ -163,7 +162,7 @@ public final class NexusNode implements AutoCloseable {
                         limits -> Scope.of(limits, pools, pools.catalogueDirectory()),
                         base.contexts(),
                         chain -> base.tls() != null && base.tls().isStillTrusted(chain, false),
-                        gate.clockWithFallback(InstantSource.system()),
+                        gate.credentialClock(),
                         base.auditLog(),
                         meters));
         FormerMemberRefusal formerMember =

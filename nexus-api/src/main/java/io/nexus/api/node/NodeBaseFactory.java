@@ -118,7 +118,7 @@ final class NodeBaseFactory {
                         credentials::credentials,
                         () -> credentials.stalenessMillis(cluster.stalenessMillis(ClusterPlan.META_SEGMENT)),
                         gate::peerReports,
-                        gate.clockWithFallback(InstantSource.system()),
+                        gate.credentialClock(),
                         System::nanoTime),
                 setup.config().security().revocationWindow());
         return new NodeBase(

@@ -18,6 +18,7 @@ import io.nexus.api.cluster.address.PeerChannels;
 import io.nexus.api.cluster.bootstrap.PeerServer;
 import io.nexus.api.cluster.clock.ClockGuard;
 import io.nexus.api.cluster.clock.LeaseClock;
+import io.nexus.api.cluster.clock.SegmentClocks;
 import io.nexus.api.cluster.placement.PlacementMetrics;
 import io.nexus.api.cluster.placement.Rebalancer;
 import io.nexus.api.common.Warning;
@@ -88,6 +89,7 @@ final class RunningNode implements AutoCloseable {
     private final PeerChannels channels;
     private final ClockGuard clock;
     private final LeaseClock leaseClock;
+    private final SegmentClocks segmentClocks;
     private final FeedHub hub;
     private final FeedListener listeners;
     private final FeedEndpoint feedEndpoint;
@@ -121,7 +123,17 @@ final class RunningNode implements AutoCloseable {
                 new Incarnations(store.segment(META_SEGMENT), base.recovery().files());
         channels = new PeerChannels(self, topology, base.peerTls());
         clock = new ClockGuard(InstantSource.system(), System::nanoTime, setup.clock());
-        leaseClock = new LeaseClock(clock, System::nanoTime, setup.clock().max(), this::latestAppliedTimestamp);
+        leaseClock = new LeaseClock(
+                clock,
+                System::nanoTime,
+                setup.clock().max(),
+                this::latestAppliedTimestamp,
+                () -> topology.current().featureLevel() >= FeatureLevel.LEVEL_3);
+        segmentClocks = new SegmentClocks(
+                leaseClock,
+                System::nanoTime,
+                this::appliedTimestamp,
+                (segment, key) -> store.segment(segment).get(key));
 
         // The listeners of applied changes must exist before the Raft groups and the feed client, which call them.
         feedMetrics = new FeedMetrics(base.meters());
@@ -302,6 +314,7 @@ final class RunningNode implements AutoCloseable {
         base.meters().gauge(MetricNames.CLOCK_OFFSET, () -> clock.offsetMillis() / 1e3);
         base.meters().gauge(MetricNames.CLOCK_CORRECTED, () -> clock.corrected() ? 1 : 0);
         base.meters().gauge(MetricNames.LEASE_CLOCK_LAG, () -> leaseClock.lagMillis() / 1e3);
+        base.meters().gauge(MetricNames.LOG_AHEAD, () -> leaseClock.logLeadMillis() / 1e3);
         base.meters().gauge(MetricNames.FEATURE_LEVEL, () -> topology.current().featureLevel());
         base.meters().gauge(MetricNames.FEATURE_LEVEL_SUPPORTED, () -> FeatureLevel.HIGHEST);
     }
@@ -370,7 +383,9 @@ final class RunningNode implements AutoCloseable {
         List<Warning> all = new ArrayList<>();
         UpgradeService.warning(topology.current()).ifPresent(text -> all.add(Kind.UPGRADE_NOT_FINALIZED.of(text)));
         clock.warning().ifPresent(text -> all.add(Kind.CLOCK_OFFSET.about(self, text)));
-        leaseClock.warning().ifPresent(text -> all.add(Kind.LEASE_CLOCK_LAG.about(self, text)));
+        Kind lag = leaseClock.needsConfirmation() ? Kind.CLOCK_UNCONFIRMED : Kind.LEASE_CLOCK_LAG;
+        leaseClock.warning().ifPresent(text -> all.add(lag.about(self, text)));
+        segmentClocks.warning().ifPresent(text -> all.add(Kind.LOG_AHEAD.about(self, text)));
         all.addAll(membership.warnings());
         all.addAll(rebalancer.warnings());
         incarnationReconciler.warnings().forEach(text -> all.add(Kind.RECOVERY_INCOMPLETE.of(text)));
@@ -426,19 +441,21 @@ final class RunningNode implements AutoCloseable {
                 this::dropsReports,
                 base.meters(),
                 fatal,
-                leaseClock,
+                segmentClocks,
                 new Random(new SecureRandom().nextLong()));
     }
 
     private long latestAppliedTimestamp() {
         return topology.current()
                 .groups()
-                .mapToLong(segment -> {
-                    Position position = store.segment(segment).position();
-                    return position == null ? 0 : position.clockMillis();
-                })
+                .mapToLong(this::appliedTimestamp)
                 .max()
                 .orElse(0);
+    }
+
+    private long appliedTimestamp(int segment) {
+        Position position = store.segment(segment).position();
+        return position == null ? 0 : position.clockMillis();
     }
 
     private boolean alive(String nodeId) {

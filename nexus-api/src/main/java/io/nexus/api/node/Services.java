@@ -37,6 +37,7 @@ import io.nexus.api.service.allocation.BngReleaseService;
 import io.nexus.api.service.bng.BngMonitor;
 import io.nexus.api.service.bng.BngQueryService;
 import io.nexus.api.service.cluster.CapacityGauge;
+import io.nexus.api.service.cluster.ClockService;
 import io.nexus.api.service.cluster.ClusterGauges;
 import io.nexus.api.service.cluster.ClusterService;
 import io.nexus.api.service.cluster.MembershipService;
@@ -92,6 +93,7 @@ import io.nexus.statemachine.model.ClusterChanges;
 import io.nexus.statemachine.model.NodeEntry;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -156,6 +158,7 @@ final class Services implements AutoCloseable {
     final EventQueryService events;
     final CredentialService credentials;
     final UpgradeService upgrades;
+    final ClockService clocks;
     final RadiusSettingsProbe radiusSettings;
     final NodeDiagnostics diagnostics;
     final PoolRestorer poolRestorer;
@@ -227,7 +230,11 @@ final class Services implements AutoCloseable {
         collisions = new CollisionService(router);
 
         InstantSource wallClock = InstantSource.system(); // operators compare events with logs
-        EventTable eventTable = new EventTable(base.pools(), catalogueDirectory, wallClock);
+        EventTable eventTable = new EventTable(
+                base.pools(),
+                catalogueDirectory,
+                wallClock,
+                gate.clockWithFallback(InstantSource.fixed(Instant.EPOCH)));
         journal = new Journal(
                 self,
                 eventTable,
@@ -252,6 +259,8 @@ final class Services implements AutoCloseable {
                 gate.cluster(), router, replication, clock, base.setup().self(self));
         upgrades =
                 new UpgradeService(gate.cluster(), new FeatureLevelProbe(base.identity(), gate::peers)::probe, router);
+        members.refuseJoinsWhile(() -> gate.leaseClock().needsConfirmation());
+        clocks = new ClockService(gate::leaseClock, router::featureLevel);
         radiusSettings = new RadiusSettingsProbe(base.radiusClients(), this::memberChannels);
         diagnostics = newDiagnostics(replication);
         keyspace = new Keyspace(subtrees(), freshness, keyspaceThreads);
@@ -276,7 +285,7 @@ final class Services implements AutoCloseable {
                 () -> gate.whenOpen(running -> conflicts.survey()),
                 bngMonitor,
                 backups,
-                new CredentialExpiry(base.credentials()::credentials, clock),
+                new CredentialExpiry(base.credentials()::credentials, gate.credentialClock()),
                 new NodeAlerts(
                         self,
                         () -> gate.cluster().plan().nodes(),

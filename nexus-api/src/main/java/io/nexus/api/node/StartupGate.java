@@ -4,6 +4,7 @@ import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.cluster.PeerReport;
 import io.nexus.api.cluster.PeerReports;
 import io.nexus.api.cluster.ReplicaIntegrity;
+import io.nexus.api.cluster.clock.LeaseClock;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.peer.Peers;
@@ -116,9 +117,26 @@ final class StartupGate {
 
     /** Returns the lease clock with a fallback to the given clock, for work that must go on without other nodes. */
     InstantSource clockWithFallback(InstantSource fallback) {
+        return withFallback(TimestampSource::millis, fallback);
+    }
+
+    /** Returns the clock by which credentials expire. */
+    InstantSource credentialClock() {
+        return withFallback(TimestampSource::credentialMillis, InstantSource.system());
+    }
+
+    /** Throws NODE_STARTING if this node has not joined a cluster yet. */
+    LeaseClock leaseClock() {
+        if (requireOpen().timestamps instanceof LeaseClock clock) {
+            return clock;
+        }
+        throw starting();
+    }
+
+    private InstantSource withFallback(Function<TimestampSource, OptionalLong> reading, InstantSource fallback) {
         return () -> {
             Components running = components;
-            OptionalLong compared = running == null ? OptionalLong.empty() : running.timestamps.millis();
+            OptionalLong compared = running == null ? OptionalLong.empty() : reading.apply(running.timestamps);
             return compared.isPresent() ? Instant.ofEpochMilli(compared.getAsLong()) : fallback.instant();
         };
     }

@@ -1,6 +1,8 @@
 package io.nexus.api.raft;
 
+import io.nexus.statemachine.command.Command;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -14,6 +16,21 @@ public interface TimestampSource {
      * during that time.
      */
     OptionalLong millis();
+
+    /** Returns the time by which credentials expire. */
+    default OptionalLong credentialMillis() {
+        return millis();
+    }
+
+    /** Returns the timestamp for the next entry of a segment that this node leads. */
+    default OptionalLong millis(int segment) {
+        return millis();
+    }
+
+    /** Returns the command that tells a segment how far its log is from the wall time, unless the segment knows that. */
+    default Optional<Command> offsetCommand(int segment) {
+        return Optional.empty();
+    }
 
     /** Returns a source that trusts the given clock without verification. */
     static TimestampSource of(InstantSource clock) {

@@ -130,7 +130,8 @@ final class MemberNode {
                         (segment, id, command, deadline) -> meta.decide(command),
                         (segment, term, node) -> owners.put(segment, node),
                         ForkJoinPool.commonPool(),
-                        new LeaseClock(guard, System::nanoTime, ClockGuard.Settings.DEFAULT.max(), () -> 0)),
+                        new LeaseClock(
+                                guard, System::nanoTime, ClockGuard.Settings.DEFAULT.max(), () -> 0, () -> false)),
                 QUICK);
         membership = joined;
         beforeServing.run();

@@ -85,6 +85,8 @@ final class RetryProperties {
             "RecordBackup",
             // A join token admits one node id.
             "Join",
+            // A clock that has reached the wall time does not step again.
+            "ConfirmClock",
             // The feature level never goes down.
             "FinalizeUpgrade");
 
@@ -107,6 +109,7 @@ final class RetryProperties {
             "EndBngSessions",
             // Nodes propose these for lease expiry, and a duplicate stores the same values.
             "SetLimits",
+            "SetClockOffset",
             "RelayHeartbeat",
             "DoubtRestart",
             // Only wraps an allocation in a pool that RADIUS uses: RadiusSuspectHttpTest.

@@ -19,6 +19,8 @@ final class WarningCheck {
             Map.entry(Kind.NO_MAJORITY.name(), Check.QUORUM),
             Map.entry(Kind.NODE_UNREACHABLE.name(), Check.NODES),
             Map.entry(Kind.CLOCK_OFFSET.name(), Check.CLOCKS),
+            Map.entry(Kind.CLOCK_UNCONFIRMED.name(), Check.CLOCKS),
+            Map.entry(Kind.LOG_AHEAD.name(), Check.CLOCKS),
             Map.entry(Kind.UPGRADE_NOT_FINALIZED.name(), Check.VERSIONS),
             Map.entry(Kind.PEER_TLS_FAILED.name(), Check.PORTS),
             Map.entry(Kind.CERTIFICATE_EXPIRY.name(), Check.CERTIFICATES),

@@ -124,6 +124,7 @@ final class CallGenerators {
                 "ClusterService/CreateJoinToken",
                 "ClusterService/Join",
                 "UpgradeService/FinalizeUpgrade",
+                "ClockService/ConfirmClock",
                 "DiagnosticsService/Diagnose",
                 "CredentialService/ListCredentials",
                 "BackupService/DescribeBackup",

@@ -1,6 +1,7 @@
 package io.nexus.api.cluster.clock;
 
 import io.nexus.api.raft.TimestampSource;
+import io.nexus.statemachine.rows.ClockRow;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -8,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +24,11 @@ import org.slf4j.LoggerFactory;
  * node that starts adopts the lease clock of a running peer. It starts from the wall time only if none of its peers
  * has a lease clock. Until one of the two happens, its clock is provisional and is not sent to peers.
  *
- * <p>Afterwards the clock steps only to a time that two sources support; see {@link #reconcile}.
+ * <p>A wall time more than seven days after the last log entry is <em>implausible</em>. The clock then starts from that
+ * entry instead, so the node serves, and the missing time ends no lease and deletes no history.
+ *
+ * <p>Afterwards the clock steps only to a time that two sources support ({@link #reconcile}), or that the operator
+ * confirms.
  *
  * <p>Thread-safe.
  */
@@ -39,11 +45,17 @@ public final class LeaseClock implements TimestampSource {
     private final LongSupplier nanos;
     private final Duration tolerance;
     private final LongSupplier loggedMillis;
+    private final BooleanSupplier checksStart;
+    private final long startedNanos;
     private final Map<String, Reading> peers = new HashMap<>();
     private @Nullable SlewingClock clock;
     private @Nullable Long majoritySinceNanos;
     private boolean established;
     private boolean warned;
+    private boolean hasSeenLog;
+
+    /** The wall time was implausible at the start, and this clock has not reached it since. */
+    private boolean startedFromLog;
 
     /** A peer's lease clock. The peer read it before {@code receivedNanos}, so the reading errs on the early side. */
     private record Reading(long millis, long receivedNanos) {
@@ -56,12 +68,20 @@ public final class LeaseClock implements TimestampSource {
      * @param nanos {@link System#nanoTime}
      * @param tolerance clocks that differ by no more than this agree
      * @param loggedMillis the latest timestamp that this node has applied in any segment; must not block
+     * @param checksStart false below feature level 3, where a starting node trusts any wall time
      */
-    public LeaseClock(ClockGuard wall, LongSupplier nanos, Duration tolerance, LongSupplier loggedMillis) {
+    public LeaseClock(
+            ClockGuard wall,
+            LongSupplier nanos,
+            Duration tolerance,
+            LongSupplier loggedMillis,
+            BooleanSupplier checksStart) {
         this.wall = wall;
         this.nanos = nanos;
         this.tolerance = tolerance;
         this.loggedMillis = loggedMillis;
+        this.checksStart = checksStart;
+        this.startedNanos = nanos.getAsLong();
     }
 
     @Override
@@ -76,14 +96,63 @@ public final class LeaseClock implements TimestampSource {
         return target.isEmpty() ? 0 : target.getAsLong() - advance(target.getAsLong(), nanos.getAsLong());
     }
 
+    /** An implausible wall time may be right, and starting from the log must then revive no expired credential. */
+    @Override
+    public synchronized OptionalLong credentialMillis() {
+        OptionalLong time = millis();
+        return startedFromLog && time.isPresent() ? OptionalLong.of(time.getAsLong() + Math.max(0, lagMillis())) : time;
+    }
+
+    /** The cluster's wall time; empty until the clocks have been compared. */
+    public OptionalLong clusterWallMillis() {
+        return wall.millis();
+    }
+
+    /** How far the latest log entry of any segment is ahead of the cluster's wall time; 0 if it is not. */
+    public long logLeadMillis() {
+        long logged = loggedMillis.getAsLong();
+        return Math.max(0, logged - wall.millis().orElse(logged));
+    }
+
+    long uptimeMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong() - startedNanos);
+    }
+
+    /** True while the wall time is so far ahead that this clock does not approach it. */
+    public boolean needsConfirmation() {
+        return lagMillis() > ClockRow.PLAUSIBLE_MILLIS_MAX;
+    }
+
+    /**
+     * Steps forward to a wall time that the operator has confirmed. The peers follow at their next heartbeat.
+     *
+     * @return the length of the step; 0 if this clock is near enough to slew, or ahead
+     */
+    public synchronized long confirm(long wallMillis) {
+        long now = nanos.getAsLong();
+        long lag = wallMillis - advance(wallMillis, now);
+        if (lag <= SegmentClocks.OFFSET_MILLIS_MIN) {
+            return 0;
+        }
+        getOrStartClock(wallMillis, now).stepTo(wallMillis);
+        LOG.atWarn().addKeyValue("stepMillis", lag).log("The operator confirmed the wall time");
+        return lag;
+    }
+
     /** A message for the operator while the lease clock and the wall time disagree. */
     public Optional<String> warning() {
         long lag = lagMillis();
         if (Math.abs(lag) <= tolerance.toMillis()) {
             return Optional.empty();
         }
+        if (lag > ClockRow.PLAUSIBLE_MILLIS_MAX) {
+            return Optional.of("The wall clock is " + TimeUnit.MILLISECONDS.toDays(lag)
+                    + " days ahead of the log, so the cluster keeps the log's time"
+                    + " and misdates new history. If the wall clock is wrong, correct it. If it is right, run"
+                    + " `nexus clock confirm` with today's date.");
+        }
         String effect = lag > 0
-                ? "Expiry times read that much too early. Restarting all nodes at once would end leases that much early."
+                ? "Expiry times read that much too early. `nexus clock confirm` adopts the wall time at once."
                 : "Expiry times read that much too late.";
         return Optional.of("The lease clock is " + Math.abs(lag) + " ms " + (lag > 0 ? "behind" : "ahead of")
                 + " the wall clock, because a clock was stepped or the machine was suspended. If the wall clock is wrong,"
@@ -134,7 +203,19 @@ public final class LeaseClock implements TimestampSource {
         if (clock == null) {
             clock = new SlewingClock(target, now, tolerance);
         }
+        // After a crash, the store may be empty until Raft has replayed the log.
+        if (!hasSeenLog && loggedMillis.getAsLong() > 0) {
+            hasSeenLog = true;
+            startedFromLog = isImplausible(target);
+            if (!established && isImplausible(clock.advance(target, now))) {
+                clock.stepTo(loggedMillis.getAsLong());
+            }
+        }
         return clock;
+    }
+
+    private boolean isImplausible(long millis) {
+        return checksStart.getAsBoolean() && millis - loggedMillis.getAsLong() > ClockRow.PLAUSIBLE_MILLIS_MAX;
     }
 
     /**
@@ -142,7 +223,7 @@ public final class LeaseClock implements TimestampSource {
      *
      * <ul>
      *   <li>Forward, to a time that the wall time has reached and a peer or the log has reached too. A clock that
-     *       stayed behind the log would stop expiry, because the state machine's clock never goes back. This covers a
+     *       stayed behind the log would slow expiry, because the state machine's clock never goes back. This covers a
      *       node that was suspended, a node that started with a slow wall clock, and a leader that has no lease clock.
      *   <li>To the median of the lease clocks, if this one is beyond the tolerance: the monotonic clock of this node is
      *       wrong. A step back stops at the wall time, in case the median is a node that was suspended.
@@ -163,9 +244,13 @@ public final class LeaseClock implements TimestampSource {
                 .toArray();
 
         long time = before;
-        if (!established && (others.length > 0 || enoughPeersReplied(now))) {
+        if (!established && others.length > 0) {
             established = true;
-            time = others.length > 0 ? lowerMedian(LongStream.of(others)) : target;
+            time = lowerMedian(LongStream.of(others));
+        } else if (!established && enoughPeersReplied(now) && (hasSeenLog || !checksStart.getAsBoolean())) {
+            established = true;
+            startedFromLog = isImplausible(target);
+            time = startedFromLog ? before : target;
         }
         long reached = LongStream.of(others).reduce(loggedMillis.getAsLong(), Math::max);
         time = Math.max(time, Math.min(target, reached));
@@ -177,6 +262,7 @@ public final class LeaseClock implements TimestampSource {
         } else if (time - ceiling > tolerance.toMillis()) {
             time = ceiling;
         }
+        startedFromLog &= target - time > tolerance.toMillis();
         if (time != before) {
             running.stepTo(time);
         }

@@ -1,11 +1,12 @@
 package io.nexus.api.cluster.clock;
 
+import io.nexus.statemachine.rows.ClockRow;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
  * A time of day that advances with the monotonic clock, and approaches a target by changing its rate instead of
- * stepping. Not thread-safe.
+ * stepping. It ignores a target that is implausibly far ahead. Not thread-safe.
  */
 final class SlewingClock {
     /** A large offset is ignored for this long, so that a step that is soon undone has no effect at all. */
@@ -51,7 +52,7 @@ final class SlewingClock {
             divergedNanos = nowNanos;
         }
         long slewing = divergence == 0 ? elapsed : Math.min(elapsed, nowNanos - divergedNanos - HOLD.toNanos());
-        if (slewing > 0) {
+        if (slewing > 0 && offsetMillis <= ClockRow.PLAUSIBLE_MILLIS_MAX) {
             long limit = slewing / 100 * (divergence < 0 ? SLOW_DOWN_PERCENT : SLEW_PERCENT);
             advancedNanos += Math.max(-limit, Math.min(limit, TimeUnit.MILLISECONDS.toNanos(offsetMillis)));
         }

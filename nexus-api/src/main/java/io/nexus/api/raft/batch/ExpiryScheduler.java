@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -139,7 +140,13 @@ public final class ExpiryScheduler {
             if (batcher != null
                     && canPropose(group, batcher, state)
                     && state.isScanDue(nowNanos, limits.scanInterval)) {
-                budget -= proposeDue(group, batcher, state, Math.min(budget, slice), nowNanos, nowMillis);
+                budget -= proposeDue(
+                        group,
+                        batcher,
+                        state,
+                        Math.min(budget, slice),
+                        nowNanos,
+                        timestamps.millis(group.segment()).orElse(nowMillis));
             }
         }
     }
@@ -164,6 +171,9 @@ public final class ExpiryScheduler {
     /** Proposes the segment's due expiries or a tick, and returns the number of leases proposed for expiry. */
     private int proposeDue(
             HostedGroup group, SegmentBatcher batcher, SegmentState state, int limit, long nowNanos, long nowMillis) {
+        Optional<Command> offset = timestamps.offsetCommand(group.segment());
+        offset.ifPresent(
+                command -> propose(batcher, command, state, nowNanos)); // first, because it may postpone expiries
         ExpiryLimits configured = expiryLimits.get();
         List<Command> due = configured == null
                 ? group.machine().dueCommands(nowMillis, limit)

@@ -199,7 +199,7 @@ public final class SegmentBatcher {
                     awaitsRound = true;
                     return;
                 }
-                proposeAt(timestamps.millis(), round);
+                proposeAt(timestamps.millis(segment), round);
             }
         }
     }

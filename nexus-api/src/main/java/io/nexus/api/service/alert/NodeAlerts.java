@@ -30,6 +30,10 @@ public record NodeAlerts(
         for (Warning warning : warnings.get()) {
             if (warning.kind() == Warning.Kind.DISK_STALLED) {
                 alerts.add(stalledDisk(name(warning.nodeId())));
+            } else if (warning.kind() == Warning.Kind.CLOCK_UNCONFIRMED) {
+                alerts.add(clock(AlertKind.CLOCK_UNCONFIRMED, "is far ahead of the log", warning));
+            } else if (warning.kind() == Warning.Kind.LOG_AHEAD) {
+                alerts.add(clock(AlertKind.LOG_AHEAD, "is behind the log", warning));
             } else if (warning.kind() == Warning.Kind.CERTIFICATE_EXPIRY) {
                 alerts.add(certificate(name(warning.nodeId()), warning));
             }
@@ -53,6 +57,14 @@ public record NodeAlerts(
                 .addCommands(Remedy.nexus("cert renew")
                         .option("--dir", "CLUSTER_DIRECTORY")
                         .text())
+                .build();
+    }
+
+    private Alert clock(AlertKind kind, String problem, Warning warning) {
+        String node = name(warning.nodeId());
+        return kind.alert(Severity.WARNING, node, "The clock of node " + node + " " + problem)
+                .setAdvice(warning.message())
+                .addCommands(Remedy.nexus("doctor").text())
                 .build();
     }
 

@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,7 @@ public final class MembershipService {
     private final CatalogueCalls catalogue;
     private final ReplicationFactor replication;
     private final InstantSource clock;
+    private volatile BooleanSupplier isClockUnconfirmed = () -> false;
     private final NodeEntry self;
 
     /**
@@ -153,12 +155,23 @@ public final class MembershipService {
                             replication.resolve(nodeReplication))
                     .exception();
         }
+        if (isClockUnconfirmed.getAsBoolean()) {
+            throw Problem.of(
+                            Reason.MEMBERSHIP_REFUSED,
+                            "The cluster cannot tell whether the token has expired. Correct its clocks, or run `nexus clock confirm`.")
+                    .exception();
+        }
         rejectDuringAddressChange(topology);
         rejectUnreachable(topology, node);
         return submit(new AdmitNode(node, JoinTokens.hash(token)), context)
                 .thenApply(done -> new Joined(
                         topology.clusterId(),
                         topology.nodes().stream().map(NodeEntry::peerAddr).toList()));
+    }
+
+    /** Join tokens expire by the log's time, so nobody may join while the wall time is implausibly far ahead of it. */
+    public void refuseJoinsWhile(BooleanSupplier unconfirmed) {
+        isClockUnconfirmed = unconfirmed;
     }
 
     /** The new node would dial this one at the recorded address and wait there forever. */

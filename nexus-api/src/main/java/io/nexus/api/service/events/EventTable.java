@@ -28,6 +28,7 @@ public final class EventTable {
     private final PoolDirectory pools;
     private final CatalogueDirectory catalogue;
     private final InstantSource clock;
+    private final InstantSource leaseClock;
     private final Queue<StoredEvent> added = new ConcurrentLinkedQueue<>();
     private final AtomicInteger addedCount = new AtomicInteger();
     /** Oldest first. A conflict's key is its subject, so that its repeats add nothing; every other key is unique. */
@@ -36,6 +37,13 @@ public final class EventTable {
     private boolean isUnsaved;
 
     public EventTable(PoolDirectory pools, CatalogueDirectory catalogue, InstantSource clock) {
+        this(pools, catalogue, clock, clock);
+    }
+
+    /** An event is deleted only when it is old by both clocks, so that a wrong wall clock deletes none. */
+    public EventTable(
+            PoolDirectory pools, CatalogueDirectory catalogue, InstantSource clock, InstantSource leaseClock) {
+        this.leaseClock = leaseClock;
         this.pools = pools;
         this.catalogue = catalogue;
         this.clock = clock;
@@ -62,7 +70,7 @@ public final class EventTable {
             isUnsaved |= put(added.remove());
             addedCount.decrementAndGet();
         }
-        long expiry = clock.millis() - RETENTION.toMillis();
+        long expiry = Math.min(clock.millis(), leaseClock.millis()) - RETENTION.toMillis();
         isUnsaved |= events.values().removeIf(stored -> stored.getEvent().getAtMs() < expiry);
         FairShare.trim(
                 events,

@@ -12,7 +12,9 @@ const STANDINGS = {
 };
 const SILENT = "does not answer: ";
 /** The kinds of the status's warnings that the alerts cover in more detail. */
-const ALERTED = ["DISK_STALLED", "POOL_LEARNING", "BNG_REPORTS", "CREDENTIAL_EXPIRY", "CERTIFICATE_EXPIRY"];
+const ALERTED = [
+  "DISK_STALLED", "POOL_LEARNING", "BNG_REPORTS", "CLOCK_UNCONFIRMED", "LOG_AHEAD", "CREDENTIAL_EXPIRY", "CERTIFICATE_EXPIRY",
+];
 const CONDITIONS = {
   stopped: "stopped on this node. See the node's log for the cause",
   suspect: "the local replica differs from the Raft log and is being repaired",

@@ -14,12 +14,14 @@ final class LeaseClockSimulation {
     private long realMillis = 1_800_000_000_000L;
     private long logMillis;
     private int leader;
+    boolean isAtLevel3 = true;
 
     /** One host. The fields without an accessor are the faults that a test injects. */
     final class Node {
         long wallOffsetMillis;
         long monotonicOffsetMillis;
         boolean reachable = true;
+        boolean hasLog = true;
         /** Stamps by the wall time and publishes no lease clock. */
         boolean oldVersion;
 
@@ -50,7 +52,12 @@ final class LeaseClockSimulation {
         }
 
         private LeaseClock newClock(ClockGuard wall) {
-            return new LeaseClock(wall, this::nanos, ClockGuard.Settings.DEFAULT.max(), () -> logMillis);
+            return new LeaseClock(
+                    wall,
+                    this::nanos,
+                    ClockGuard.Settings.DEFAULT.max(),
+                    () -> hasLog ? logMillis : 0,
+                    () -> isAtLevel3);
         }
 
         private long nanos() {

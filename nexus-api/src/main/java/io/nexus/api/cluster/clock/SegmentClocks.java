@@ -1,0 +1,131 @@
+package io.nexus.api.cluster.clock;
+
+import io.nexus.api.common.DurationText;
+import io.nexus.api.raft.TimestampSource;
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.ExpiryCommand;
+import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.rows.ClockRow;
+import io.nexus.statemachine.rows.ExpiryGuardRow;
+import io.nexus.statemachine.rows.RowKeys;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntToLongFunction;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Supplies the timestamps of each segment's log, and tells a segment when they differ from the wall time.
+ *
+ * <p>A timestamp is normally the {@link LeaseClock}. A log's time cannot go back, so a log that is ahead of the lease clock
+ * runs on at half speed until the two meet. Its leases still expire and its sessions leave history. For example, a log that
+ * is an hour ahead is right after two hours. The other segments do not follow it. Thread-safe.
+ */
+public final class SegmentClocks implements TimestampSource {
+    /** A smaller offset, or a smaller change of one, is not reported. */
+    static final long OFFSET_MILLIS_MIN = 5_000;
+
+    /** A smaller offset comes from drift or a paused machine, and casts doubt on one day at most. */
+    private static final long DRIFT_MILLIS_MAX = 60_000;
+
+    private final LeaseClock clock;
+    private final LongSupplier nanos;
+    private final IntToLongFunction loggedMillis;
+    private final RowReader rows;
+    private final Map<Integer, HalfSpeedClock> ahead = new HashMap<>();
+
+    /** Reads a row of this node's replica. */
+    @FunctionalInterface
+    public interface RowReader {
+        byte @Nullable [] get(int segment, byte[] key);
+    }
+
+    /**
+     * @param nanos {@link System#nanoTime}
+     * @param loggedMillis returns the latest timestamp that this node has applied in a segment; must not block
+     */
+    public SegmentClocks(LeaseClock clock, LongSupplier nanos, IntToLongFunction loggedMillis, RowReader rows) {
+        this.clock = clock;
+        this.nanos = nanos;
+        this.loggedMillis = loggedMillis;
+        this.rows = rows;
+    }
+
+    @Override
+    public OptionalLong millis() {
+        return clock.millis();
+    }
+
+    @Override
+    public synchronized OptionalLong millis(int segment) {
+        long logged = loggedMillis.applyAsLong(segment);
+        OptionalLong time = clock.millis();
+        if (time.isEmpty() || logged <= time.getAsLong()) {
+            return time;
+        }
+        return OptionalLong.of(
+                ahead.computeIfAbsent(segment, unused -> new HalfSpeedClock()).advance(logged, nanos.getAsLong()));
+    }
+
+    /** Blocks for at most two point reads. */
+    @Override
+    public Optional<Command> offsetCommand(int segment) {
+        OptionalLong before = millis(segment);
+        OptionalLong wall = clock.clusterWallMillis();
+        if (before.isEmpty() || wall.isEmpty()) {
+            return Optional.empty();
+        }
+        // Two readings enclose the wall time, so that a pause of this thread does not look like an offset.
+        long after = millis(segment).orElse(before.getAsLong());
+        long measured = Math.max(0, wall.getAsLong() - after) + Math.min(0, wall.getAsLong() - before.getAsLong());
+        long known = ClockRow.decode(rows.get(segment, RowKeys.clock())).offsetMillis();
+        long offset = Math.abs(measured) > (known == 0 ? OFFSET_MILLIS_MIN : OFFSET_MILLIS_MIN / 2) ? measured : 0;
+        boolean isNews = Long.signum(offset) != Long.signum(known)
+                || known - offset > OFFSET_MILLIS_MIN
+                || (offset > 0 && offset - known > OFFSET_MILLIS_MIN);
+        if (!isNews || !isAtLevel3(segment)) {
+            return Optional.empty();
+        }
+        long ageMax = Math.abs(offset) < DRIFT_MILLIS_MAX ? TimeUnit.DAYS.toMillis(1) : Long.MAX_VALUE;
+        return Optional.of(new ExpiryCommand.SetClockOffset(offset, Math.min(clock.uptimeMillis(), ageMax)));
+    }
+
+    /** False also for the meta group and for a segment that has never had a pool. */
+    private boolean isAtLevel3(int segment) {
+        byte[] guard = rows.get(segment, RowKeys.expiryGuard());
+        return guard != null && ExpiryGuardRow.decode(guard).limits().featureLevel() >= FeatureLevel.LEVEL_3;
+    }
+
+    /** Returns a message for the operator while a log is ahead of the wall time. */
+    public Optional<String> warning() {
+        long lead = clock.logLeadMillis();
+        if (lead <= OFFSET_MILLIS_MIN) {
+            return Optional.empty();
+        }
+        String remedy = lead > ClockRow.PLAUSIBLE_MILLIS_MAX
+                ? "restore a new backup into an empty cluster"
+                : "wait twice that long";
+        return Optional.of("The log is " + DurationText.describe(lead / 1_000)
+                + " ahead of the wall clock, so leases end late"
+                + " and new history is misdated. If the wall clock is wrong, correct it. If it is right, " + remedy
+                + "; see \"Wrong clocks\" in docs/operations/troubleshooting.md.");
+    }
+
+    private static final class HalfSpeedClock {
+        private long baseMillis;
+        private long baseNanos;
+        private long latestMillis;
+
+        long advance(long loggedMillis, long nowNanos) {
+            if (loggedMillis > latestMillis) { // another clock stamped that entry
+                baseMillis = loggedMillis;
+                baseNanos = nowNanos;
+            }
+            latestMillis = baseMillis + TimeUnit.NANOSECONDS.toMillis(nowNanos - baseNanos) / 2;
+            return latestMillis;
+        }
+    }
+}
