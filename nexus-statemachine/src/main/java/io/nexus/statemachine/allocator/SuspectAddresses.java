@@ -194,7 +194,7 @@ final class SuspectAddresses {
         long now = Math.max(began, transaction.clockMillis());
         AllocType type = Objects.requireNonNull(ended.suspicion()).lease().type();
         return new AllocationRow(
-                type,
+                type == AllocType.PERMANENT ? AllocType.SESSION : type, // a report grants only a lease
                 generation,
                 transaction.incarnation(),
                 transaction.seq(),
