@@ -1,7 +1,11 @@
 package io.nexus.api.service.query;
 
 import io.nexus.api.service.AllocationView;
+import io.nexus.statemachine.model.AddressPlan;
+import io.nexus.statemachine.model.AllocType;
+import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.UnitRange;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.CutoffsRow;
@@ -15,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -142,7 +147,38 @@ final class PageReader {
                         entry,
                         former.holder().subscriber(),
                         former.freeAtMillis()));
+            } else if (former.kind() == FormerRow.Kind.DECLINED && isInUse(former, unit)) {
+                PoolEntry entry = segmentPool.entry();
+                // The row's holder may not be the user, and must not get the address.
+                String name =
+                        "suspect-" + AddressPlan.of(entry.spec()).prefix(unit).address();
+                AllocationRow lease = new AllocationRow(
+                        AllocType.SESSION,
+                        Math.max(1, former.generation() - 1),
+                        former.incarnation(),
+                        former.seq(),
+                        0,
+                        Identity.of(name),
+                        new byte[0],
+                        former.endedAtMillis(),
+                        former.endedAtMillis(),
+                        former.freeAtMillis());
+                if (filter.matches(lease, nowMillis)) {
+                    found.add(new AllocationView(lease.toAllocation(entry, unit), entry, name, former.freeAtMillis()));
+                }
             }
+        }
+
+        /**
+         * True if the quarantine protects a session. Only its length tells: a Decline and the reservation of a released address
+         * take theirs from the pool's settings.
+         */
+        private boolean isInUse(FormerRow quarantine, long unit) {
+            PoolTerms terms = segmentPool.entry().spec().terms();
+            boolean isReserved = rows.get(RowKeys.reservation(pool.instance(), unit)) != null;
+            long ordinarySeconds = isReserved ? terms.quarantineSeconds() : terms.declineSeconds();
+            return quarantine.freeAtMillis() > nowMillis
+                    && quarantine.restMillis() != TimeUnit.SECONDS.toMillis(ordinarySeconds);
         }
     }
 }

@@ -111,7 +111,7 @@ public final class LeaseExport {
         long resting = pools.stream().mapToLong(Pool::getResting).sum();
         if (resting > 0) {
             notes.add(Plurals.count(resting, "address", "addresses")
-                    + " on hold, quarantined or declined: free in the export.");
+                    + " on hold, quarantined or declined: free in the export, unless suspect.");
         }
         return notes;
     }

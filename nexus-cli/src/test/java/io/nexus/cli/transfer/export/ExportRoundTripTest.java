@@ -205,6 +205,43 @@ final class ExportRoundTripTest {
                         > Duration.ofDays(6).toSeconds());
     }
 
+    @Test
+    void reservedAddressThatAnotherLineUses_isNotExportedToItsOwner() throws Exception {
+        PoolSpec.Builder spec = pool("quarantine", "10.1.9.0/24");
+        create(source, spec);
+        create(target, spec);
+        source.reservations()
+                .reserve(ReserveRequest.newBuilder()
+                        .setPoolId("quarantine")
+                        .setIp("10.1.9.2")
+                        .setSubscriberId("ann")
+                        .build())
+                .join();
+        report(
+                Map.of(
+                        "Acct-Status-Type",
+                        "Start",
+                        "Acct-Session-Id",
+                        "1",
+                        "NAS-Identifier",
+                        "quarantine",
+                        "User-Name",
+                        "cid",
+                        "Framed-IP-Address",
+                        "10.1.9.2"),
+                409);
+
+        transfer("quarantine", "--format kea4", "");
+        assertThat(allocations(target, "quarantine"))
+                .map(Allocation::getSubscriberId)
+                .containsExactly("suspect-10.1.9.2");
+
+        source.reservations().unreserve("quarantine", "10.1.9.2").join();
+        Path file = dir.resolve("quarantine.jsonl");
+        run(sourceNode, "export --pool quarantine --to " + file);
+        assertThat(file).content().contains("suspect-10.1.9.2");
+    }
+
     private static void startSession(String bng, String user, String network, int host, int delaySeconds)
             throws Exception {
         report(Map.ofEntries(
@@ -219,6 +256,10 @@ final class ExportRoundTripTest {
 
     /** Sends an Accounting-Request to the source node, as rlm_rest does. */
     private static void report(Map<String, String> attributes) throws Exception {
+        report(attributes, 204);
+    }
+
+    private static void report(Map<String, String> attributes, int status) throws Exception {
         StringJoiner body = new StringJoiner(",", "{", "}");
         attributes.forEach((name, value) -> body.add("\"%s\":{\"value\":[\"%s\"]}".formatted(name, value)));
         HttpRequest request = HttpRequest.newBuilder(
@@ -227,7 +268,7 @@ final class ExportRoundTripTest {
                 .POST(HttpRequest.BodyPublishers.ofString(body.toString()))
                 .build();
         HttpResponse<String> response = HTTP.send(request, HttpResponse.BodyHandlers.ofString());
-        assertThat(response.statusCode()).as(response.body()).isEqualTo(204);
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
     }
 
     private String text() {
