@@ -101,6 +101,8 @@ final class RetryProperties {
             "ShrinkPool",
             // Ends one generation of an offer after two concurrent allocates: GroupWalkProperties.
             "LeaveSeat",
+            // Creates an allocation only after a restore or recovery. ReclaimTest repeats it.
+            "Reclaim",
             // RADIUS packets have no request id. RadiusSimulationProperties repeats packets and applies commands twice.
             "Login",
             "RollBackLogin",

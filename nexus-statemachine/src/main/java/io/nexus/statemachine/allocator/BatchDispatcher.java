@@ -11,6 +11,7 @@ import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.Outcome.Accepted;
 import io.nexus.statemachine.command.Outcome.Rejected;
+import io.nexus.statemachine.command.Reclaim;
 import io.nexus.statemachine.command.RestoreCommand;
 import io.nexus.statemachine.command.SeatCommand;
 import io.nexus.statemachine.command.SessionCommand;
@@ -144,6 +145,9 @@ final class BatchDispatcher {
                     foresee.wish(), pools.get(foresee.wish().instance()));
         } else if (command instanceof Command.Renew renew) {
             return renewHandler.renew(commandId, renew, pools.get(renew.instance()));
+        } else if (command instanceof Reclaim reclaim) {
+            return new ReclaimHandler(transaction, deduplicator, recovery, allocateHandler.forReports(), renewHandler)
+                    .apply(commandId, reclaim, pools.get(reclaim.inUse().instance()));
         } else if (command instanceof Command.Release release) {
             return releaseHandler.release(commandId, release, pools.get(release.instance()));
         } else if (command instanceof Command.Offer offer) {

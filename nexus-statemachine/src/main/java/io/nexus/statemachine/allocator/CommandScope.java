@@ -12,6 +12,7 @@ import io.nexus.statemachine.command.Command.Release;
 import io.nexus.statemachine.command.Command.Renew;
 import io.nexus.statemachine.command.Command.Reserve;
 import io.nexus.statemachine.command.Command.Unreserve;
+import io.nexus.statemachine.command.Reclaim;
 import io.nexus.statemachine.command.SeatCommand.ClaimSeat;
 import io.nexus.statemachine.command.SeatCommand.GroupView;
 import io.nexus.statemachine.command.SeatCommand.KeepSeat;
@@ -71,6 +72,8 @@ record CommandScope(
     private static CommandScope of(Command command) {
         if (command instanceof Foresee foresee) {
             return of(foresee.wish());
+        } else if (command instanceof Reclaim reclaim) {
+            return of(reclaim.inUse());
         } else if (command instanceof Allocate allocate) {
             return of(allocate.instance(), allocate.holder(), allocate.mac(), allocate.requested());
         } else if (command instanceof Offer offer) {

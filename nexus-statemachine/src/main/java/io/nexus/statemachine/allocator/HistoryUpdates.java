@@ -133,8 +133,12 @@ final class HistoryUpdates {
      * expiry does not count, because the lease may have been renewed at the source.
      */
     boolean isReleasedSince(PoolState pool, long unit, AllocationRow imported) {
-        Entry next = firstAfter(pool, unit, imported.attachedAtMillis());
-        while (next != null && !isRelease(HistoryRow.decode(next.value), imported.holder())) {
+        return isReleasedSince(pool, unit, imported.holder(), imported.attachedAtMillis());
+    }
+
+    boolean isReleasedSince(PoolState pool, long unit, Identity holder, long millis) {
+        Entry next = firstAfter(pool, unit, millis);
+        while (next != null && !isRelease(HistoryRow.decode(next.value), holder)) {
             next = firstAfter(pool, unit, next.endedMillis());
         }
         return next != null;

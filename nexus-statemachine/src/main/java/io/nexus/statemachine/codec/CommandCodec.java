@@ -30,6 +30,7 @@ import io.nexus.statemachine.command.DismissCollisions;
 import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.LastResort;
 import io.nexus.statemachine.command.LearningCommand;
+import io.nexus.statemachine.command.Reclaim;
 import io.nexus.statemachine.command.RecordBackup;
 import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.model.AllocType;
@@ -51,6 +52,7 @@ public final class CommandCodec {
     private static final int OPEN_POOL = 1;
     private static final int SEAL_POOL = 2;
     private static final int ALLOCATE = 3;
+    private static final int RECLAIM = 135;
     private static final int EXPIRE = 6;
     private static final int TICK = 7;
     private static final int OFFER = 8;
@@ -84,6 +86,9 @@ public final class CommandCodec {
     static void write(ByteWriter writer, Command command) {
         if (command instanceof Allocate allocate) {
             writeAllocate(writer.u8(ALLOCATE), allocate);
+        } else if (command instanceof Reclaim reclaim) {
+            writeAllocate(writer.u8(RECLAIM), reclaim.inUse());
+            writer.vint31(reclaim.generation()).vint(reclaim.renewedAtSeconds());
         } else if (command instanceof Renew renew) {
             RenewalCodec.write(writer, renew);
         } else if (command instanceof Release release) {
@@ -228,6 +233,7 @@ public final class CommandCodec {
             case OPEN_POOL -> new OpenPool(PoolEntryCodec.read(reader));
             case SEAL_POOL -> new SealPool(reader.vint31());
             case ALLOCATE -> readAllocate(reader);
+            case RECLAIM -> new Reclaim(readAllocate(reader), reader.vint31(), reader.vint());
             case FORESEE -> new Foresee(readAllocate(reader));
             case ReleaseCodec.RELEASE,
                     ReleaseCodec.RELEASE_GENERATION,

@@ -231,13 +231,16 @@ public final class AllocationService {
     }
 
     private CompletableFuture<Renewed> renew(RenewalSpec spec, CallContext context) {
+        if (spec.inUse() != null) {
+            context.scope().requireRealmOf(spec.identity().subscriber());
+        }
         String poolId = spec.poolId();
         Idempotency idempotency = spec.idempotency();
         long commandId = context.ids().ofAllocation(spec.kind(), poolId, spec.identity(), idempotency.requestId());
         return subscriberResolver
                 .forUpdate(spec.identity(), poolId, context)
                 .thenCompose(holder -> context.resolveGroup(poolId)
-                        .thenCompose(group -> group.isPresent()
+                        .thenCompose(group -> group.isPresent() && spec.inUse() == null
                                 ? groupCalls.renew(group.get(), holder, spec, commandId, context)
                                 : commands.submitOnce(
                                         poolId,

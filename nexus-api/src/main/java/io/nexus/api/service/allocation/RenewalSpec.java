@@ -1,14 +1,20 @@
 package io.nexus.api.service.allocation;
 
+import io.nexus.api.error.Problem;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.RequestValidator;
+import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.ConfirmRequest;
 import io.nexus.api.v1.RenewRequest;
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.Reclaim;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.PoolRules;
+import io.nexus.statemachine.model.Prefix;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param type the type that a confirm assigns; null for the default
  * @param ttlSeconds 0 for the pool's default
  * @param generation the allocation generation that a renewal expects; 0 for any
+ * @param inUse the allocation to create again if the pool has lost it; null for none
  */
 record RenewalSpec(
         Identity identity,
@@ -30,7 +37,8 @@ record RenewalSpec(
         long ttlSeconds,
         int generation,
         Attachment attachment,
-        Idempotency idempotency) {
+        Idempotency idempotency,
+        @Nullable Allocation inUse) {
     static RenewalSpec of(ConfirmRequest request, int featureLevel) {
         AllocType type = RequestValidator.type(request.getAllocType());
         return new RenewalSpec(
@@ -43,7 +51,8 @@ record RenewalSpec(
                 RequestValidator.ttl(request.getTtlSeconds(), type),
                 0,
                 RequestValidator.attachment(request.getGatewayId(), request.getCircuitId()),
-                Idempotency.of(request.getRequestId(), request.getRetryAgeMs()));
+                Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                null);
     }
 
     static RenewalSpec of(RenewRequest request, int featureLevel) {
@@ -57,12 +66,13 @@ record RenewalSpec(
                 RequestValidator.ttl(request.getTtlSeconds(), null),
                 RequestValidator.generation(request.getGeneration()),
                 RequestValidator.attachment(request.getGatewayId(), request.getCircuitId()),
-                Idempotency.of(request.getRequestId(), request.getRetryAgeMs()));
+                Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                request.hasInUse() && featureLevel >= FeatureLevel.LEVEL_3 ? request.getInUse() : null);
     }
 
     /** The kind of request. It is hashed into the command id, so it must never change. */
     String kind() {
-        return isConfirm ? "confirm" : "renew";
+        return isConfirm ? "confirm" : inUse == null ? "renew" : "reclaim";
     }
 
     /**
@@ -72,6 +82,9 @@ record RenewalSpec(
      * @param defaultGeneration applies if the request names no generation; 0 for any
      */
     Command command(PoolEntry pool, Identity holder, int defaultGeneration) {
+        if (inUse != null) {
+            return reclaim(pool, holder, inUse);
+        }
         return isConfirm
                 ? new Command.Confirm(
                         pool.instance(),
@@ -86,5 +99,30 @@ record RenewalSpec(
                         ttlSeconds,
                         generation == 0 ? defaultGeneration : generation,
                         attachment);
+    }
+
+    private Command reclaim(PoolEntry pool, Identity holder, Allocation used) {
+        Prefix address = RequestValidator.requested(used.getIp(), pool.spec());
+        if (address == null || used.getLastRenewed() < 0) {
+            throw Problem.field("in_use", "The allocation needs an ip, and a last_renewed of 0 or more.")
+                    .exception();
+        }
+        AllocType usedType = RequestValidator.type(used.getAllocType());
+        long seconds = ttlSeconds;
+        if (usedType == AllocType.PERMANENT) {
+            seconds = 0;
+        } else if (seconds == 0 && pool.spec().defaultTtlSeconds() == 0 && used.getLastRenewed() > 0) {
+            seconds = Math.max(0, Math.min(used.getExpiresAt() - used.getLastRenewed(), PoolRules.TTL_SECONDS_MAX));
+        }
+        Command.Allocate allocate = new Command.Allocate(
+                pool.instance(),
+                holder,
+                RequestValidator.mac(used.getMac()),
+                address,
+                usedType,
+                seconds,
+                RequestValidator.attachment(used.getGatewayId(), used.getCircuitId())
+                        .after(attachment));
+        return new Reclaim(allocate, generation, used.getLastRenewed());
     }
 }
