@@ -46,4 +46,9 @@ record GuardedWatchListener(WatchListener listener, Runnable onProgress) impleme
     public void permissionDenied() {
         BlockingNexus.runCallback(listener::permissionDenied);
     }
+
+    @Override
+    public void clusterChanged() {
+        BlockingNexus.runCallback(listener::clusterChanged);
+    }
 }

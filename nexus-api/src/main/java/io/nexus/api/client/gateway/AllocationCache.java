@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
  * later expiry. None of these ever decreases, except that a recreated pool restarts its generations. The cache never
  * returns a lease that has expired by the local clock, because the cluster may have reallocated its address.
  *
+ * <p>A restore or a forced recovery breaks that order, and makes the watch start a snapshot. An entry is <em>unconfirmed</em> until
+ * the latest snapshot, or a later event or response, shows it. If the BNG keeps an unconfirmed allocation, the watch cannot remove
+ * it: the {@link LeaseRenewer} asks the cluster whether it was released or lost.
+ *
  * <p>A pool group's id can replace a pool id. It resolves to the allocation that the holder last got from the group, or
  * else to one in any of the group's pools.
  *
@@ -55,6 +59,19 @@ final class AllocationCache implements WatchListener {
         }
     };
 
+    /** What the watch shows in place of an unconfirmed entry, by key. It takes effect when that entry is removed. */
+    private final Map<String, CacheEntry> deferredByKey = new HashMap<>();
+    /** Likewise, the key of the other address that the watch shows for an unconfirmed entry's holder. */
+    private final Map<Holder, String> deferredByHolder = new HashMap<>();
+
+    /** The keys of this gateway's new allocations that the watch has yet to show. */
+    private final Set<String> unseen = new HashSet<>();
+
+    private Predicate<Allocation> isKept = allocation -> false;
+    private boolean inSnapshot;
+    /** True from a change of cluster until all entries of the former one are confirmed or removed. */
+    private boolean hasClusterChanged;
+
     private long snapshotNumber;
     /** True while the cache has entries that the last snapshot did not contain. */
     private boolean hasUnconfirmedEntries;
@@ -64,7 +81,7 @@ final class AllocationCache implements WatchListener {
     private boolean stalenessKnown;
     private long freshAsOfNanos;
 
-    private record Tombstone(int instance, long generation, long createdNanos) {}
+    private record Tombstone(int instance, long generation, long createdNanos, long snapshotNumber) {}
 
     /**
      * @param onReconnect runs without the lock when the watch delivers its first event after a disconnect; must not
@@ -189,8 +206,13 @@ final class AllocationCache implements WatchListener {
      */
     synchronized void onAllocated(Allocation allocation, String requestedPool, boolean isNew, @Nullable Grant grant) {
         groups.addPool(allocation.getPoolId());
+        if (isNew && entryOf(asStored(allocation)) == null) {
+            unseen.add(key(allocation));
+        }
         String group = requestedPool.equals(allocation.getPoolId()) ? "" : requestedPool;
-        store(new CacheEntry(asStored(allocation), 0, snapshotNumber, group, isNew, nanoClock.getAsLong(), grant));
+        store(
+                new CacheEntry(asStored(allocation), 0, snapshotNumber, group, isNew, nanoClock.getAsLong(), grant),
+                false);
     }
 
     /** A response repeats the request's spelling of the subscriber id, but the watch reports the stored one. */
@@ -209,12 +231,97 @@ final class AllocationCache implements WatchListener {
         remove(key(allocation.getPoolId(), allocation.getIp()), 0, allocation.getGeneration());
     }
 
+    /* --------------- Unconfirmed allocations --------------- */
+
+    /** Sets the test for the allocations that the BNG keeps. It runs under the lock. */
+    synchronized void setKept(Predicate<Allocation> test) {
+        isKept = test;
+    }
+
+    synchronized boolean isUnconfirmed(CacheEntry cacheEntry) {
+        return cacheEntry.snapshotNumber() != snapshotNumber;
+    }
+
+    /** Returns true for an unconfirmed entry that no running snapshot may still confirm. */
+    synchronized boolean isMissing(CacheEntry cacheEntry) {
+        return !inSnapshot && isUnconfirmed(cacheEntry);
+    }
+
+    /** Returns true if a pool may be missing because the cluster is new and has not been restored yet. */
+    synchronized boolean mayAwaitRestore() {
+        return hasClusterChanged || !connected;
+    }
+
+    /** Marks an allocation as unconfirmed, because a renewal did not find it. */
+    synchronized void onNotFound(Allocation allocation) {
+        CacheEntry existing = entryOf(allocation);
+        if (existing != null) {
+            byKey.put(key(allocation), existing.unconfirmed());
+            hasUnconfirmedEntries = true;
+        }
+    }
+
+    /**
+     * Stores the allocation that the cluster has returned for an unconfirmed one. Its generation may be lower.
+     *
+     * @param atomically runs under the same lock
+     */
+    synchronized void onReclaimed(Allocation reclaimed, String requestedPool, Grant grant, Runnable atomically) {
+        tombstones.computeIfPresent(
+                key(reclaimed), (key, removed) -> removed.snapshotNumber == snapshotNumber ? removed : null);
+        onAllocated(reclaimed, requestedPool, true, grant);
+        atomically.run();
+    }
+
+    /** Removes an allocation that the cluster has refused. A tombstone could hide the lower generation of the next holder. */
+    synchronized void onReclaimRefused(Allocation allocation) {
+        CacheEntry existing = entryOf(allocation);
+        if (existing != null) {
+            evict(existing);
+        }
+    }
+
+    private @Nullable CacheEntry entryOf(Allocation allocation) {
+        CacheEntry existing = byKey.get(key(allocation));
+        return existing != null
+                        && existing.allocation().getGeneration() == allocation.getGeneration()
+                        && existing.holder().equals(Holder.of(allocation))
+                ? existing
+                : null;
+    }
+
+    /** A recovery starts no snapshot if the watch never got the lost writes. The watch then just passes their time. */
+    private void checkUnseen() {
+        for (String key : List.copyOf(unseen)) {
+            CacheEntry created = byKey.get(key);
+            if (created == null || created.respondedNanos() - freshAsOfNanos < 0) {
+                unseen.remove(key);
+                if (created != null && isKept.test(created.allocation())) {
+                    onNotFound(created.allocation());
+                }
+            }
+        }
+    }
+
+    private boolean awaitsReclaim(CacheEntry cacheEntry) {
+        return isUnconfirmed(cacheEntry) && isKept.test(cacheEntry.allocation());
+    }
+
     /* --------------- Watch events --------------- */
 
     @Override
     public synchronized void snapshotBegins() {
         snapshotNumber++;
+        inSnapshot = true;
+        deferredByKey.clear();
+        deferredByHolder.clear();
         groups.snapshotBegins();
+    }
+
+    @Override
+    public synchronized void clusterChanged() {
+        hasClusterChanged = true;
+        tombstones.clear();
     }
 
     @Override
@@ -223,6 +330,7 @@ final class AllocationCache implements WatchListener {
             removeMissingFromSnapshot(cacheEntry -> cacheEntry.respondedNanos() == 0);
             groups.snapshotEnds();
             snapshotComplete = true;
+            inSnapshot = false;
         });
     }
 
@@ -230,7 +338,12 @@ final class AllocationCache implements WatchListener {
     public void put(KeyValue entry, @Nullable KeyValue previous) {
         applyEvent(() -> {
             if (entry.hasAllocation()) {
-                store(new CacheEntry(entry.getAllocation(), entry.getInstance(), snapshotNumber, "", false, 0, null));
+                if (!unseen.isEmpty() && entryOf(entry.getAllocation()) != null) {
+                    unseen.remove(key(entry.getAllocation()));
+                }
+                store(
+                        new CacheEntry(entry.getAllocation(), entry.getInstance(), snapshotNumber, "", false, 0, null),
+                        true);
             } else if (entry.hasGroup()) {
                 groups.put(entry.getGroup());
             }
@@ -258,7 +371,10 @@ final class AllocationCache implements WatchListener {
         applyEvent(() -> {
             stalenessKnown = stalenessMillis >= 0;
             freshAsOfNanos = nanoClock.getAsLong() - stalenessMillis * 1_000_000;
-            if (stalenessKnown && hasUnconfirmedEntries) {
+            if (stalenessKnown && !inSnapshot) {
+                checkUnseen();
+            }
+            if (stalenessKnown && hasUnconfirmedEntries && !inSnapshot) {
                 removeMissingFromSnapshot(cacheEntry -> cacheEntry.respondedNanos() - freshAsOfNanos <= 0);
             }
         });
@@ -300,23 +416,51 @@ final class AllocationCache implements WatchListener {
      */
     private void removeMissingFromSnapshot(Predicate<CacheEntry> isConfirmedAbsent) {
         hasUnconfirmedEntries = false;
-        byKey.values().removeIf(cacheEntry -> {
-            boolean inSnapshot = cacheEntry.snapshotNumber() == snapshotNumber;
-            boolean shouldRemove = !inSnapshot && isConfirmedAbsent.test(cacheEntry);
-            hasUnconfirmedEntries |= !inSnapshot && !shouldRemove;
-            if (shouldRemove) {
-                unindex(cacheEntry, key(cacheEntry.allocation()));
+        for (CacheEntry missing :
+                byKey.values().stream().filter(this::isUnconfirmed).toList()) {
+            if (isConfirmedAbsent.test(missing) && !awaitsReclaim(missing)) {
+                evict(missing);
+            } else {
+                hasUnconfirmedEntries = true;
             }
-            return shouldRemove;
-        });
+        }
+        hasClusterChanged &= hasUnconfirmedEntries;
     }
 
-    private void store(CacheEntry incoming) {
+    /** Removes an entry, and applies the watch events that it has held back. */
+    private void evict(CacheEntry cacheEntry) {
+        String key = key(cacheEntry.allocation());
+        byKey.remove(key);
+        unindex(cacheEntry, key);
+        CacheEntry successor = deferredByKey.remove(key);
+        if (successor != null) {
+            store(successor, true);
+        }
+        CacheEntry otherAddress = byKey.get(deferredByHolder.remove(cacheEntry.holder()));
+        if (otherAddress != null) {
+            store(otherAddress, true);
+        }
+    }
+
+    private void store(CacheEntry incoming, boolean isFromWatch) {
         String key = key(incoming.allocation());
         if (isSuperseded(tombstones.get(key), incoming.allocation(), incoming.instance())) {
             return; // The removal of this allocation arrived before this update.
         }
         CacheEntry existing = byKey.get(key);
+        if (existing != null && isUnconfirmed(existing)) {
+            boolean mayLag = existing.respondedNanos() != 0 && !incoming.isNewer(existing);
+            if (incoming.confirms(existing)) {
+                deferredByKey.remove(key);
+                existing = existing.unconfirmed();
+            } else if (isFromWatch && (mayLag || awaitsReclaim(existing))) {
+                deferredByKey.put(key, incoming);
+                return;
+            } else {
+                evict(existing);
+                existing = byKey.get(key);
+            }
+        }
         CacheEntry merged = existing == null ? incoming : incoming.merge(existing);
         boolean indexByGroup =
                 !incoming.group().isEmpty() || (existing != null && key.equals(byHolder.get(existing.holderInGroup())));
@@ -326,7 +470,10 @@ final class AllocationCache implements WatchListener {
         byKey.put(key, merged);
         CacheEntry other = byKey.get(byHolder.getOrDefault(merged.holder(), key));
         // The watch may still deliver the holder's previous allocation.
-        if (other == null || !other.isLater(merged)) {
+        boolean isOtherUnconfirmed = other != null && isUnconfirmed(other);
+        if (other != null && isOtherUnconfirmed && isFromWatch && (other.isLater(merged) || awaitsReclaim(other))) {
+            deferredByHolder.put(merged.holder(), key);
+        } else if (other == null || isOtherUnconfirmed || !other.isLater(merged)) {
             index(merged.holder(), key);
         }
         if (indexByGroup && !merged.group().isEmpty()) {
@@ -362,15 +509,15 @@ final class AllocationCache implements WatchListener {
     private void remove(String key, int instance, long generation) {
         CacheEntry existing = byKey.get(key);
         if (generation != ANY_GENERATION) {
-            tombstones.put(key, new Tombstone(instance, generation, nanoClock.getAsLong()));
+            tombstones.put(key, new Tombstone(instance, generation, nanoClock.getAsLong(), snapshotNumber));
         }
-        if (existing == null) {
+        deferredByKey.remove(key);
+        if (existing == null || awaitsReclaim(existing)) {
             return;
         }
         int instanceOrder = CacheEntry.compareInstances(existing.instance(), instance);
         if (instanceOrder < 0 || (instanceOrder == 0 && existing.allocation().getGeneration() <= generation)) {
-            byKey.remove(key);
-            unindex(existing, key);
+            evict(existing);
         }
     }
 

@@ -29,6 +29,18 @@ record CacheEntry(
         return group.isEmpty() ? holder() : holder().withPool(group);
     }
 
+    /** Returns this entry as of no snapshot and no pool instance, because a restored pool may have any instance. */
+    CacheEntry unconfirmed() {
+        return new CacheEntry(allocation, 0, -1, group, createdHere, respondedNanos, grant);
+    }
+
+    /** Returns true if this entry shows the same allocation as the cached entry for its address, with no earlier expiry. */
+    boolean confirms(CacheEntry existing) {
+        return holder().equals(existing.holder())
+                && allocation.getGeneration() == existing.allocation.getGeneration()
+                && isNewer(allocation, existing.allocation);
+    }
+
     /** Merges this incoming entry with the cached entry for the same address. */
     CacheEntry merge(CacheEntry existing) {
         CacheEntry newer = isNewer(existing) ? this : existing;
@@ -52,7 +64,7 @@ record CacheEntry(
                 || (instanceOrder == 0 && allocation.getGeneration() > other.allocation.getGeneration());
     }
 
-    private boolean isNewer(CacheEntry existing) {
+    boolean isNewer(CacheEntry existing) {
         int instanceOrder = compareInstances(instance, existing.instance);
         return instanceOrder == 0 ? isNewer(allocation, existing.allocation) : instanceOrder > 0;
     }

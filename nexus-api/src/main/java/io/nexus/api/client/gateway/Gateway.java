@@ -54,7 +54,7 @@ public final class Gateway implements AutoCloseable {
     private final OfflineQueue queue;
     private final LeaseRenewer renewer;
     private final WatchFeed feed;
-    /** Allocate calls that are still in flight after the cache supplied their reply. */
+    /** The reclaims in flight, and the allocate calls that continue after the cache supplied their reply. */
     private final BackgroundCalls backgroundCalls = new BackgroundCalls();
 
     private final HolderSequencer sequencer = new HolderSequencer();
@@ -81,7 +81,9 @@ public final class Gateway implements AutoCloseable {
                 queue.replay();
             }
         });
-        this.renewer = new LeaseRenewer(client, cache, nanoClock, settings.retryEvery(), this::awaitsAllocation);
+        this.renewer = new LeaseRenewer(
+                client, cache, backgroundCalls, nanoClock, settings.retryEvery(), this::awaitsAllocation);
+        cache.setKept(renewer::isTracked);
         this.feed = client.watch(groups::filter, cache);
         tick();
     }
@@ -271,6 +273,9 @@ public final class Gateway implements AutoCloseable {
      * Keeps renewing the holder's current lease, or the one that it is requesting, whenever half of the lease time has
      * passed. A lease that this gateway has not started or renewed itself is renewed at once. A later allocation that
      * the holder gets through another BNG is not renewed.
+     *
+     * <p>If a restore or a forced recovery loses the allocation, even a permanent one, the gateway reclaims its address. The future
+     * completes if another subscriber has got the address meanwhile.
      *
      * @param ttlSeconds the lease time of each renewal, or 0 for the pool's default
      * @return a future that completes when the lease ends; the BNG must then end the subscriber's session. The lease ends

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
@@ -20,18 +21,31 @@ import org.jspecify.annotations.Nullable;
 /**
  * Renews tracked leases once half of their time has passed (T1 in RFC 2131, section 4.4.5), and retries at every poll
  * during the second half. It tracks one allocation generation per holder, and switches to a later one only if this
- * gateway requested it. Tracking ends when the lease is lost, which is when the cache stops serving it. Thread-safe.
+ * gateway requested it. Tracking ends when the lease is lost, which is when the cache stops serving it.
+ *
+ * <p>If a snapshot or a renewal does not find a tracked allocation, the renewer <em>reclaims</em> it: it sends a renewal that
+ * contains the allocation. The cluster accepts that if a restore or recovery has lost the allocation, and refuses it after a
+ * release. Thread-safe.
  */
 final class LeaseRenewer {
     /** Limits concurrent renewals, because all leases are due at once after a long outage. */
     private static final int MAX_IN_FLIGHT = 64;
 
+    private static final Set<String> NOT_FOUND =
+            Set.of("NO_SUCH_ALLOCATION", "GENERATION_CHANGED", "NO_SUCH_POOL", "POOL_SEALED");
+    private static final Set<String> ADDRESS_UNAVAILABLE =
+            Set.of("ADDRESS_TAKEN", "ADDRESS_RESERVED", "ADDRESS_DECLINED", "NOT_ALLOCATABLE");
+
     private final NexusClient client;
+    private final BackgroundCalls backgroundCalls;
     private final AllocationCache cache;
     private final LongSupplier nanoClock;
     private final Duration pollInterval;
     private final Predicate<Holder> awaitsAllocation;
     private final Map<Holder, TrackedLease> tracked = new ConcurrentHashMap<>();
+    /** The key in {@link #tracked} of each holder that is tracked under a pool group or another spelling. */
+    private final Map<Holder, Holder> trackedAs = new ConcurrentHashMap<>();
+
     private final RenewalScheduler scheduler = new RenewalScheduler(MAX_IN_FLIGHT);
 
     /**
@@ -41,13 +55,17 @@ final class LeaseRenewer {
      * @param generation the allocation's generation in its pool, or 0 while the holder's request is pending
      * @param lost completes when the lease is lost, and is cancelled when tracking stops
      */
-    private record TrackedLease(long ttlSeconds, String pool, long generation, CompletableFuture<Void> lost) {
+    private record TrackedLease(
+            long ttlSeconds, String pool, String ip, long generation, CompletableFuture<Void> lost) {
         boolean matches(Allocation allocation) {
-            return generation == allocation.getGeneration() && pool.equals(allocation.getPoolId());
+            return generation == allocation.getGeneration()
+                    && pool.equals(allocation.getPoolId())
+                    && ip.equals(allocation.getIp());
         }
 
         TrackedLease withAllocation(Allocation allocation) {
-            return new TrackedLease(ttlSeconds, allocation.getPoolId(), allocation.getGeneration(), lost);
+            return new TrackedLease(
+                    ttlSeconds, allocation.getPoolId(), allocation.getIp(), allocation.getGeneration(), lost);
         }
     }
 
@@ -60,11 +78,13 @@ final class LeaseRenewer {
     LeaseRenewer(
             NexusClient client,
             AllocationCache cache,
+            BackgroundCalls backgroundCalls,
             LongSupplier nanoClock,
             Duration pollInterval,
             Predicate<Holder> awaitsAllocation) {
         this.client = client;
         this.cache = cache;
+        this.backgroundCalls = backgroundCalls;
         this.nanoClock = nanoClock;
         this.pollInterval = pollInterval;
         this.awaitsAllocation = awaitsAllocation;
@@ -79,8 +99,8 @@ final class LeaseRenewer {
         TrackedLease current = tracked.compute(
                 holder,
                 (key, previous) -> previous == null
-                        ? new TrackedLease(ttlSeconds, "", 0, new CompletableFuture<>())
-                        : new TrackedLease(ttlSeconds, previous.pool, previous.generation, previous.lost));
+                        ? new TrackedLease(ttlSeconds, "", "", 0, new CompletableFuture<>())
+                        : new TrackedLease(ttlSeconds, previous.pool, previous.ip, previous.generation, previous.lost));
         check(holder);
         return current.lost;
     }
@@ -117,12 +137,19 @@ final class LeaseRenewer {
         scheduler.setDue(List.of());
     }
 
+    boolean isTracked(Allocation allocation) {
+        Holder holder = Holder.of(allocation);
+        TrackedLease lease = tracked.get(trackedAs.getOrDefault(holder, holder));
+        return lease != null && lease.matches(allocation);
+    }
+
     int trackedCount() {
         return tracked.size();
     }
 
     /** Starts the due renewals without blocking. Each response starts the next one. */
     void poll() {
+        trackedAs.values().removeIf(holder -> !tracked.containsKey(holder));
         List<DueLease> due = new ArrayList<>();
         for (Holder holder : tracked.keySet()) {
             Cached cached = check(holder);
@@ -163,6 +190,10 @@ final class LeaseRenewer {
         }
         Cached cached = cache.find(holder);
         if (cached != null && lease.matches(cached.allocation())) {
+            Holder stored = Holder.of(cached.allocation());
+            if (!stored.equals(holder)) {
+                trackedAs.put(stored, holder);
+            }
             return cached;
         }
         markLost(holder, lease);
@@ -186,42 +217,75 @@ final class LeaseRenewer {
         Allocation allocation = cached.allocation();
         Duration half = Duration.ofSeconds((allocation.getExpiresAt() - allocation.getLastRenewed()) / 2);
         CacheEntry entry = cache.entry(holder);
+        if (entry != null && cache.isMissing(entry)) {
+            return true;
+        }
         return !cached.isPermanent()
                 && (cached.left().compareTo(half) <= 0 || (entry != null && entry.grant() == null));
     }
 
     private void renew(Holder holder, Allocation allocation, long ttlSeconds) {
-        RenewRequest request = RenewRequest.newBuilder()
+        RenewRequest.Builder request = RenewRequest.newBuilder()
                 .setSubscriberId(holder.subscriber())
                 .setPoolId(allocation.getPoolId()) // Generations are per pool.
                 .setDuid(holder.duid())
                 .setIaid(holder.iaid())
                 .setTtlSeconds(ttlSeconds)
-                .setGeneration(allocation.getGeneration())
-                .build();
+                .setGeneration(allocation.getGeneration());
+        CacheEntry entry = cache.entry(holder);
+        boolean reclaims = entry != null && cache.isUnconfirmed(entry);
+        CompletableFuture<Boolean> finished = new CompletableFuture<>();
+        if (reclaims) {
+            request.setInUse(allocation);
+            backgroundCalls.add(Holder.of(allocation), finished); // A release must wait for the new generation.
+        }
         long sentNanos = nanoClock.getAsLong();
-        var unused = Outcome.of(client.renew(request)).whenComplete((outcome, thrown) -> {
-            boolean responded = outcome instanceof Outcome.Success
-                    || (outcome instanceof Outcome.Rejected<?> refusal && !Failure.isAccessDenied(refusal.reason()));
-            scheduler.onFinished(holder, responded);
+        var unused = Outcome.of(client.renew(request.build())).whenComplete((outcome, thrown) -> {
+            boolean isServed = false;
             if (outcome instanceof Outcome.Success<RenewResponse> success) {
-                Allocation renewed = success.value().getAllocation();
-                cache.onAllocated(renewed, holder.pool(), false, new Grant(sentNanos, renewed.getLastRenewed()));
-                startRenewals();
-            } else if (outcome instanceof Outcome.Rejected<RenewResponse> rejected
-                    && meansLeaseLost(rejected.reason())) {
-                cache.onReleased(allocation);
-                TrackedLease lease = tracked.get(holder);
-                if (lease != null && lease.matches(allocation)) {
-                    markLost(holder, lease);
+                isServed = true;
+                onRenewed(holder, allocation, success.value().getAllocation(), sentNanos, reclaims);
+            } else if (outcome instanceof Outcome.Rejected<RenewResponse> rejected) {
+                String reason = rejected.reason();
+                isServed =
+                        !Failure.isAccessDenied(reason) && !(reason.equals("NO_SUCH_POOL") && cache.mayAwaitRestore());
+                if (isServed && (NOT_FOUND.contains(reason) || ADDRESS_UNAVAILABLE.contains(reason))) {
+                    onRefused(holder, allocation, reclaims);
                 }
+            }
+            scheduler.onFinished(holder, isServed);
+            finished.complete(true);
+            if (isServed) {
                 startRenewals();
             }
         });
     }
 
-    private static boolean meansLeaseLost(String reason) {
-        return List.of("NO_SUCH_ALLOCATION", "GENERATION_CHANGED", "NO_SUCH_POOL", "POOL_SEALED")
-                .contains(reason);
+    private void onRenewed(Holder holder, Allocation before, Allocation renewed, long sentNanos, boolean wasReclaim) {
+        Grant grant = new Grant(sentNanos, renewed.getLastRenewed());
+        if (!renewed.getIp().equals(before.getIp())) {
+            onRefused(holder, before, wasReclaim); // A restored pool repeats generations.
+        } else if (wasReclaim) {
+            cache.onReclaimed(
+                    renewed,
+                    holder.pool(),
+                    grant,
+                    () -> tracked.computeIfPresent(
+                            holder, (key, lease) -> lease.matches(before) ? lease.withAllocation(renewed) : lease));
+        } else {
+            cache.onAllocated(renewed, holder.pool(), false, grant);
+        }
+    }
+
+    private void onRefused(Holder holder, Allocation allocation, boolean wasReclaim) {
+        if (!wasReclaim) {
+            cache.onNotFound(allocation);
+            return;
+        }
+        cache.onReclaimRefused(allocation);
+        TrackedLease lease = tracked.get(holder);
+        if (lease != null && lease.matches(allocation)) {
+            markLost(holder, lease);
+        }
     }
 }

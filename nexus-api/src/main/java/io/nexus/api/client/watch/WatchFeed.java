@@ -341,6 +341,9 @@ public final class WatchFeed implements AutoCloseable {
         }
 
         private void resync(Resync resync) {
+            if (resync.getReason() == Resync.Reason.OTHER_CLUSTER) {
+                listener.clusterChanged();
+            }
             if (resync.getSnapshotFollows()) {
                 synchronized (WatchFeed.this) {
                     resumeToken = "";

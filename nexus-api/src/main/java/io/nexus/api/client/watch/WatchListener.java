@@ -52,4 +52,7 @@ public interface WatchListener {
      * pool has left the credential's scope. If this call changes the watch's filter, the watch restarts at once.
      */
     default void permissionDenied() {}
+
+    /** Precedes the snapshot of another cluster, such as one that replaces a lost cluster and may still await its restore. */
+    default void clusterChanged() {}
 }

@@ -13,11 +13,14 @@ import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.AllocationServiceGrpc;
 import io.nexus.api.v1.Change;
 import io.nexus.api.v1.Changes;
+import io.nexus.api.v1.Entries;
 import io.nexus.api.v1.KeyValue;
+import io.nexus.api.v1.Progress;
 import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.api.v1.ReleaseResponse;
 import io.nexus.api.v1.RenewRequest;
 import io.nexus.api.v1.RenewResponse;
+import io.nexus.api.v1.Resync;
 import io.nexus.api.v1.SnapshotEnd;
 import io.nexus.api.v1.WatchRequest;
 import io.nexus.api.v1.WatchResponse;
@@ -110,6 +113,28 @@ final class ScriptedPools implements AutoCloseable {
                 .onNext(WatchResponse.newBuilder()
                         .setChanges(Changes.newBuilder().addChanges(change))
                         .build());
+    }
+
+    /** Sends a new snapshot with these allocations. */
+    void resync(Resync.Reason reason, Allocation... allocations) {
+        Entries.Builder entries = Entries.newBuilder();
+        for (Allocation allocation : allocations) {
+            entries.addEntriesBuilder().setAllocation(allocation);
+        }
+        send(WatchResponse.newBuilder()
+                .setResync(Resync.newBuilder().setReason(reason).setSnapshotFollows(true)));
+        send(WatchResponse.newBuilder().setSnapshot(entries));
+        send(WatchResponse.newBuilder().setSnapshotEnd(SnapshotEnd.getDefaultInstance()));
+        progress();
+    }
+
+    /** Tells the watch that it is up to date. */
+    void progress() {
+        send(WatchResponse.newBuilder().setProgress(Progress.getDefaultInstance()));
+    }
+
+    private void send(WatchResponse.Builder response) {
+        watcher.join().onNext(response.build());
     }
 
     /** From now on it takes no watchers. */
