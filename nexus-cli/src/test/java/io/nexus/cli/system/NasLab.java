@@ -12,6 +12,8 @@ import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.system.lab.Ability;
 import io.nexus.cli.system.lab.Lab;
 import io.nexus.cli.system.lab.LabNode;
+import io.nexus.cli.system.lab.Operator;
+import io.nexus.cli.system.lab.Trees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -148,6 +150,27 @@ final class NasLab implements AutoCloseable {
         keepalived.kill(node);
         node.process().kill();
         return node;
+    }
+
+    /** Runs a {@code nexus} command, which must succeed, against a cluster without TLS. */
+    void run(String... words) {
+        Operator.inThisJvm(Map.of("NEXUS_SERVER", lab.nodes().get(0).grpcAddress()))
+                .succeed(words);
+    }
+
+    /** Destroys all nodes with their data, and restores a backup into new ones before they get the virtual address. */
+    void loseClusterAndRestore(Path backup) throws IOException {
+        for (LabNode node : lab.nodes()) {
+            keepalived.kill(node);
+            node.process().kill();
+            Trees.delete(node.data());
+        }
+        lab.nodes().forEach(node -> node.process().start());
+        lab.nodes().forEach(node -> lab.cluster().awaitReady(node.process(), TIMEOUT));
+        run("restore", backup.toString());
+        for (LabNode node : lab.nodes()) {
+            keepalived.start(node);
+        }
     }
 
     Keepalived keepalived() {

@@ -79,6 +79,28 @@ final class RealNasSystemTest {
         lab.assertSessionsIntact();
     }
 
+    @Test
+    @Tag("release")
+    void restoreOfAnOldBackup_givesNewcomersNoAddressInUse() throws IOException {
+        lab.start(dir, PppoeNas.Server.PPPD, false);
+        lab.nas().connect("ann", "cid");
+        Path backup = dir.resolve("backup");
+        lab.run("backup", backup.toString());
+        hangUp();
+        lab.nas().connect("bob", "dan", "eve");
+
+        lab.loseClusterAndRestore(backup);
+        lab.nas().dial("fay", "gus", "hal");
+
+        await("the pool resumes by itself")
+                .pollInterval(Duration.ofSeconds(1))
+                .atMost(Duration.ofMinutes(6))
+                .until(() -> lab.nas().sessions().containsKey("fay"));
+        lab.nas().awaitOnline("ann", "bob", "dan", "eve", "fay", "gus", "hal");
+        lab.fillPool();
+        lab.assertSessionsIntact();
+    }
+
     private void connectSubscribers() throws IOException {
         lab.nas().connect("ann", "bob", "cid");
         lab.bng().connect("impatient1");
