@@ -55,7 +55,8 @@ final class HoldCheck {
         }
         RequestWindow window = new RequestWindow(Math.min(maxInFlight, IN_FLIGHT_MAX));
         for (ImportRow row : plan.rows()) {
-            if (row.state() == State.NEW || (row.state() == State.REPLACED && !plan.isTaken(row))) {
+            if (!row.reclaims()
+                    && (row.state() == State.NEW || (row.state() == State.REPLACED && !plan.isTaken(row)))) {
                 window.submit(
                         () -> check(row),
                         refusal -> row.markConflict(refusal.reason(), String.valueOf(refusal.getMessage())));

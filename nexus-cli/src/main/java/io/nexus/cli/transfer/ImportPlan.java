@@ -1,5 +1,6 @@
 package io.nexus.cli.transfer;
 
+import io.nexus.api.service.radius.session.RadiusLease;
 import io.nexus.api.v1.AllocType;
 import io.nexus.api.v1.Allocation;
 import io.nexus.cli.transfer.ImportRow.State;
@@ -30,7 +31,7 @@ final class ImportPlan {
     /**
      * An allocation that is in the way of a row.
      *
-     * @param isReplaceable whether it is a lease that no session has used since its import
+     * @param isReplaceable whether it is a lease that no session has used since its import or restore
      */
     record Blocker(String subscriber, String duid, int iaid, Prefix prefix, long generation, boolean isReplaceable) {}
 
@@ -65,6 +66,10 @@ final class ImportPlan {
                 continue;
             }
             row.setState(State.NEW);
+            row.setReclaims(row.reclaims() && pool.mayHaveLostWrites());
+            if (row.reclaims() && pool.spec().defaultTtlSeconds() == 0) {
+                row.setTtlSeconds(RadiusLease.DEFAULT_LEASE_SECONDS); // No Stop would end a permanent allocation.
+            }
             rows.add(row);
         }
         this.index = new RowIndex(rows);
@@ -94,14 +99,14 @@ final class ImportPlan {
         if (match != null) {
             compareOwn(match, held);
         } else if (sameAddress != null) {
-            addressHolders.put(sameAddress, blocker(held, prefix, isReplaceable(held)));
+            addressHolders.put(sameAddress, blocker(held, prefix, isReplaceable(held, sameAddress)));
         }
         for (ImportRow row : subscriberRows) {
             boolean isHolder = !row.allowsAnyIaid()
                     && row.iaid() == held.getIaid()
                     && row.duid().equals(held.getDuid());
             if (isHolder && !row.prefix().equals(prefix)) {
-                formerAddresses.put(row, blocker(held, prefix, match == null && isReplaceable(held)));
+                formerAddresses.put(row, blocker(held, prefix, match == null && isReplaceable(held, row)));
             }
         }
     }
@@ -120,8 +125,8 @@ final class ImportPlan {
     }
 
     /** A login leaves no trace in a permanent allocation, so nothing shows that one is unused. */
-    private boolean isReplaceable(Allocation held) {
-        return held.getExpiresAt() != 0 && isUntouched.test(held);
+    private boolean isReplaceable(Allocation held, ImportRow row) {
+        return row.reclaims() ? pool.isUnverified(held) : held.getExpiresAt() != 0 && isUntouched.test(held);
     }
 
     private static Blocker blocker(Allocation held, Prefix prefix, boolean isReplaceable) {
@@ -132,7 +137,7 @@ final class ImportPlan {
     private void compareOwn(ImportRow row, Allocation held) {
         row.setHolder(held.getSubscriberId(), held.getIaid());
         if (row.allowsAnyIaid()) {
-            ownAllocations.put(row, blocker(held, row.prefix(), isReplaceable(held)));
+            ownAllocations.put(row, blocker(held, row.prefix(), isReplaceable(held, row)));
         }
         if (!changes(row, held)) {
             row.setState(State.UNCHANGED);
@@ -176,11 +181,14 @@ final class ImportPlan {
     void decide(Function<Prefix, @Nullable Claimant> reservations, boolean replaces) {
         Predicate<ImportRow> isBlocked = row -> {
             Blocker holder = addressHolders.get(row);
-            return (holder != null && !(replaces && holder.isReplaceable))
+            return (holder != null && !((replaces || row.reclaims()) && holder.isReplaceable))
                     || (row.state() == State.NEW && refusal(row, reservations) != null);
         };
         for (SharedHolders.Outdated client : sharedHolders.chooseIaids(isBlocked)) {
-            if (!replaces || !swapIaids(client.primary(), client.older(), reservations)) {
+            if (!replaces
+                    || client.primary().reclaims()
+                    || client.older().reclaims()
+                    || !swapIaids(client.primary(), client.older(), reservations)) {
                 outdatedCount++;
             }
         }
@@ -195,7 +203,7 @@ final class ImportPlan {
     private @Nullable Refusal refusal(ImportRow row, Function<Prefix, @Nullable Claimant> reservations) {
         Refusal refusal = leaseRefusal(row);
         if (refusal == null) {
-            refusal = pool.allocationRefusal(row.prefix());
+            refusal = row.reclaims() ? pool.addressRefusal(row.prefix()) : pool.allocationRefusal(row.prefix());
         }
         Claimant claimant = refusal == null ? reservations.apply(row.prefix()) : null;
         return claimant != null && !claimant.is(identity(row), row.macOctets())
@@ -250,6 +258,9 @@ final class ImportPlan {
         }
         if (!blockers(row).stream().allMatch(Blocker::isReplaceable)) {
             detail += replaces ? "; that allocation is permanent, or may be in use in Nexus" : "";
+        } else if (row.reclaims()) {
+            row.setState(State.REPLACED);
+            return;
         } else if (holder != null && pool.spec().terms().quarantineSeconds() > 0) {
             detail += replaces ? "; the pool would quarantine the address after a release" : "";
         } else if (replaces) {
@@ -272,7 +283,7 @@ final class ImportPlan {
                 .toList()) {
             if (row.state() == State.NEW || row.state() == State.REPLACED) {
                 int others = allocationCounts.getOrDefault(row.subscriberId(), 0) - (isMoving(row) ? 1 : 0);
-                if (others < limit) {
+                if (others < limit || row.reclaims()) {
                     allocationCounts.put(row.subscriberId(), others + 1);
                 } else {
                     refuse(row, new Refusal(Reason.SUBSCRIBER_LIMIT, "the pool's subscriber_limit is " + limit));

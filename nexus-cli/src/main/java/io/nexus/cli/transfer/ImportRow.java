@@ -57,6 +57,7 @@ public final class ImportRow {
     private int iaid;
     private boolean allowsAnyIaid;
     private boolean isSecondary;
+    private boolean reclaims;
     private final long grantedAt;
     private AllocType type;
     private long expiresAt;
@@ -168,6 +169,22 @@ public final class ImportRow {
     /** Returns whether the row's client has another row that it uses first; see {@link SharedHolders}. */
     boolean isSecondary() {
         return isSecondary;
+    }
+
+    /**
+     * Returns whether the import reclaims the address, so that the cluster itself replaces outdated leases and holds. That applies
+     * to an open session, unless the {@link ImportPlan} finds that its pool has lost no writes.
+     */
+    boolean reclaims() {
+        return reclaims;
+    }
+
+    public void setReclaims(boolean value) {
+        reclaims = value;
+    }
+
+    void setTtlSeconds(long seconds) {
+        ttlSeconds = Math.toIntExact(seconds);
     }
 
     void markSecondary() {

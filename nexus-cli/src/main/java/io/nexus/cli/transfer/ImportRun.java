@@ -7,12 +7,14 @@ import io.nexus.api.client.ReadAt;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.LookupRequest;
+import io.nexus.api.v1.RenewRequest;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.Plurals;
 import io.nexus.cli.transfer.ImportRow.State;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -113,7 +115,25 @@ public final class ImportRun {
     }
 
     private CompletableFuture<?> create(NexusStream stream, ImportRow row) {
-        return allocate(stream, row, request(row), false);
+        return row.reclaims() ? reclaim(stream, row) : allocate(stream, row, request(row), false);
+    }
+
+    private CompletableFuture<?> reclaim(NexusStream stream, ImportRow row) {
+        RenewRequest request = RenewRequest.newBuilder()
+                .setPoolId(row.poolId())
+                .setSubscriberId(row.subscriberId())
+                .setDuid(row.duid())
+                .setIaid(row.iaid())
+                .setTtlSeconds(
+                        Objects.requireNonNullElse(row.ttl(clock.instant().getEpochSecond()), 0L))
+                .setInUse(row.allocation().toBuilder().setIp(row.address()))
+                .build();
+        return stream.renew(request).thenAccept(response -> {
+            if (row.state() == State.NEW) {
+                row.setState(State.IMPORTED);
+            }
+            done.incrementAndGet();
+        });
     }
 
     /** Reads the allocation again, because a session may have begun to use it since the comparison. */

@@ -259,7 +259,7 @@ public final class Importer {
         if (replaceableCount > 0) {
             notes.add("Add --replace to let the file win for " + Plurals.count(replaceableCount, "conflicting row")
                     + ". It releases only imported leases that no session has used since.");
-        } else if (rows.stream().anyMatch(row -> row.reason().equals(Reason.ADDRESS_TAKEN.name()))) {
+        } else if (rows.stream().anyMatch(row -> !row.reclaims() && row.reason().equals(Reason.ADDRESS_TAKEN.name()))) {
             notes.add("--replace cannot resolve these conflicts. If the file is right, end the allocations in the way"
                     + " with `nexus release` and import again.");
         }

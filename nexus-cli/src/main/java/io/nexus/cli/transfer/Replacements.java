@@ -39,7 +39,7 @@ final class Replacements {
         this.pool = pool;
         this.isUntouched = isUntouched;
         for (ImportRow row : plan.rows()) {
-            if (row.state() == State.REPLACED) {
+            if (row.state() == State.REPLACED && !row.reclaims()) {
                 rows.add(row);
                 plan.blockers(row)
                         .forEach(blocker -> blockedRows

@@ -3,6 +3,7 @@ package io.nexus.cli.transfer;
 import io.nexus.api.mapping.PoolMapper;
 import io.nexus.api.service.pool.PoolRequestValidator;
 import io.nexus.api.v1.AllocType;
+import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.Pool;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AddressRange;
@@ -24,12 +25,15 @@ final class TargetPool {
     private final AddressPlan addresses;
     private final String state;
     private final boolean hasRestingAddresses;
+    /** When the restore or recovery ended; 0 if the pool trusts its rows. */
+    private final long lossMillis;
 
     /** Wraps a pool of the cluster, or one with only a valid spec that the import is going to create. */
     TargetPool(Pool pool) {
         this.spec = withShrink(validate(pool.getSpec()), pool);
         this.addresses = AddressPlan.of(spec);
         this.state = pool.getState();
+        this.lossMillis = pool.getLearning().getLossEndedMs();
         this.hasRestingAddresses = pool.getResting() + pool.getSuspect() > 0;
     }
 
@@ -58,6 +62,15 @@ final class TargetPool {
 
     PoolSpec spec() {
         return spec;
+    }
+
+    boolean mayHaveLostWrites() {
+        return lossMillis != 0;
+    }
+
+    /** Returns whether the allocation is a lease that nobody has renewed since the pool lost writes. */
+    boolean isUnverified(Allocation held) {
+        return held.getExpiresAt() != 0 && held.getLastRenewed() * 1_000 < lossMillis;
     }
 
     /** Returns whether any address is on hold, quarantined or declined. */

@@ -18,6 +18,7 @@ import java.util.Set;
  * @param grantedAt when the server granted or last renewed the lease, in Unix seconds; 0 if the file does not say
  * @param guessedFields the fields whose column has only a secondary name, such as {@code type}, and may mean something else
  * @param addressColumn the column of {@code ip} if the table has several address columns; otherwise empty
+ * @param isOpenSession whether an accounting table shows the address in use
  */
 public record SourceRow(
         RowPosition position,
@@ -25,9 +26,10 @@ public record SourceRow(
         Map<String, String> cells,
         long grantedAt,
         Set<String> guessedFields,
-        String addressColumn) {
+        String addressColumn,
+        boolean isOpenSession) {
     public SourceRow(RowPosition position, RowKind kind, Map<String, String> cells, long grantedAt) {
-        this(position, kind, cells, grantedAt, Set.of(), "");
+        this(position, kind, cells, grantedAt, Set.of(), "", false);
     }
 
     public SourceRow(RowPosition position, RowKind kind, Map<String, String> cells) {

@@ -169,7 +169,7 @@ public final class ColumnBinding {
                     cells.remove("prefix_length");
                 }
                 String column = addressColumns.size() > 1 ? address.column() : "";
-                dialect.accept(new SourceRow(row.position(), kind, cells, 0, guessedFields, column), sink);
+                dialect.accept(new SourceRow(row.position(), kind, cells, 0, guessedFields, column, false), sink);
             }
         }
         for (int index : ignoredIndexes) {
@@ -210,7 +210,7 @@ public final class ColumnBinding {
             }
             cells.put(entry.getKey(), value);
         }
-        return new SourceRow(position, kind, cells, 0, guessedFields, "");
+        return new SourceRow(position, kind, cells, 0, guessedFields, "", false);
     }
 
     private static InvalidFileException ambiguous(RowPosition position, String field, String first, String second) {

@@ -48,7 +48,9 @@ final class RowParser {
                 .setIaid(iaid(row))
                 .setGatewayId(gateway)
                 .setCircuitId(circuit);
-        return new ImportRow(row.position(), allocation, unit, end.ttlSeconds());
+        ImportRow parsed = new ImportRow(row.position(), allocation, unit, end.ttlSeconds());
+        parsed.setReclaims(row.isOpenSession());
+        return parsed;
     }
 
     /**

@@ -19,7 +19,7 @@ public final class RadiusLease {
     public static final String INTERIM_INTERVAL = "Acct-Interim-Interval";
 
     /** The lease time in pools that define none. */
-    private static final long DEFAULT_LEASE_SECONDS = 86_400;
+    public static final long DEFAULT_LEASE_SECONDS = 86_400;
 
     private static final Pattern SECONDS = Pattern.compile("[0-9]{1,10}");
 

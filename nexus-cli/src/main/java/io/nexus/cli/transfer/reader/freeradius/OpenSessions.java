@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +36,7 @@ final class OpenSessions {
             for (int i = 0; i < fields.size(); i++) {
                 cells.put(fields.get(i), parts[i]);
             }
-            return new SourceRow(RowPosition.ofLine(line), RowKind.ALLOCATION, cells);
+            return new SourceRow(RowPosition.ofLine(line), RowKind.ALLOCATION, cells, 0, Set.of(), "", true);
         }
 
         boolean isBefore(Session other) {
