@@ -71,7 +71,8 @@ class ReleasedDataTest {
         try (EmbeddedNode node = EmbeddedNode.single(work.resolve("data"))) {
             node.caller()
                     .requireCommand("nexus restore --conflicts", work.resolve("conflicts.csv"), release.backup(backup));
-            node.caller().require("nexus pool resume --all --complete --accept-risk");
+            assertThat(node.caller().require("nexus pool resume --all --complete --accept-risk"))
+                    .startsWith("resumed ");
             List<String> differences = new ArrayList<>(Answers.differences(node.caller(), release.answers(backup)));
             // A new cluster has level 3. There, login B6 does not get the address of a Stop that did not name it.
             if (differences.removeIf(difference -> difference.contains("\"B6\""))) {

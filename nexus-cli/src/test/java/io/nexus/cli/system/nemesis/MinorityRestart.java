@@ -88,6 +88,18 @@ final class MinorityRestart {
         scene.load().recoveryBegins();
         survivor.operator()
                 .succeed("segment", "recover", "--execute", "--accept-data-loss", "-s", survivor.grpcAddress());
+        // The pool of the RADIUS proxy would otherwise refuse logins for the rest of the run.
+        survivor.operator()
+                .succeed(
+                        "pool",
+                        "resume",
+                        "--all",
+                        "--complete",
+                        "--accept-risk",
+                        "--timeout",
+                        "30",
+                        "-s",
+                        survivor.grpcAddress());
         scene.say("  " + survivor.name() + " has recovered the segments");
         checkStillServed(alone);
         others.forEach(scene.lab()::letGo);
