@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Collects a batch's changes to the {@linkplain CollisionRow collision rows}. An instance lives for one batch. */
 final class CollisionUpdates {
@@ -19,22 +20,25 @@ final class CollisionUpdates {
         this.stored = stored;
     }
 
-    void add(int instance, CollisionRow row) {
-        byte[] key = row.key(instance);
+    void add(PoolState pool, CollisionRow row) {
+        byte[] key = row.key(pool.instance());
         byte[] before = stored.get(key);
-        if (before == null) {
-            updates.putIfAbsent(key, new RowUpdate(key, null, row.encode()));
+        if (before == null && updates.putIfAbsent(key, new RowUpdate(key, null, row.encode())) == null) {
+            pool.countCollision(row.unit(), 1);
         }
     }
 
     /** Leaves the collisions that this batch has found, because the operator cannot have seen them. */
-    Outcome dismiss(DismissCollisions command) {
+    Outcome dismiss(DismissCollisions command, @Nullable PoolState pool) {
         byte[] prefix = command.unit() == DismissCollisions.ALL_UNITS
                 ? CollisionRow.prefix(command.instance())
                 : CollisionRow.prefix(command.instance(), command.unit());
         int earlier = updates.size();
         stored.scan(prefix, prefix, (key, value) -> {
-            updates.computeIfAbsent(key.clone(), copy -> new RowUpdate(copy, value.clone(), null));
+            if (pool != null && !updates.containsKey(key)) {
+                updates.put(key.clone(), new RowUpdate(key.clone(), value.clone(), null));
+                pool.countCollision(CollisionRow.decode(value).unit(), -1);
+            }
             return updates.size() - earlier < DismissCollisions.ROWS_MAX;
         });
         return Outcome.Accepted.counted(updates.size() - earlier);

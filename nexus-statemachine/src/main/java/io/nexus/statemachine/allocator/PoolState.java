@@ -12,7 +12,9 @@ import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.CountersRow;
 import io.nexus.statemachine.rows.FormerRow;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -47,6 +49,7 @@ final class PoolState {
     private final WidePrefixIndex widePrefixes = new WidePrefixIndex(holds::stopSkipping);
     private final BlockTable blocks = new BlockTable();
     private final LostWrites lostWrites = new LostWrites();
+    private final Map<Long, Integer> collisions = new HashMap<>(); // rows by unit; never iterated
     private long allocated;
     private boolean sealed;
     private int floor;
@@ -148,6 +151,14 @@ final class PoolState {
 
     LostWrites lostWrites() {
         return lostWrites;
+    }
+
+    boolean hasCollision(long unit) {
+        return !collisions.isEmpty() && collisions.containsKey(unit);
+    }
+
+    void countCollision(long unit, int change) {
+        collisions.merge(unit, change, (count, more) -> count + more == 0 ? null : count + more);
     }
 
     BlockTable blocks() {

@@ -231,7 +231,7 @@ final class RecoveryHandler {
             count.collided += same ? 0 : 1;
             if (!same && transaction.guard().tracksEvidence()) {
                 collisions.add(
-                        pool.instance(),
+                        pool,
                         new CollisionRow(
                                 orphan.unit(),
                                 imported.holder().subscriber(),

@@ -254,6 +254,11 @@ final class ReleaseHandler {
         if (!pool.isSealed() && former.freeAtMillis() > transaction.clockMillis()) {
             return false;
         }
+        FormerRow collided = Remains.collided(unitState, former, transaction);
+        if (collided != null) {
+            transaction.setFormer(unitState, former, collided);
+            return true;
+        }
         boolean keepsLruOrder =
                 (pool.terms().policy() == AllocPolicy.LRU || pool.lostWrites().keepsHold(former))
                         && pool.reservations().claimantOf(unitState.unit()) == null

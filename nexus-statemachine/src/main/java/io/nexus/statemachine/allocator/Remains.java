@@ -10,6 +10,8 @@ import io.nexus.statemachine.rows.CutoffsRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.FormerRow.Kind;
 import io.nexus.statemachine.rows.Suspicion;
+import io.nexus.statemachine.rows.UnitRow;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,8 +47,29 @@ public final class Remains {
         FormerRow former = isReserved
                 ? null
                 : released(unitState.pool().terms(), unitState.row(), End.of(transaction, endedAtMillis));
+        FormerRow collided = isDeclined(former) ? null : collided(unitState, unitState.row(), transaction);
+        former = collided == null ? former : collided;
         Suspicion suspicion = transaction.suspects().outlasting(unitState);
         return suspicion == null || isDeclined(former) ? former : suspect(unitState, suspicion, transaction);
+    }
+
+    /** Returns a day of quarantine if the unit has a collision, because the subscriber of the lost allocation may still use it. */
+    static @Nullable FormerRow collided(UnitState unit, UnitRow last, BatchTransaction transaction) {
+        PoolState pool = unit.pool();
+        if (!pool.hasCollision(unit.unit())
+                || pool.isSealed()
+                || pool.reservations().claimantOf(unit.unit()) != null) {
+            return null;
+        }
+        return new FormerRow(
+                Kind.DECLINED,
+                last.holder(),
+                (last.generation() + 1) & ~1,
+                transaction.incarnation(),
+                transaction.seq(),
+                transaction.clockMillis(),
+                0,
+                Math.max(TimeUnit.DAYS.toMillis(1), pool.terms().quarantineSeconds() * MILLIS_PER_SECOND));
     }
 
     /** True for a quarantine that keeps the address from everybody, so that it need not be suspect. */

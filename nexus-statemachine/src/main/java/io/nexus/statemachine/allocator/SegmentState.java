@@ -106,7 +106,8 @@ final class SegmentState {
             case RowKeys.CLOCK -> guard.clockSteps().load(value);
             case RowKeys.RECOVERY -> recovery.load(value);
             case RowKeys.RESTORATION -> recovery.restoreProgress().load(poolOf(key), value);
-            case RowKeys.COLLISION -> CollisionRow.decode(value);
+            case RowKeys.COLLISION ->
+                poolOf(key).countCollision(CollisionRow.decode(value).unit(), 1);
             case RowKeys.BRANCHES -> BranchesRow.decode(value); // only validated; readers use this row
             default -> Invariant.check(false, "a row has unknown kind %d in segment %d", RowKeys.kind(key), segment);
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.nexus.api.local.LocalCluster;
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.DismissCollisions;
 import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.Credential.Limits;
@@ -249,6 +250,25 @@ final class AlertHttpTest {
                 .contains("POOL_COLLISIONS")
                 .doesNotContain("10.0.0.0", "user");
         assertThat(headlines(alertsOf(Role.READER, "other"))).isEmpty();
+    }
+
+    @Test
+    void collision_keepsTheAddressFromAThirdSubscriber_untilItIsDismissed() {
+        collide(FeatureLevel.LEVEL_3);
+        release("user1", "p");
+        http.cluster.router.reload();
+        http.cluster.passSeconds(2 * 86_400);
+        fill("p", 2, 3);
+        assertThat(RadiusLine.holder(http, "10.0.0.0")).isEmpty();
+
+        PoolEntry pool = http.cluster.directory.byId("p");
+        http.cluster
+                .router
+                .submit(pool.segment(), 4, new DismissCollisions(pool.instance(), 0), LocalCluster.deadlineNanos())
+                .join();
+        http.cluster.passSeconds(2 * 86_400);
+        fill("p", 3, 4);
+        assertThat(RadiusLine.holder(http, "10.0.0.0")).isEqualTo("user3");
     }
 
     @Test
