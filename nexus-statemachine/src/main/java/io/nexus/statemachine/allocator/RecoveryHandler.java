@@ -1,5 +1,9 @@
 package io.nexus.statemachine.allocator;
 
+import static io.nexus.statemachine.allocator.session.Loops.all;
+import static io.nexus.statemachine.allocator.session.Loops.any;
+import static io.nexus.statemachine.allocator.session.Loops.filter;
+
 import io.nexus.statemachine.codec.MalformedBytes;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Command.AdoptOrphans;
@@ -9,6 +13,7 @@ import io.nexus.statemachine.command.Outcome.Rejected;
 import io.nexus.statemachine.command.SeatCommand.KeepSeat;
 import io.nexus.statemachine.command.SeatCommand.TakeSeat;
 import io.nexus.statemachine.command.ShrinkPool;
+import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Allocation;
@@ -228,6 +233,9 @@ final class RecoveryHandler {
         if (unitState.isAllocated()) {
             AllocationRow local = unitState.row();
             boolean same = local.holder().equals(imported.holder());
+            if (!same && transaction.guard().tracksEvidence() && isAccountedFor(imported, unitState, transaction)) {
+                return null;
+            }
             count.collided += same ? 0 : 1;
             if (!same && transaction.guard().tracksEvidence()) {
                 collisions.add(
@@ -271,6 +279,28 @@ final class RecoveryHandler {
         count.quarantined++;
         transaction.end(allocated, quarantine(allocated.row(), before, transaction), EndReason.SUPERSEDED);
         return otherAllocation;
+    }
+
+    /**
+     * True if the orphan is no second user of the lease's address: its holder has released it, or the lease has its sessions.
+     * The lines of a shared user name get other identities if they report in another order than they logged in.
+     */
+    private static boolean isAccountedFor(AllocationRow orphan, UnitState lease, BatchTransaction transaction) {
+        List<AccountingSession> lost = filter(orphan.usage().sessions(), AccountingSession::isUser);
+        List<AccountingSession> known = filter(lease.row().usage().sessions(), AccountingSession::isUser);
+        boolean isLearned = !lost.isEmpty()
+                && orphan.holder().subscriber().equals(lease.row().holder().subscriber())
+                && all(
+                        lost,
+                        session -> !session.id().isEmpty()
+                                && any(
+                                        known,
+                                        other -> other.id().equals(session.id())
+                                                && other.bng().equals(session.bng())));
+        return isLearned
+                || transaction
+                        .history()
+                        .isReleasedSince(lease.pool(), lease.unit(), orphan.holder(), orphan.renewedAtMillis());
     }
 
     private static boolean isQuarantinedLongEnough(FormerRow former, AllocationRow imported) {

@@ -46,7 +46,7 @@ final class RecoveryReport {
         QUARANTINED,
         /** Another subscriber holds the address, so it was granted to two subscribers. */
         COLLIDED,
-        /** The pool is gone, or the address is excluded, expired or released. */
+        /** The pool is gone, the address is excluded, expired or released, or accounting has restored the session. */
         UNPLACED
     }
 

@@ -7,7 +7,12 @@ import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.Orphan;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.CollisionRow;
+import io.nexus.statemachine.rows.RowKeys;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -69,6 +74,45 @@ class RadiusLearningHttpTest extends RadiusHttpTestBase {
         pass(1, 60, first, second);
 
         assertThat(user(3).up().ip()).isEqualTo("10.1.0.14");
+    }
+
+    /** The lost cluster knew the running session as a further line of its user name. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void returningDisk_findsNoCollisionWithASessionThatIsLearnedOrHasStopped(boolean hasStopped) {
+        pool("rotate");
+        loseWrites(0);
+        RadiusLine line = unknown(1, "10.1.0.5");
+        pass(1, 60, line);
+        PoolEntry pool = http.cluster.directory.byId("p");
+        AllocationRow row = AllocationRow.decode(
+                http.cluster.store.segment(pool.segment()).get(RowKeys.allocation(pool.instance(), 5)));
+        AllocationRow lost = new AllocationRow(
+                        row.type(),
+                        row.generation(),
+                        1,
+                        1,
+                        1,
+                        hasStopped ? row.holder() : new Identity("user1", new byte[0], 7),
+                        row.mac(),
+                        row.allocatedAtMillis(),
+                        row.renewedAtMillis(),
+                        row.expiresAtMillis())
+                .withUsage(row.usage(), 1, 1);
+        if (hasStopped) {
+            http.cluster.passSeconds(5);
+            line.report("Stop");
+            pass(1, 60, unknown(2, "10.1.0.5"));
+        }
+
+        submit(instance -> new Command.AdoptOrphans(0, List.of(new Orphan(instance, 5, lost.encode())), false));
+
+        assertThat(RadiusLine.holder(http, "10.1.0.5")).isEqualTo(hasStopped ? "user2" : "user1");
+        assertThat(http.cluster
+                        .store
+                        .segment(pool.segment())
+                        .get(new CollisionRow(5, "user1", "", 0).key(pool.instance())))
+                .isNull();
     }
 
     @ParameterizedTest
