@@ -97,6 +97,9 @@ public final class ProtoMapper {
                 .setState(source.stage().isOffer() ? "OFFERED" : "ACTIVE");
         if (view.suspectUntilMillis() != 0) {
             allocation.setState("SUSPECT").setExpiresAt(seconds(view.suspectUntilMillis()));
+            if (allocation.getAllocType() == AllocType.ALLOC_TYPE_PERMANENT) {
+                allocation.setAllocType(AllocType.ALLOC_TYPE_SESSION); // it ends with the suspicion
+            }
         }
         PoolEntry pool = view.pool();
         if (pool != null) {

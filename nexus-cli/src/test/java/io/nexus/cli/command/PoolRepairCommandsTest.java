@@ -132,6 +132,21 @@ class PoolRepairCommandsTest {
         nexus.ok("pool delete flats");
     }
 
+    @Test
+    void exportOfALearningPool_warns_andHasAReleasedPermanentAllocationAsALease() {
+        Path file = dir.resolve("mills.jsonl");
+        nexus.ok("pool create mills --cidr 10.4.0.0/24");
+        nexus.ok("allocate cid --pool mills");
+        nexus.ok("pool learn mills --wait 1h");
+        nexus.ok("release cid --pool mills");
+
+        await().untilAsserted(() -> {
+            assertThat(nexus.ok("export --pool mills --to", file)).contains("Pool mills is still learning");
+            assertThat(file).content().contains("SUSPECT").doesNotContainIgnoringCase("permanent");
+        });
+        nexus.ok("pool resume mills --complete --accept-risk");
+    }
+
     /** Reports a session a minute late, so that an Accounting-On is clearly newer. */
     private static void startSession(String bng, String address) {
         String attributes =

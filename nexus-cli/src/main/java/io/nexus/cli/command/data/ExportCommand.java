@@ -163,12 +163,17 @@ public final class ExportCommand implements Callable<Integer> {
                         selected.size() + (includes(ExportWriter.Kind.ALLOCATION) ? allocated : 0));
                 AtomicFile.write(to, out -> write(source, selected, out, bar));
             }
+            selected.stream()
+                    .filter(pool -> pool.getState().equals("LEARNING"))
+                    .forEach(pool -> cluster.err()
+                            .println("Pool " + pool.getSpec().getId()
+                                    + " is still learning, so the export may lack addresses that are in use."));
             if (source.suspectAddresses > 0) {
                 cluster.err()
                         .println(Plurals.count(source.suspectAddresses, "suspect address", "suspect addresses")
                                 + ", which a session may still use: written as leases that end with the suspicion.");
-                cluster.err().flush();
             }
+            cluster.err().flush();
         }
         return 0;
     }
