@@ -159,9 +159,9 @@ final class ShrinkHandler {
         }
     }
 
-    /** Lets the former rows of removed units expire. A pool with policy LRU would otherwise keep them forever. */
+    /** Lets the former rows of removed units expire. A pool with policy LRU or with lost writes would otherwise keep them. */
     private void expireRemovedHolds(PoolState pool) {
-        if (pool.terms().policy() == AllocPolicy.LRU) {
+        if (pool.terms().policy() == AllocPolicy.LRU || pool.lostWrites().isAvoiding()) {
             RoaringBitmap removed = new RoaringBitmap();
             pool.holds().units().forEach((int bit) -> {
                 if (pool.plan().isGivenUp(bit & RowKeys.UNIT_MAX)) {
