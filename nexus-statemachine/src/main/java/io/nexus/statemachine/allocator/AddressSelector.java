@@ -80,7 +80,13 @@ final class AddressSelector {
      */
     @SuppressWarnings("ArrayRecordComponent")
     record Request(
-            Identity holder, byte[] mac, @Nullable UnitState current, long requestedUnit, long seed, String gateway) {}
+            Identity holder,
+            byte[] mac,
+            @Nullable UnitState current,
+            long requestedUnit,
+            long seed,
+            String gateway,
+            boolean isOffer) {}
 
     Selection select(PoolState pool, Request request) {
         Selection selection = selectByRules(pool, request);
@@ -88,9 +94,10 @@ final class AddressSelector {
             return selection;
         }
         // The LoginHandler has checked the lease that a login finds.
+        // An offer names only a wish, as a DHCPDISCOVER does.
         boolean isInUse = transaction.suspectSelector().isForLogin()
                 ? selected.prospect == Prospect.HELD_ALREADY
-                : request.requestedUnit != UnitBitmap.NONE;
+                : request.requestedUnit != UnitBitmap.NONE && !request.isOffer;
         return isInUse
                         || !pool.lostWrites()
                                 .isUnverified(

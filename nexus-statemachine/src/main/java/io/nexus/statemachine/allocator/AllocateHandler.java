@@ -210,7 +210,8 @@ final class AllocateHandler {
                 unitState,
                 requestedUnit(request, pool),
                 seed,
-                request.attachment.gateway());
+                request.attachment.gateway(),
+                request.isOffer);
     }
 
     /** Returns the unit of the requested address, or {@link UnitBitmap#NONE} if the request names none. */

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>A command without a renewal time comes from an accounting table, whose row may be stale. Its lease stays unverified, so a
- * report can still replace it.
+ * report or a BNG's reclaim can still replace it.
  */
 record ReclaimHandler(
         BatchTransaction transaction,
@@ -95,11 +95,15 @@ record ReclaimHandler(
 
     private static boolean isOutdated(UnitState lease, Reclaim command) {
         AllocationRow row = lease.row();
+        boolean isFromAccountingTable =
+                row.renewedAtMillis() == lease.pool().lostWrites().endedMillis() - 1;
         return lease.pool().lostWrites().isUnverified(row)
                 && row.usage().foreignUseUntilMillis() == 0
                 && (command.renewedAtSeconds() == 0
                         ? row.type() != AllocType.PERMANENT && ImportedLeases.isOpenToRadius(row)
-                        : TimeUnit.MILLISECONDS.toSeconds(row.renewedAtMillis()) <= command.renewedAtSeconds());
+                        : isFromAccountingTable
+                                || TimeUnit.MILLISECONDS.toSeconds(row.renewedAtMillis())
+                                        <= command.renewedAtSeconds());
     }
 
     private Outcome renew(Reclaim command, UnitState lease, boolean mayBeLost) {

@@ -6,6 +6,7 @@ import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.Reclaim;
 import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Reason;
@@ -95,6 +96,22 @@ final class ReclaimTest {
         segment.accepted(id, row);
         segment.accepted(TestSegment.release(1, "bob"));
         segment.rejected(id, row, Reason.NO_SUCH_ALLOCATION);
+    }
+
+    @Test
+    void staleAccountingRow_yieldsToTheReclaimOfABng() {
+        segment.accepted(new Reclaim(inUse("bob", 2, 600), 0, 0));
+
+        assertThat(segment.allocation(lost("ann", 2, 600)).holder()).isEqualTo(Identity.of("ann"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ann,10.0.0.2", "bob,10.0.0.4"})
+    void offerOfANamedAddress_waitsForTheReclaims(String subscriber, String address) {
+        segment.rejected(
+                new Command.Offer(
+                        1, Identity.of(subscriber), new byte[0], TestSegment.address(address), 60, Attachment.NONE),
+                Reason.SEGMENT_RECOVERING);
     }
 
     private Reclaim lost(String subscriber, int host, long ttlSeconds) {
