@@ -105,9 +105,25 @@ public final class ClockGuard {
     void record(String nodeId, long wallMillis, long sentNanos, long receivedNanos) {
         long roundTrip = receivedNanos - sentNanos;
         if (wallMillis > 0 && (roundTrip <= MAX_ROUND_TRIP_NANOS || !readings.containsKey(nodeId))) {
-            readings.put(nodeId, new Reading(wallMillis, sentNanos + roundTrip / 2));
+            readings.put(nodeId, estimate(wallMillis, sentNanos, receivedNanos));
             logStateChange();
         }
+    }
+
+    /**
+     * Dates a reading at the middle of its round trip. A slow reply instead agrees with the local clock if that clock showed
+     * the same time during the round trip. A pause of 12 s would otherwise look like an offset of 6 s.
+     */
+    private Reading estimate(long wallMillis, long sentNanos, long receivedNanos) {
+        long roundTrip = receivedNanos - sentNanos;
+        if (roundTrip > MAX_ROUND_TRIP_NANOS) {
+            Reading local = new Reading(wall.millis(), nanos.getAsLong());
+            long slack = settings.warn.toMillis();
+            if (local.at(sentNanos) - slack <= wallMillis && wallMillis <= local.at(receivedNanos) + slack) {
+                return local;
+            }
+        }
+        return new Reading(wallMillis, sentNanos + roundTrip / 2);
     }
 
     /** The cluster's wall time in milliseconds since the epoch; empty until the clocks have been compared. */

@@ -119,6 +119,17 @@ final class ClockGuardTest {
     }
 
     @Test
+    void pauseDuringTheFirstHeartbeat_isNoOffset() {
+        guard.setPeers(List.of("b"));
+        pass(12_000);
+
+        guard.record("b", START, TimeUnit.MILLISECONDS.toNanos(START), TimeUnit.MILLISECONDS.toNanos(now));
+
+        assertThat(guard.millis()).hasValue(now);
+        assertThat(guard.warning()).isEmpty();
+    }
+
+    @Test
     void nodeThatLeft_doesNotCount() {
         guard.setPeers(List.of("b"));
         hear("b", -HOUR);
