@@ -81,7 +81,7 @@ public final class BackupSeries {
         }
     }
 
-    /** Spares the new backup whatever the clock said, and the base of any incremental backup. */
+    /** Spares the base of any incremental backup. A backup dated after the new one shows a wrong clock, so it stays and does not count. */
     private void retireOldest(Path added, String cluster) throws IOException {
         Set<Path> bases = new HashSet<>();
         List<Path> older = new ArrayList<>();
@@ -90,7 +90,7 @@ public final class BackupSeries {
                 String base = manifest.base();
                 if (base != null) {
                     bases.add(directory.resolve(base));
-                } else if (isNamed(backup, NAME) && manifest.cluster().equals(cluster) && !backup.equals(added)) {
+                } else if (isNamed(backup, NAME) && manifest.cluster().equals(cluster) && backup.compareTo(added) < 0) {
                     older.add(backup);
                 }
             });

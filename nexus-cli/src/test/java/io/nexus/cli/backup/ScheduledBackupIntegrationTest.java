@@ -38,6 +38,7 @@ final class ScheduledBackupIntegrationTest {
                     Files.readString(manifest).replace(Manifest.read(foreign).cluster(), "another"));
             Path base = backUp(series, "--keep 2");
             Path incremental = backUp(series.resolve("manual"), "--since " + base);
+            Path future = backUp(series.resolve("nexus-99990101T000000.000Z"), "--any-age");
             Path oldest = backUp(series, "--keep 2");
             Path older = backUp(series, "--keep 2");
             Path newest = backUp(series, "--keep 2 --alert-after 1s");
@@ -56,7 +57,7 @@ final class ScheduledBackupIntegrationTest {
                     .hasMessage("disk full");
             assertThat(Directories.list(series))
                     .filteredOn(Files::isDirectory)
-                    .containsExactlyInAnyOrder(foreign, base, incremental, older, newest);
+                    .containsExactlyInAnyOrder(foreign, base, incremental, future, older, newest);
         }
         try (EmbeddedNode node = new EmbeddedNode(dir.resolve("data"))) {
             server = node.grpc();
