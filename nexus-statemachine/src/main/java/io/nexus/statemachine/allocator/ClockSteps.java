@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
  * <p>For example, the log is a day behind and a lease has ten minutes left. The operator confirms the wall time, and the
  * next entry is a day later. The lease still has ten minutes left.
  *
- * <p>An instance lives as long as the engine and is single-threaded.
+ * <p>An instance lives as long as the engine and is single-threaded, except for {@link #leadMillis}.
  */
 final class ClockSteps {
     /** The correction of an offset up to this may leave no longer a gap than an idle segment has. */
     private static final long SMALL_OFFSET_MILLIS = ExpiryGuard.IDLE_MILLIS_MAX + 10_000;
 
     private byte @Nullable [] stored;
-    private ClockRow row = ClockRow.NONE;
+    private volatile ClockRow row = ClockRow.NONE;
     private boolean isChanged;
 
     void load(byte @Nullable [] value) {
@@ -33,6 +33,10 @@ final class ClockSteps {
 
     long offsetMillis() {
         return row.offsetMillis();
+    }
+
+    long leadMillis() {
+        return row.leadMillis();
     }
 
     /** Starts a batch. */

@@ -13,6 +13,7 @@ import io.nexus.statemachine.model.Heartbeat;
 import io.nexus.statemachine.model.Invariant;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.BngRow;
+import io.nexus.statemachine.rows.ClockRow;
 import io.nexus.statemachine.rows.ExpiryGuardRow;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.rows.UnitRow;
@@ -108,6 +109,25 @@ final class ExpiryGuard {
             row = current.withOutage(current.outageBeganMillis(), current.outageEndedMillis(), 0);
             expiry.resumeAll();
         }
+    }
+
+    /**
+     * Returns how far the leader's time may be ahead of the real time. A start with a fast clock looks like an outage, so the
+     * latest outage counts for seven days. An outage of over seven days does not, because an operator has confirmed it.
+     * Any thread may call this method.
+     */
+    long possibleLeadMillis(long appliedMillis, long leaderMillis) {
+        ExpiryGuardRow current = row;
+        if (current == null || !tracksEvidence()) {
+            return 0;
+        }
+        long outage = 0;
+        if (leaderMillis - appliedMillis > IDLE_MILLIS_MAX) {
+            outage = leaderMillis - appliedMillis; // no entry has ended it yet
+        } else if (leaderMillis - current.outageEndedMillis() < ClockRow.PLAUSIBLE_MILLIS_MAX) {
+            outage = current.outageEndedMillis() - current.outageBeganMillis();
+        }
+        return Math.max(clockSteps.leadMillis(), outage > ClockRow.PLAUSIBLE_MILLIS_MAX ? 0 : outage);
     }
 
     private boolean hasLease(int instance, RoaringBitmap units) {

@@ -40,7 +40,7 @@ public final class SegmentEngine implements Engine {
     private final int releasedPerBatch;
 
     private volatile @Nullable Rows rows;
-    private long clockMillis;
+    private volatile long clockMillis;
     private RuleListener listener = RuleListener.NONE;
 
     /**
@@ -113,8 +113,9 @@ public final class SegmentEngine implements Engine {
     public Applied apply(Batch batch, int incarnation, long seq) {
         Rows stored = Invariant.present(rows, "segment %d is not loaded", segment);
         long previousMillis = clockMillis;
-        clockMillis = Math.max(clockMillis, batch.stampMillis());
-        state.guard.advance(previousMillis, clockMillis);
+        long nextMillis = Math.max(previousMillis, batch.stampMillis());
+        state.guard.advance(previousMillis, nextMillis);
+        clockMillis = nextMillis; // after the guard, so that due() sees an outage in one of the two
         try (BatchTransaction transaction = new BatchTransaction(
                 stored, state.expiry, state.guard, state.crowds, clockMillis, incarnation, seq, listener)) {
             BatchDispatcher dispatcher = new BatchDispatcher(state, stored, transaction, releasedPerBatch, listener);
@@ -155,7 +156,7 @@ public final class SegmentEngine implements Engine {
                 || (guarded != null && guarded.graceEndsMillis() != 0 && guarded.graceEndsMillis() <= nowMillis)) {
             due.add(new Command.Tick()); // any entry begins the pause, and ends the grace period
         }
-        due.addAll(state.sweeper.due(rows, nowMillis));
+        due.addAll(state.sweeper.due(rows, nowMillis - state.guard.possibleLeadMillis(clockMillis, nowMillis)));
         state.poolsWithCutoffs.forEach(instance -> due.add(new Command.FinishRelease(instance)));
         return due;
     }

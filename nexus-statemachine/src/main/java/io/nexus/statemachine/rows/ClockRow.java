@@ -35,6 +35,11 @@ public record ClockRow(long offsetMillis, List<Step> steps) {
         steps = List.copyOf(steps.subList(Math.max(0, steps.size() - STEPS_MAX), steps.size()));
     }
 
+    /** Returns how far the log is ahead of the wall time, but at most seven days, so an unset clock cannot keep history for ever. */
+    public long leadMillis() {
+        return Math.min(PLAUSIBLE_MILLIS_MAX, Math.max(0, -offsetMillis));
+    }
+
     public ClockRow withStep(long fromMillis, long millis) {
         List<Step> more = new ArrayList<>(steps);
         more.add(new Step(fromMillis, millis));

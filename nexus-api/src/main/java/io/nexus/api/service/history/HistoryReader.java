@@ -9,6 +9,7 @@ import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Restoration;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.ClockRow;
 import io.nexus.statemachine.rows.CutoffsRow;
 import io.nexus.statemachine.rows.Doubt;
 import io.nexus.statemachine.rows.FormerRow;
@@ -92,8 +93,9 @@ public final class HistoryReader {
             segments.add(pool.segment());
             long retentionStartMillis = retentionStartMillis(pool);
             knownFromMillis = Math.max(knownFromMillis, Math.max(retentionStartMillis, prunedBeforeMillis(pool)));
+            long shownFromMillis = Math.max(0, retentionStartMillis - logLeadMillis(pool));
             UnitRange range =
-                    new UnitRange(pool, unit.getAsLong(), Math.max(fromMillis, retentionStartMillis - 1), toMillis);
+                    new UnitRange(pool, unit.getAsLong(), Math.max(fromMillis, shownFromMillis - 1), toMillis);
             try (StoreSnapshot rows = store.segment(pool.segment()).snapshot()) {
                 if (rows != null) {
                     range.collectEntries(rows, found);
@@ -122,6 +124,12 @@ public final class HistoryReader {
         Position position = store.segment(pool.segment()).position();
         long retentionMillis = TimeUnit.SECONDS.toMillis(pool.spec().terms().historySeconds());
         return position == null ? 0 : Math.max(0, position.clockMillis() - retentionMillis);
+    }
+
+    /** A log that is ahead of the wall time must not hide entries that are really within the retention. */
+    private long logLeadMillis(PoolEntry pool) {
+        return ClockRow.decode(store.segment(pool.segment()).get(RowKeys.clock()))
+                .leadMillis();
     }
 
     /** Returns the time before which history may have been pruned, possibly under an earlier and shorter retention. */

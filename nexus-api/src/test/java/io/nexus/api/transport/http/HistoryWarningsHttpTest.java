@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.nexus.api.local.LocalCluster;
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.RowKeys;
@@ -168,6 +169,25 @@ class HistoryWarningsHttpTest extends RadiusHttpTestBase {
 
         advanceTo(1_000_100);
         assertThat(storedNotes()).isZero();
+    }
+
+    @Test
+    void startWithAFastClock_deletesNoHistory() {
+        ann.up();
+        advanceTo(20);
+        ann.report("Stop", AGE, "20");
+        for (long second = 980_000; second <= 990_000; second += 50) { // outlasts the grace period of this gap
+            advanceTo(second);
+            submit(new Command.Tick());
+        }
+
+        advanceTo(1_200_000);
+        submit(new Command.Tick());
+        advanceTo(1_200_010);
+        submit(new ExpiryCommand.SetClockOffset(-210_000_000, 0));
+        advanceTo(1_200_020);
+
+        assertThat(summary(path(10))).contains("ann");
     }
 
     @Test
