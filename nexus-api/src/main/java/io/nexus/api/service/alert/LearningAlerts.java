@@ -19,9 +19,8 @@ final class LearningAlerts {
                         .alert(Severity.CRITICAL, id, "Pool " + id + " is learning which addresses are in use")
                         .setAdvice(
                                 status.getSummary()
-                                        + " The pool resumes by itself. If you resume it sooner, it may give out an address that is in use.")
+                                        + " The pool resumes by itself. After `nexus pool resume`, it may give out an address that is in use.")
                         .addCommands(Remedy.nexus("pool show").operand(id).text())
-                        .addCommands(Remedy.nexus("pool resume").operand(id).text())
                         .build()));
         return alerts;
     }
