@@ -173,7 +173,7 @@ final class BatchDispatcher {
         } else if (command instanceof SessionCommand session) {
             return dispatchSession(commandId, session);
         } else if (command instanceof DismissCollisions dismiss) {
-            return collisions.dismiss(dismiss, pools.get(dismiss.instance()));
+            return collisions.dismiss(dismiss, pools.get(dismiss.instance()), transaction.notes());
         } else if (command instanceof BlockCommand block) {
             return new BlockHandler(transaction).apply(block, pools.get(block.instance()));
         } else if (command instanceof ExpiryCommand.DoubtRestart doubt) {

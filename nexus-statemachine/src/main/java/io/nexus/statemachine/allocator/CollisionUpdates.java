@@ -29,7 +29,7 @@ final class CollisionUpdates {
     }
 
     /** Leaves the collisions that this batch has found, because the operator cannot have seen them. */
-    Outcome dismiss(DismissCollisions command, @Nullable PoolState pool) {
+    Outcome dismiss(DismissCollisions command, @Nullable PoolState pool, HistoryNotes notes) {
         byte[] prefix = command.unit() == DismissCollisions.ALL_UNITS
                 ? CollisionRow.prefix(command.instance())
                 : CollisionRow.prefix(command.instance(), command.unit());
@@ -37,7 +37,9 @@ final class CollisionUpdates {
         stored.scan(prefix, prefix, (key, value) -> {
             if (pool != null && !updates.containsKey(key)) {
                 updates.put(key.clone(), new RowUpdate(key.clone(), value.clone(), null));
-                pool.countCollision(CollisionRow.decode(value).unit(), -1);
+                CollisionRow row = CollisionRow.decode(value);
+                pool.countCollision(row.unit(), -1);
+                notes.suspectSince(pool, row.unit(), row.foundAtMillis());
             }
             return updates.size() - earlier < DismissCollisions.ROWS_MAX;
         });

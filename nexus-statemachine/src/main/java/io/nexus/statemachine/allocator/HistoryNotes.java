@@ -65,12 +65,17 @@ final class HistoryNotes {
 
     /** Records the time for which an address was suspect, when the row that shows it goes away. */
     void suspicionEnded(PoolState pool, long unit, FormerRow suspect) {
-        long end = Math.min(nowMillis, suspect.freeAtMillis());
-        if (suspect.endedAtMillis() < end) {
-            add(
-                    pool,
-                    unit,
-                    new HistoryNoteRow(List.of(new Doubt(Doubt.Kind.SUSPECT, suspect.endedAtMillis(), end)), null));
+        addSuspect(pool, unit, suspect.endedAtMillis(), Math.min(nowMillis, suspect.freeAtMillis()));
+    }
+
+    /** Records that a subscriber without the lease may have used the address until now. */
+    void suspectSince(PoolState pool, long unit, long fromMillis) {
+        addSuspect(pool, unit, fromMillis, nowMillis);
+    }
+
+    private void addSuspect(PoolState pool, long unit, long from, long end) {
+        if (from < end) {
+            add(pool, unit, new HistoryNoteRow(List.of(new Doubt(Doubt.Kind.SUSPECT, from, end)), null));
         }
     }
 

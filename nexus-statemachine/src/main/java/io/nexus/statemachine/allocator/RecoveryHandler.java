@@ -238,6 +238,7 @@ final class RecoveryHandler {
             }
             count.collided += same ? 0 : 1;
             if (!same && transaction.guard().tracksEvidence()) {
+                transaction.notes().suspectSince(pool, orphan.unit(), imported.attachedAtMillis());
                 collisions.add(
                         pool,
                         new CollisionRow(

@@ -10,6 +10,7 @@ import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Restoration;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.ClockRow;
+import io.nexus.statemachine.rows.CollisionRow;
 import io.nexus.statemachine.rows.CutoffsRow;
 import io.nexus.statemachine.rows.Doubt;
 import io.nexus.statemachine.rows.FormerRow;
@@ -184,7 +185,7 @@ public final class HistoryReader {
                             doubt -> warnings.add(new HistoryWarning(pool.spec().id(), doubt)));
         }
 
-        /** Returns the doubts about the whole pool, and the one about an address that is still suspect. */
+        /** Returns the doubts about the whole pool, and those about an address that is still suspect or in a collision. */
         private List<Doubt> currentDoubts(StoreSnapshot rows) {
             List<Doubt> doubts = new ArrayList<>(HistoryNoteRow.doubtsIn(rows.get(RowKeys.poolNote(pool.instance()))));
             byte[] restoration = rows.get(RowKeys.restoration(pool.instance()));
@@ -203,6 +204,12 @@ public final class HistoryReader {
                 long end = former.freeAtMillis() > rows.position().clockMillis() ? Doubt.OPEN : former.freeAtMillis();
                 doubts.add(new Doubt(Doubt.Kind.SUSPECT, former.endedAtMillis(), end));
             }
+            byte[] collisions = CollisionRow.prefix(pool.instance(), unit);
+            rows.scan(collisions, collisions, (key, value) -> {
+                doubts.add(
+                        new Doubt(Doubt.Kind.SUSPECT, CollisionRow.decode(value).foundAtMillis(), Doubt.OPEN));
+                return true;
+            });
             return doubts;
         }
 

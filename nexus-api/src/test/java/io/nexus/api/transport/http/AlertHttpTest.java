@@ -260,6 +260,8 @@ final class AlertHttpTest {
         http.cluster.passSeconds(2 * 86_400);
         fill("p", 2, 3);
         assertThat(RadiusLine.holder(http, "10.0.0.0")).isEmpty();
+        assertThat(http.get("/api/v1/history/10.0.0.0").json().path("warnings").toString())
+                .contains("SUSPECT", "until now");
 
         PoolEntry pool = http.cluster.directory.byId("p");
         http.cluster
@@ -269,6 +271,9 @@ final class AlertHttpTest {
         http.cluster.passSeconds(2 * 86_400);
         fill("p", 3, 4);
         assertThat(RadiusLine.holder(http, "10.0.0.0")).isEqualTo("user3");
+        assertThat(http.get("/api/v1/history/10.0.0.0").json().path("warnings").toString())
+                .contains("SUSPECT")
+                .doesNotContain("until now");
     }
 
     @Test
