@@ -22,7 +22,7 @@ class Level2LoginRules extends LoginRules {
     Level2LoginRules(LoginAttempt login, Attachment attachment) {
         this(new LineMatcher(login, attachment) {
             @Override
-            protected boolean isIdReusedOnOtherPort(AccessLine line, List<AccountingSession> users) {
+            protected boolean mayBeIdOfOtherLine(AccessLine line, List<AccountingSession> users) {
                 return false;
             }
 

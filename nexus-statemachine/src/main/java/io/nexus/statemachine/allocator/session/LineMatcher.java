@@ -189,17 +189,40 @@ public class LineMatcher {
                     || (isSameCircuit
                             && (line.isSameButForRemoteId(other) || hasReportedSinceAllLogins(session, users)));
             if (isSameRequest && isCurrent && session.isUser() && session.isAt(login.bng())) {
-                return mayBeLine && !isIdReusedOnOtherPort(line, users);
+                return mayBeLine && !mayBeIdOfOtherLine(line, users);
             }
         }
         return false;
+    }
+
+    /** True if the login's session id proves nothing, although the lease lists it. */
+    protected boolean mayBeIdOfOtherLine(AccessLine line, List<AccountingSession> users) {
+        return isIdReusedOnOtherPort(line, users) || isIdOfStrayReport(line, users);
+    }
+
+    /**
+     * True if the id came without a login and without the address, which another session names. A lease that was learnt from
+     * accounting has no login that would supersede such a report of a look-alike line.
+     */
+    private boolean isIdOfStrayReport(AccessLine line, List<AccountingSession> users) {
+        return !login.sessionId().isEmpty()
+                && !line.hasSameDevice(login.line())
+                && !agree(line.agentCircuit(), login.line().agentCircuit())
+                && any(
+                        users,
+                        other ->
+                                other.timing().namesAddress() && other.related().isEmpty())
+                && !any(
+                        users,
+                        own -> own.id().equals(login.sessionId())
+                                && (own.loginAtMillis() != 0 || own.timing().namesAddress()));
     }
 
     /**
      * True if the login comes from another port, and the line has logged in under another id too. A late duplicate can make
      * an ended session look like the line's latest, although the BNG has given its id to a clone.
      */
-    protected boolean isIdReusedOnOtherPort(AccessLine line, List<AccountingSession> users) {
+    private boolean isIdReusedOnOtherPort(AccessLine line, List<AccountingSession> users) {
         return !login.sessionId().isEmpty()
                 && differ(line.portId(), login.line().portId())
                 && !agree(line.agentCircuit(), login.line().agentCircuit())
