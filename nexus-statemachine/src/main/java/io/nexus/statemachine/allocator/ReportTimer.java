@@ -141,7 +141,12 @@ final class ReportTimer implements SessionTimer {
             isOnTime = measured.kind() == ReportInterval.Kind.ON_TIME;
             record(measured, previous);
             boolean isShort = observedMillis < ReportInterval.MILLIS_MIN;
-            if (isShort && !rules.countsShortGap(row, isOnTime && !before.isMeasured())) {
+            // A log that is ahead runs slowly. New sessions would be asked for ever shorter intervals if its gaps
+            // counted.
+            boolean isLogSlow = guard.clockSteps().offsetMillis() < 0;
+            if (isLogSlow
+                    || (rules.tracksPath() && isReplayed(before, isShort))
+                    || (isShort && !rules.countsShortGap(row, isOnTime && !before.isMeasured()))) {
                 observedMillis = 0;
             }
         } else {
@@ -172,6 +177,19 @@ final class ReportTimer implements SessionTimer {
                         Math.max(spannedBits, before.spannedBits()),
                         null,
                         isMeasured ? SessionTiming.pathId(timing.path()) : SessionTiming.UNMEASURED));
+    }
+
+    /**
+     * True if the report was held up, as in a detail file, so that its arrival shows no interval. A wrong clock of the BNG
+     * looks the same, so without Acct-Delay-Time only an unusually short gap is doubted.
+     */
+    private boolean isReplayed(SessionTiming session, boolean isGapShort) {
+        boolean hasOldTimestamp =
+                nowMillis - timing.latestMillis(nowMillis, session.clockOffsetMillis()) > TRANSIT_MILLIS_MAX;
+        boolean hasOldSessionTime = session.loginAtMillis() != 0
+                && beganAtMillis < sentAtMillis() - SessionTracker.CLOCK_SLACK_MILLIS
+                && beganAtMillis > session.loginAtMillis() + TRANSIT_MILLIS_MAX;
+        return timing.ageMillis() > ROUNDING_MILLIS || (isGapShort && (hasOldTimestamp || hasOldSessionTime));
     }
 
     private void record(ReportInterval measured, AccountingSession previous) {

@@ -21,9 +21,15 @@ final class ShownIntervals {
     private static final int BNGS_PER_POOL_MAX = 4_096;
     private static final long MINUTE_SECONDS = 60;
 
+    /** A shorter gap lies between two copies of one report. */
+    private static final long DUPLICATE_MILLIS_MAX = 900;
+
     private final Map<Integer, Map<Bng, Estimate>> byPool = new ConcurrentHashMap<>();
 
     void add(int instance, Bng bng, long gapMillis) {
+        if (gapMillis < DUPLICATE_MILLIS_MAX) {
+            return;
+        }
         Map<Bng, Estimate> estimates = byPool.computeIfAbsent(instance, pool -> new ConcurrentHashMap<>());
         if (estimates.size() > BNGS_PER_POOL_MAX) {
             estimates.clear(); // the BNGs that still report return within a few gaps

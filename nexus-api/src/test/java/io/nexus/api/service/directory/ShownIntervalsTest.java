@@ -24,6 +24,7 @@ class ShownIntervalsTest {
         "300 290 285 280 280, 300",
         "1200 60 61 60, 60",
         "71,",
+        "0 0 0,",
         "71 500 2000 133,"
     })
     void onlyRegularGaps_showAnInterval(String gaps, Long expected) {
