@@ -31,6 +31,7 @@ import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.rows.UnitRow;
 import io.nexus.statemachine.storage.RowUpdate;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -248,6 +249,10 @@ final class RecoveryHandler {
                                 transaction.clockMillis()));
             }
             if (same && imported.outlasts(local)) {
+                if (isOtherDevice(local, imported, transaction)
+                        && imported.attachment().equals(local.attachment())) {
+                    transaction.history().add(unitState, EndReason.MOVED, transaction.clockMillis());
+                }
                 transaction.replace(unitState, extended(local, imported, transaction));
             }
             return unitState;
@@ -348,12 +353,18 @@ final class RecoveryHandler {
      * attachment applies only from now on, so the history keeps the local attachment until now.
      */
     private static AllocationRow extended(AllocationRow local, AllocationRow imported, BatchTransaction transaction) {
-        boolean isSameAttachment = imported.attachment().equals(local.attachment());
+        boolean isSameAttachment =
+                imported.attachment().equals(local.attachment()) && !isOtherDevice(local, imported, transaction);
         long attachedAt = isSameAttachment
                 ? local.attachedAtMillis()
                 : Math.max(transaction.clockMillis(), local.allocatedAtMillis());
         int generation = Math.max(local.generation(), imported.generation());
         return toLocalRow(imported, generation, local.allocatedAtMillis(), attachedAt, transaction);
+    }
+
+    /** From feature level 3 on, another MAC address counts as another attachment, because lines may share a user name. */
+    private static boolean isOtherDevice(AllocationRow local, AllocationRow imported, BatchTransaction transaction) {
+        return transaction.guard().tracksEvidence() && !Arrays.equals(local.mac(), imported.mac());
     }
 
     private static AllocationRow toLocalRow(

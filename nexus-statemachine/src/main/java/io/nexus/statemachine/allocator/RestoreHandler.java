@@ -23,9 +23,11 @@ import io.nexus.statemachine.model.Restoration;
 import io.nexus.statemachine.model.Restoration.Stage;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.BlockRow;
+import io.nexus.statemachine.rows.ClockRow;
 import io.nexus.statemachine.rows.Doubt;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.HistoryNoteRow;
+import io.nexus.statemachine.rows.HistoryRow;
 import io.nexus.statemachine.rows.ReservationRow;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.rows.UnitRow;
@@ -165,7 +167,7 @@ final class RestoreHandler {
             }
             return switch (RowKeys.kind(row.key())) {
                 case RowKeys.HISTORY, RowKeys.PAST_RESERVATION ->
-                    restoreHistory(pool, unit, Entry.of(row.key(), value), write);
+                    restoreHistory(pool, unit, Entry.of(row.key(), value), exact, write);
                 case RowKeys.HISTORY_NOTE -> restoreNote(pool, unit, HistoryNoteRow.decode(value), write);
                 case RowKeys.RESERVATION -> restoreReservation(pool, unit, ReservationRow.decode(value), write);
                 case RowKeys.BLOCK -> restoreBlock(pool, unit, BlockRow.decode(value), write);
@@ -230,7 +232,7 @@ final class RestoreHandler {
         return isRefused ? new Conflict(Why.RESERVED, existing == null ? "" : existing.toString()) : null;
     }
 
-    private @Nullable Conflict restoreHistory(PoolState pool, long unit, Entry entry, boolean write) {
+    private @Nullable Conflict restoreHistory(PoolState pool, long unit, Entry entry, boolean exact, boolean write) {
         long ended = entry.endedMillis();
         if (transaction.history().isBeyondRetention(pool, ended)) {
             return null; // it is older than the pool's retention period
@@ -239,7 +241,29 @@ final class RestoreHandler {
         boolean fits = entry.beganMillis() >= 0
                 && entry.beganMillis() < ended
                 && ended <= (isAllocation ? currentStateSince(pool, unit) : reservedSince(pool, unit));
-        return fits && transaction.history().addImported(entry, write) ? null : new Conflict(Why.KNOWN_OTHERWISE, "");
+        if (fits && transaction.history().addImported(entry, write)) {
+            return null;
+        }
+        // A pool that was empty knows no other holder, so only a wrong clock makes its entries overlap.
+        boolean isMisdated = exact
+                && isAllocation
+                && entry.beganMillis() >= 0
+                && transaction.guard().tracksEvidence();
+        return isMisdated ? restoreMisdated(pool, unit, entry, write) : new Conflict(Why.KNOWN_OTHERWISE, "");
+    }
+
+    /** Keeps an entry that ends after the restore as a note with a warning. One from the far future leaves only the warning. */
+    private @Nullable Conflict restoreMisdated(PoolState pool, long unit, Entry entry, boolean write) {
+        long now = transaction.clockMillis();
+        boolean isPlausible = entry.endedMillis() - now <= ClockRow.PLAUSIBLE_MILLIS_MAX;
+        long ended = isPlausible ? entry.endedMillis() : now;
+        if (write && entry.beganMillis() < ended) {
+            Doubt doubt = new Doubt(Doubt.Kind.MISDATED, entry.beganMillis(), ended);
+            HistoryNoteRow.Session session =
+                    isPlausible ? new HistoryNoteRow.Session("", HistoryRow.decode(entry.value()), ended) : null;
+            transaction.notes().add(pool, unit, new HistoryNoteRow(List.of(doubt), session));
+        }
+        return isPlausible ? null : new Conflict(Why.KNOWN_OTHERWISE, "");
     }
 
     /** Returns the time since which the unit has had its current holder or none; now, if the unit has no row. */
