@@ -169,12 +169,20 @@ final class LearningHandler {
             listBngs(pool);
         }
         LearningRow row = pool.lostWrites().row();
-        boolean isDue = row.untilMillis() <= now && all(row.bngs(), BngProgress::isDone);
+        boolean isDue = row.untilMillis() <= now && all(row.bngs(), this::isHeardEnough);
         if (pool.isSealed() || (isDue && row.phase() == Phase.AVOIDING)) {
             finish(pool);
         } else if (isDue) {
             resume(pool);
         }
+    }
+
+    /** A BNG with few sessions may send nothing between 1.5 and 2 intervals. A whole interval of reports then has to do. */
+    private boolean isHeardEnough(BngProgress bng) {
+        return bng.isDone()
+                || (bng.lastMillis() - bng.firstMillis() >= bng.intervalMillis()
+                        && now - bng.firstMillis() > 2 * bng.intervalMillis()
+                        && bng.firstMillis() >= outageEndedMillis());
     }
 
     /** True if lost writes may have given the lease's address away. A rebuilt segment takes logins before Begin reaches it. */
@@ -297,7 +305,7 @@ final class LearningHandler {
     /** Returns the longest interval of the BNG's sessions. Unless most are measured, the others count a third of their lease. */
     private long intervalOf(PoolState pool, Bng bng) {
         long measured = 0;
-        long assumed = 0;
+        List<Long> assumed = new ArrayList<>();
         int majority = 0;
         for (long unit : pool.bngs().unitsFrom(bng, 0, SAMPLE)) {
             for (AccountingSession session :
@@ -305,11 +313,13 @@ final class LearningHandler {
                 long longest = (session.expiresAtMillis() - session.seenAtMillis()) / SessionLiveness.REPORTS_PER_LEASE;
                 long interval = session.timing().intervalMillis();
                 measured = Math.max(measured, Math.min(interval, longest));
-                assumed = Math.max(assumed, longest);
+                assumed.add(longest);
                 majority += interval > 0 ? 1 : -1;
             }
         }
-        return Math.max(ReportInterval.STANDARD_MILLIS_MIN, majority > 0 ? measured : assumed);
+        assumed.sort(null); // the median, because an outage stretches the leases of some sessions
+        long unmeasured = majority > 0 || assumed.isEmpty() ? 0 : assumed.get(assumed.size() / 2);
+        return Math.max(ReportInterval.STANDARD_MILLIS_MIN, Math.max(measured, unmeasured));
     }
 
     private void learn(PoolState pool, long untilMillis, List<BngProgress> bngs) {
