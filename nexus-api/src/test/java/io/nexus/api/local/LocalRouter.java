@@ -1,5 +1,6 @@
 package io.nexus.api.local;
 
+import java.util.function.IntToLongFunction;
 import io.nexus.api.error.Problem;
 import io.nexus.api.raft.CommandResult;
 import io.nexus.api.raft.CommandRouter;
@@ -43,7 +44,7 @@ import java.util.function.Predicate;
  */
 public final class LocalRouter implements CommandRouter {
     private final NodeStore store;
-    private final LongSupplier clockMillis;
+    private volatile IntToLongFunction clockMillis;
     private final Executor executor;
     private final Map<Integer, Engine> engines = new TreeMap<>();
     private final Set<Integer> leaderless = ConcurrentHashMap.newKeySet();
@@ -62,7 +63,7 @@ public final class LocalRouter implements CommandRouter {
 
     public LocalRouter(NodeStore store, int segments, LongSupplier clockMillis, Executor executor) {
         this.store = store;
-        this.clockMillis = clockMillis;
+        this.clockMillis = segment -> clockMillis.getAsLong();
         this.executor = executor;
         for (int segment = 0; segment <= segments; segment++) {
             Engine engine = segment == 0 ? new CatalogueEngine() : new SegmentEngine(segment);
@@ -78,6 +79,11 @@ public final class LocalRouter implements CommandRouter {
 
     public void featureLevel(int level) {
         featureLevel = level;
+    }
+
+    /** Gives each segment its own timestamps. */
+    public void timestamps(IntToLongFunction ofSegment) {
+        clockMillis = ofSegment;
     }
 
     /** One command as the engine applied it. */
@@ -178,7 +184,7 @@ public final class LocalRouter implements CommandRouter {
     /** Ends the leases of one segment that are over. */
     public void expire(int segment) {
         Engine engine = engines.get(segment);
-        long now = clockMillis.getAsLong();
+        long now = clockMillis.applyAsLong(segment);
         for (Command command : expiryLimits == null ? engine.due(now, 1_000) : engine.due(now, 1_000, expiryLimits)) {
             decide(segment, 0, command);
         }
@@ -230,7 +236,7 @@ public final class LocalRouter implements CommandRouter {
             SegmentStore rows = store.segment(segment);
             Position before = rows.position();
             Position from = before == null ? Position.start(segment, 1, 1) : before;
-            Batch batch = new Batch(clockMillis.getAsLong(), List.of(new Envelope(commandId, command)));
+            Batch batch = new Batch(clockMillis.applyAsLong(segment), List.of(new Envelope(commandId, command)));
             Applied applied = engine.apply(batch, from.incarnation(), from.seq() + 1);
             Position after = from.atLog(1, from.index() + 1, applied.clockMillis());
             if (!applied.updates().isEmpty()) {

@@ -181,7 +181,7 @@ final class AccessLine {
         } else if (loop.chance(0.03)) {
             device += 256; // the subscriber replaces the router
             change();
-        } else if (run.model().isImpatient() && !user().equals(SHARED_USER) && loop.chance(0.3)) {
+        } else if (run.model().hasChurn() && !user().equals(SHARED_USER) && loop.chance(0.3)) {
             successors++; // a new subscriber, for whom the pool holds no address
             device += 256;
         }
@@ -222,7 +222,7 @@ final class AccessLine {
                 run.trace().violated(Violation.Kind.UNEXPECTED_ANSWER, this, null, "an Access-Accept has no address");
             }
             bng.closePort(login.unit());
-            loop.after(loop.between(1_000, run.model().isImpatient() ? 120_000 : 30_000), this::dialLater);
+            loop.after(loop.between(1_000, run.model().hasChurn() ? 120_000 : 30_000), this::dialLater);
             return;
         }
         Connection accepted = new Connection(run, this, login, answer);

@@ -17,7 +17,12 @@ record Answer(Map<String, String> attributes, @Nullable Reason refusal) {
     static final String PREFIX = "Delegated-IPv6-Prefix";
 
     private static final Set<Reason> TRANSIENT = Set.of(
-            Reason.NO_LEADER, Reason.OUTCOME_UNKNOWN, Reason.OWNER_UNREACHABLE, Reason.STALE_READ, Reason.OVERLOADED);
+            Reason.NO_LEADER,
+            Reason.OUTCOME_UNKNOWN,
+            Reason.OWNER_UNREACHABLE,
+            Reason.STALE_READ,
+            Reason.OVERLOADED,
+            Reason.SEGMENT_RECOVERING);
 
     /** The report is acknowledged but not committed, as when FreeRADIUS has written it to a detail file. */
     static final Answer BUFFERED = new Answer(Map.of("Reply-Message", "buffered"), null);

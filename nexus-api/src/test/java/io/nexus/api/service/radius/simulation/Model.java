@@ -8,13 +8,13 @@ import java.util.stream.Stream;
 /**
  * What may happen in a run. The basic model has packet and command faults, redials and reboots. The extended model adds
  * {@link Hazard}s and longer sessions, and expects the session logic of feature level 2. The impatient model
- * extends it further; see {@link ImpatientSimulation}.
+ * and the disaster model extend it further; see {@link ImpatientSimulation} and {@link DisasterSimulation}.
  */
-record Model(boolean isExtended, boolean isImpatient, Set<Hazard> hazards) {
-    static final Model BASIC = new Model(false, false, Set.of());
+record Model(boolean isExtended, boolean isImpatient, boolean hasDisasters, Set<Hazard> hazards) {
+    static final Model BASIC = new Model(false, false, false, Set.of());
 
     static Model extended(Hazard... hazards) {
-        return new Model(true, false, new TreeSet<>(List.of(hazards)));
+        return new Model(true, false, false, new TreeSet<>(List.of(hazards)));
     }
 
     /** Runs differ in their hazards, because one hazard can hide the effect of another. */
@@ -28,7 +28,19 @@ record Model(boolean isExtended, boolean isImpatient, Set<Hazard> hazards) {
     static Model impatient(EventLoop loop) {
         Set<Hazard> hazards = new TreeSet<>(List.of(Hazard.values()));
         hazards.removeIf(hazard -> hazard == Hazard.SECOND_PROXY || hazard == Hazard.DETAIL_FILES || loop.chance(0.7));
-        return new Model(true, true, hazards);
+        return new Model(true, true, false, hazards);
+    }
+
+    /** The disasters of this model bring their own outages. */
+    static Model withDisasters(EventLoop loop) {
+        Set<Hazard> hazards = new TreeSet<>(List.of(Hazard.values()));
+        hazards.removeIf(hazard -> hazard == Hazard.OUTAGES || loop.chance(0.8));
+        return new Model(true, false, true, hazards);
+    }
+
+    /** True if new subscribers replace old ones, and a rejected line waits up to two minutes. */
+    boolean hasChurn() {
+        return isImpatient || hasDisasters;
     }
 
     boolean has(Hazard hazard) {
@@ -42,6 +54,9 @@ record Model(boolean isExtended, boolean isImpatient, Set<Hazard> hazards) {
 
     /** A connection lasts up to one of these times. */
     List<Integer> connectionSeconds() {
+        if (hasDisasters) {
+            return List.of(30, 200, 700, 2_500);
+        }
         if (isImpatient) {
             return List.of(8, 100, 700, 2_500, 2_500);
         }

@@ -1,7 +1,9 @@
 package io.nexus.api.service.radius.simulation;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +55,7 @@ final class Outages {
     private final Run run;
     private final EventLoop loop;
     private final List<Outage> outages = new ArrayList<>();
+    private final Set<Integer> lostSegments = new HashSet<>();
 
     Outages(Run run) {
         this.run = run;
@@ -76,6 +79,12 @@ final class Outages {
                 from = until + loop.between(500, breakSecondsMax * 1_000);
             }
         }
+    }
+
+    /** These segments have no leader until the next call. */
+    void setLostSegments(Set<Integer> segments) {
+        lostSegments.clear();
+        lostSegments.addAll(segments);
     }
 
     private void add(Outage outage, boolean flaps) {
@@ -103,7 +112,7 @@ final class Outages {
      * @param cause the packet that needs the leader, or null
      */
     boolean stops(int segment, @Nullable Packet cause) {
-        return hits(cause, outage -> outage.stops(segment));
+        return lostSegments.contains(segment) || hits(cause, outage -> outage.stops(segment));
     }
 
     private boolean hits(@Nullable Packet packet, Predicate<Outage> applies) {

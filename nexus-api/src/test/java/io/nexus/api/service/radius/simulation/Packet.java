@@ -52,6 +52,11 @@ record Packet(
         return "Interim-Update".equals(attributes.get("Acct-Status-Type"));
     }
 
+    /** The address and prefix that a report names, by attribute. */
+    Map<String, String> addresses() {
+        return new Answer(attributes, null).addresses();
+    }
+
     Packet withAttributes(Map<String, String> changed) {
         return new Packet(bng, line, changed, source, delivery, prompt);
     }

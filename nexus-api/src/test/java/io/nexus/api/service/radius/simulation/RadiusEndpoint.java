@@ -61,7 +61,7 @@ final class RadiusEndpoint {
     RadiusEndpoint(EventLoop loop, SimulatedNode node, Isp isp, String name, boolean usesUdp) {
         this.name = name;
         this.isp = isp;
-        InstantSource clock = () -> Instant.ofEpochMilli(loop.now());
+        InstantSource clock = node.clock;
         this.node = node;
         RadiusSessions sessions = new RadiusSessions(node.records, clock);
         RadiusLevels levels = new RadiusLevels(

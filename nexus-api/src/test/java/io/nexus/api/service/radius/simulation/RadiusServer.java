@@ -13,16 +13,16 @@ final class RadiusServer {
     private final Run run;
     private final EventLoop loop;
     private final SimulatedCluster cluster;
-    private final Invariants invariants;
+    private final Checker checker;
     private final List<RadiusEndpoint> nodes;
     private final Outages outages;
     private final DetailFile detailFile;
     private int nextNode;
 
-    RadiusServer(Run run, SimulatedCluster cluster, Invariants invariants, Outages outages) {
+    RadiusServer(Run run, SimulatedCluster cluster, Checker checker, Outages outages) {
         this.outages = outages;
         this.detailFile = new DetailFile(run, this::forward);
-        this.invariants = invariants;
+        this.checker = checker;
         this.run = run;
         this.loop = run.loop();
         this.cluster = cluster;
@@ -53,10 +53,10 @@ final class RadiusServer {
 
     private void forward(Packet packet, Consumer<Answer> done) {
         run.trace().received(packet, packet.isThroughSecondProxy() ? " through the second proxy" : "");
-        invariants.received(packet);
+        checker.received(packet);
         ask(packet, loop.now(), nextNode++, nodes.size(), answer -> {
             run.trace().answered(packet, answer);
-            invariants.answered(packet, answer);
+            checker.answered(packet, answer);
             done.accept(answer);
         });
     }

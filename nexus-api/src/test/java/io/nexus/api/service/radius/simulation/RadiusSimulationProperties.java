@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Runs the {@link RadiusSimulation} and the {@link ImpatientSimulation}.
+ * Runs the {@link RadiusSimulation}, the {@link ImpatientSimulation} and the {@link DisasterSimulation}.
  * {@code -Dseed=N} repeats one run; {@code -Dnexus.seeds=N} sets the number of runs.
  * With both, the runs begin at that seed, and otherwise at the {@link BaseSeed}.
  */
@@ -27,6 +27,7 @@ class RadiusSimulationProperties {
 
     private static final int EXTENDED_SEEDS = 11;
     private static final int IMPATIENT_SEEDS = 12;
+    private static final int DISASTER_SEEDS = 12;
 
     @Test
     void basicModel_holdsAtLevelOne() {
@@ -67,6 +68,26 @@ class RadiusSimulationProperties {
                 .isEmpty();
     }
 
+    @Test
+    void disasterModel_holdsAtTheHighestLevel() {
+        check(seed -> DisasterSimulation.run(seed, FeatureLevel.HIGHEST), Scenario.ofDisasterModel(), DISASTER_SEEDS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {5, 19})
+    void disasterModel_duplicatesAnAddressAndFalsifiesTheHistoryAtLevelTwo(long seed) {
+        assertThat(DisasterSimulation.run(seed, FeatureLevel.LEVEL_2).violations())
+                .extracting(Violation::kind)
+                .contains(Violation.Kind.ADDRESS_ON_TWO_LINES, Violation.Kind.HISTORY_WRONG);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {101, 1128, 1163, 1167, 1256, 2154, 2161, 3135})
+    void disasterModel_holdsInRareRuns(long seed) {
+        assertThat(DisasterSimulation.run(seed, FeatureLevel.HIGHEST).violations())
+                .isEmpty();
+    }
+
     /** A cluster stays at level 2 until its upgrade is finalized. The seeds are fixed, because level 3 corrects rare faults. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 13483, 20653, 21460})
@@ -92,6 +113,8 @@ class RadiusSimulationProperties {
 
     @Test
     void seed_givesTheSameRunEveryTime() {
+        assertThat(DisasterSimulation.run(BaseSeed.get(), FeatureLevel.HIGHEST))
+                .isEqualTo(DisasterSimulation.run(BaseSeed.get(), FeatureLevel.HIGHEST));
         assertThat(ImpatientSimulation.run(BaseSeed.get(), FeatureLevel.HIGHEST))
                 .isEqualTo(ImpatientSimulation.run(BaseSeed.get(), FeatureLevel.HIGHEST));
         assertThat(RadiusSimulation.run(BaseSeed.get(), FeatureLevel.HIGHEST, Model::random, Faults::random))

@@ -4,16 +4,20 @@ import io.nexus.api.local.LocalCluster;
 import io.nexus.api.local.LocalDirectory;
 import io.nexus.api.local.LocalRouter;
 import io.nexus.api.local.ScanningLookups;
+import io.nexus.api.service.history.HistoryReader;
 import io.nexus.api.service.lookup.Lookups;
 import io.nexus.api.service.record.RecordService;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.AddressPlan;
+import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.NexusIndexRule;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.rows.UnitRow;
@@ -35,6 +39,7 @@ final class SimulatedCluster implements AutoCloseable {
 
     private static final int TICK_PERIOD_MILLIS = 60_000;
 
+    final NodeClocks clocks;
     private final Run run;
     private final InMemoryNodeStore store = emptyStore();
     private final LocalDirectory directory = new LocalDirectory(store, LocalCluster.SEGMENTS);
@@ -56,16 +61,18 @@ final class SimulatedCluster implements AutoCloseable {
         this.run = run;
         this.outages = outages;
         leaders = new LocalRouter(store, LocalCluster.SEGMENTS, run.loop()::now, Runnable::run);
+        clocks = new NodeClocks(run, store);
+        leaders.timestamps(clocks::timestamp);
         leaders.featureLevel(featureLevel);
         leaders.listen(directory::learn);
         Lookups atLeaders = new ScanningLookups(store, directory, leaders, LocalCluster.SEGMENTS);
-        boolean hasRecords = !run.model().isImpatient();
+        boolean hasRecords = !run.model().isImpatient() && !run.model().hasDisasters();
         for (int node = 0; node < NODES; node++) {
             if (node == 0 || (hasRecords && !run.faults().recordsReplicate())) {
                 records.add(new LockstepRecords(run.loop(), hasRecords));
             }
             RecordService service = records.get(records.size() - 1).service();
-            nodes.add(new SimulatedNode(run, node, leaders, directory, atLeaders, service, outages));
+            nodes.add(new SimulatedNode(run, node, leaders, directory, atLeaders, service, outages, clocks::leaseTime));
         }
         leaders.steps(step -> nodes.forEach(node -> node.replicate(step)));
         Command bootstrap = new Command.FoundCluster(LocalCluster.plan().withFeatureLevel(featureLevel));
@@ -101,8 +108,12 @@ final class SimulatedCluster implements AutoCloseable {
 
     /** The leaders' failure detectors notice which nodes are cut off. */
     void detectFailures() {
-        leaders.expiryLimits(
-                ExpiryLimits.DEFAULT.at(run.featureLevel(), nodes.stream().anyMatch(SimulatedNode::isCutOff)));
+        suspendExpiry(nodes.stream().anyMatch(SimulatedNode::isCutOff));
+    }
+
+    /** The leaders suspend expiry by silence while a node is down or drops reports. */
+    void suspendExpiry(boolean isSuspended) {
+        leaders.expiryLimits(ExpiryLimits.DEFAULT.at(run.featureLevel(), isSuspended));
     }
 
     /** Tells the listener of each change to the row of an address. A free address has the row null. */
@@ -135,11 +146,18 @@ final class SimulatedCluster implements AutoCloseable {
     private void expireLeases() {
         for (int segment = 1; segment <= LocalCluster.SEGMENTS; segment++) {
             if (!outages.stops(segment, null)) {
-                leaders.expire(segment);
+                expire(segment);
             }
         }
         leaders.drainSubmitted();
         run.loop().after(EXPIRY_PERIOD_MILLIS, null, this::expireLeases);
+    }
+
+    private void expire(int segment) {
+        if (run.model().hasDisasters()) {
+            clocks.compare(segment).ifPresent(command -> commit(segment, command));
+        }
+        leaders.expire(segment);
     }
 
     /** A leader proposes a tick in an idle segment, so that the log shows a long gap only for an outage. */
@@ -197,5 +215,51 @@ final class SimulatedCluster implements AutoCloseable {
                 .collect(Collectors.groupingBy(
                         pool -> Answer.attributeOf(pool.cidr().toString()),
                         Collectors.summingLong(pool -> AddressPlan.of(pool).allocatable())));
+    }
+
+    /** Returns the pool of an address or prefix, or null for a static address outside the pools. */
+    @Nullable
+    PoolEntry poolOf(String address) {
+        Prefix prefix = prefix(address);
+        return pools().stream()
+                .filter(pool -> pool.spec().contains(prefix))
+                .findFirst()
+                .orElse(null);
+    }
+
+    static Prefix prefix(String address) {
+        return AddressText.parseAddressOrPrefix(address).get();
+    }
+
+    SegmentImage image(int segment) {
+        return SegmentImage.of(store.segment(segment));
+    }
+
+    /** Replaces the segment's rows at its leader and at every node. */
+    void install(SegmentImage image) {
+        image.installInto(store);
+        leaders.reload();
+        nodes.forEach(node -> node.install(image));
+    }
+
+    /** Commits an operator's command without a fault. */
+    void commit(int segment, Command command) {
+        Outcome outcome = leaders.submit(segment, 0, command, LocalCluster.deadlineNanos())
+                .join()
+                .outcome();
+        if (outcome instanceof Outcome.Rejected rejected) {
+            throw new IllegalStateException(command + " was rejected: " + rejected);
+        }
+    }
+
+    /** Returns null if the pool has never lost writes. */
+    @Nullable
+    LearningRow learning(PoolEntry pool) {
+        byte[] row = store.segment(pool.segment()).get(RowKeys.learning(pool.instance()));
+        return row == null ? null : LearningRow.decode(row);
+    }
+
+    HistoryReader.StoredHistory whoHad(String address, long fromMillis, long toMillis) {
+        return new HistoryReader(store).read(List.of(poolOf(address)), prefix(address), fromMillis, toMillis);
     }
 }

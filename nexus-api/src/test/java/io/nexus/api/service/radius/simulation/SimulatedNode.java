@@ -53,6 +53,7 @@ final class SimulatedNode {
     final BngReleaseService gateways;
     final RecordService records;
     final AccessControl access;
+final InstantSource clock;
 
     private final Run run;
     private final InMemoryNodeStore replica = SimulatedCluster.emptyStore();
@@ -68,7 +69,8 @@ final class SimulatedNode {
             LocalDirectory allPools,
             Lookups atLeaders,
             RecordService records,
-            Outages outages) {
+            Outages outages, InstantSource clock) {
+this.clock = clock;
         this.run = run;
         this.records = records;
         IntPredicate isUnreachable =
@@ -143,6 +145,11 @@ final class SimulatedNode {
         Queue<Step> steps = unapplied.computeIfAbsent(step.stream(), segment -> new ArrayDeque<>());
         steps.add(step);
         run.loop().after(run.loop().between(0, run.faults().lagMillisMax()), () -> apply(steps.remove()));
+    }
+
+    void install(SegmentImage image) {
+        image.installInto(replica);
+        directory.onInstalled(image.position().stream());
     }
 
     private void apply(Step next) {

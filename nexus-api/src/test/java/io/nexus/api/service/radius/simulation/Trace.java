@@ -48,9 +48,16 @@ final class Trace {
 
     /** Records the first violation of each kind, with the latest events of the line and of the address. */
     void violated(Violation.Kind kind, @Nullable AccessLine line, @Nullable String address, String what) {
+        violated(kind, line, address, what, loop.now());
+    }
+
+    /** Records a violation that concerns an earlier time. */
+    void violated(
+            Violation.Kind kind, @Nullable AccessLine line, @Nullable String address, String what, long atMillis) {
         firstOfKind.computeIfAbsent(kind, first -> {
             Pattern named = Pattern.compile(address == null ? "(?!)" : Pattern.quote(address) + "\\b");
             List<String> events = entries.stream()
+                    .filter(entry -> entry.atMillis() <= atMillis + Bng.DRAIN_MILLIS)
                     .filter(entry -> entry.line() == null
                             || entry.line().equals(line)
                             || named.matcher(entry.text().get()).find())
@@ -60,7 +67,7 @@ final class Trace {
             List<String> latest = events.subList(Math.max(0, events.size() - EVENTS_SHOWN), events.size());
             return new Violation(
                     kind,
-                    kind + " at " + time(loop.now()) + ": " + what + "\n" + String.join("\n", latest)
+                    kind + " at " + time(atMillis) + ": " + what + "\n" + String.join("\n", latest)
                             + sessionsOf(address));
         });
     }

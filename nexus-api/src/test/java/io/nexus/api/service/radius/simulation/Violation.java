@@ -15,6 +15,9 @@ record Violation(Kind kind, String description) {
         POLICY_IGNORED,
         RUNNING_SESSION_UNANSWERED,
         LOCKED_OUT_AFTER_RESTART,
+        POOL_DID_NOT_RESUME,
+        HISTORY_WRONG,
+        NEEDLESS_WARNING,
         UNEXPECTED_ANSWER
     }
 }
