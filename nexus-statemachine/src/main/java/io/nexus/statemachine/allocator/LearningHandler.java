@@ -144,7 +144,15 @@ final class LearningHandler {
         if (previousMillis / MINUTE_MILLIS != now / MINUTE_MILLIS) {
             bngs.replaceAll(each -> remeasured(pool, each));
         }
-        learn(pool, row.untilMillis() + (wasInterrupted ? now - previousMillis : 0), bngs);
+        long until = row.untilMillis() + (wasInterrupted ? now - previousMillis : 0);
+        // The wait for unknown BNGs assumed the same interval. It shrinks too, but lasts for one more at least.
+        long excess = SessionLiveness.evidenceMillis(longestInterval(row.bngs()) - longestInterval(bngs));
+        long earliest = Math.max(earliestEnd(row), now + longestInterval(bngs));
+        learn(pool, Math.min(until, Math.max(earliest, until - excess)), bngs);
+    }
+
+    private static long longestInterval(List<BngProgress> bngs) {
+        return bngs.stream().mapToLong(BngProgress::intervalMillis).max().orElse(0);
     }
 
     private BngProgress remeasured(PoolState pool, BngProgress progress) {
@@ -273,7 +281,10 @@ final class LearningHandler {
             return new BngProgress(known.bng(), interval, atMillis, atMillis);
         }
         BngProgress next = new BngProgress(known.bng(), interval, known.firstMillis(), atMillis);
-        return !known.isDone() && (next.isDone() || atMillis - known.lastMillis() >= interval / 4) ? next : known;
+        return !known.isDone()
+                        && (next.isDone() || atMillis - known.lastMillis() >= Math.min(interval / 4, MINUTE_MILLIS / 2))
+                ? next
+                : known;
     }
 
     /** Adds the BNGs that have got a session in the pool, and removes those that have none left. */

@@ -326,4 +326,16 @@ class RadiusLearningHttpTest extends RadiusHttpTestBase {
 
         assertThat(RadiusLine.holder(http, address)).isEqualTo("session:S2");
     }
+
+    @Test
+    void poolThatKnewNoSession_waitsByTheMeasuredInterval_notByItsLeaseTime() {
+        http.pool("p", "10.1.0.0/28", "\"ttl\":86400");
+        loseWrites(0);
+        RadiusLine lost = unknown(1, "10.1.0.2");
+
+        pass(3, 60, lost);
+        assertThat(user(2).access().text("reason")).isEqualTo(WAITS);
+        pass(1, 60, lost);
+        assertThat(user(2).access().status()).isEqualTo(200);
+    }
 }
