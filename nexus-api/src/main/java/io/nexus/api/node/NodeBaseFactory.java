@@ -81,7 +81,9 @@ final class NodeBaseFactory {
         NodeStore store = openStore(stores);
         AuditLog auditLog = components.register(AuditLog.open(
                 setup.config().security().auditLog(), setup.addresses().name(), InstantSource.system(), meters));
-        PeerTls peerTls = tls == null ? null : PeerTlsSetup.open(tls, refusalLog(auditLog), identity, store, self);
+        PeerTls peerTls = tls == null
+                ? null
+                : PeerTlsSetup.open(tls, refusalLog(auditLog), identity, store, self, directory.removals());
 
         StorePoolDirectory pools = new StorePoolDirectory(store, setup.maxSegments());
         pools.start();

@@ -17,6 +17,7 @@ import io.nexus.statemachine.model.ClusterChanges;
 import io.nexus.statemachine.model.NodeEntry;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.storage.NodeStore;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,8 +36,13 @@ final class PeerTlsSetup {
      * @throws io.nexus.api.tls.TlsFileException if the other nodes would not accept this node's certificate
      */
     static PeerTls open(
-            NodeTls certificates, RefusalLog refusals, NodeIdentity identity, NodeStore store, NodeEntry self) {
-        PeerTls tls = new PeerTls(certificates, refusals, storedMembers(identity, store));
+            NodeTls certificates,
+            RefusalLog refusals,
+            NodeIdentity identity,
+            NodeStore store,
+            NodeEntry self,
+            Path removals) {
+        PeerTls tls = new PeerTls(certificates, refusals, storedMembers(identity, store, removals));
         OwnCertificateCheck.check(tls, self).ifPresent(problem -> {
             throw problem;
         });
@@ -44,24 +50,27 @@ final class PeerTlsSetup {
     }
 
     /** Reads the store too, because {@code node.json} does not say which of its nodes were removed. */
-    private static Supplier<Members> storedMembers(NodeIdentity identity, NodeStore store) {
+    private static Supplier<Members> storedMembers(NodeIdentity identity, NodeStore store, Path removals) {
         if (!identity.stage().isCommitted()) {
             return () -> new Members(identity.plan(), ClusterChanges.NONE);
         }
         TopologyTracker stored = new TopologyTracker(identity, store.segment(META_SEGMENT), publication -> {});
         stored.refresh();
-        return () -> members(stored);
+        return members(stored, removals, write -> {});
     }
 
     /** Makes the checks follow the topology. Blocks until the tracker has read the store. */
-    static void follow(PeerTls tls, TopologyTracker topology, Executor disk) {
+    static void follow(PeerTls tls, TopologyTracker topology, Path removals, Executor disk) {
         CompletableFuture.runAsync(topology::refresh, disk).join();
-        tls.follow(() -> members(topology));
+        tls.follow(members(topology, removals, disk));
     }
 
-    private static Members members(TopologyTracker topology) {
-        TopologyTracker.Snapshot snapshot = topology.snapshot();
-        return new Members(snapshot.plan(), snapshot.changes());
+    private static Supplier<Members> members(TopologyTracker topology, Path removals, Executor disk) {
+        RemovalFile file = new RemovalFile(removals);
+        return () -> {
+            TopologyTracker.Snapshot snapshot = topology.snapshot();
+            return new Members(snapshot.plan(), file.newest(snapshot.changes(), disk));
+        };
     }
 
     static RefusalListener auditTo(AuditLog log) {

@@ -328,7 +328,11 @@ final class RunningNode implements AutoCloseable {
         incarnationReconciler.beforeGroupsStart();
         PeerTls peerTls = base.peerTls();
         if (peerTls != null) {
-            PeerTlsSetup.follow(peerTls, topology, base.threads().diskExecutor());
+            PeerTlsSetup.follow(
+                    peerTls,
+                    topology,
+                    setup.directory().removals(),
+                    base.threads().diskExecutor());
         }
         raft.start();
         feed.start();

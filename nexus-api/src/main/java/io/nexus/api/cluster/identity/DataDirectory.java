@@ -56,6 +56,11 @@ public record DataDirectory(Path root) {
         return root.resolve("marks");
     }
 
+    /** Holds a copy of the membership states at the latest removal of a node. */
+    public Path removals() {
+        return root.resolve("removals");
+    }
+
     /** The utilization history of the pools. A node that loses it copies it from its peers. */
     public Path usage() {
         return root.resolve("usage");

@@ -1,0 +1,56 @@
+package io.nexus.api.node;
+
+import io.nexus.api.cluster.identity.DataDirectoryException;
+import io.nexus.api.common.DurableFile;
+import io.nexus.statemachine.codec.ChangesCodec;
+import io.nexus.statemachine.model.ClusterChanges;
+import io.nexus.statemachine.model.NodeStanding;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.Executor;
+
+/**
+ * Keeps the latest removal of a node outside the store. A node whose corrupt store was replaced would otherwise accept the
+ * removed node's certificate until it has caught up. Thread-safe.
+ */
+final class RemovalFile {
+    private final Path file;
+    private volatile ClusterChanges saved;
+
+    /** Blocks on disk. */
+    RemovalFile(Path file) {
+        this.file = file;
+        try {
+            saved = Files.exists(file)
+                    ? ChangesCodec.decode(ByteBuffer.wrap(Files.readAllBytes(file)))
+                    : ClusterChanges.NONE;
+        } catch (IOException | RuntimeException e) {
+            throw new DataDirectoryException(file + " cannot be read: " + e + ". Check the disk, and delete the file.");
+        }
+    }
+
+    /** Returns the newer of these changes and the saved ones. Saves new ones with a removal, on an executor of one thread. */
+    ClusterChanges newest(ClusterChanges stored, Executor disk) {
+        ClusterChanges known = saved;
+        if (stored.version() > known.version() && stored.standings().containsValue(NodeStanding.REMOVED)) {
+            save(stored, disk);
+        }
+        return stored.version() < known.version() ? known : stored;
+    }
+
+    private synchronized void save(ClusterChanges changes, Executor disk) {
+        if (changes.version() > saved.version()) {
+            saved = changes;
+            disk.execute(() -> {
+                try {
+                    DurableFile.replace(file, ChangesCodec.encode(changes));
+                } catch (IOException e) {
+                    throw new UncheckedIOException("cannot write " + file, e);
+                }
+            });
+        }
+    }
+}

@@ -1,0 +1,24 @@
+package io.nexus.api.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexus.statemachine.model.ClusterChanges;
+import io.nexus.statemachine.model.NodeStanding;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class RemovalFileTest {
+    @Test
+    void removal_outlastsTheLossOfTheStore_untilTheStoreIsNewer(@TempDir Path directory) {
+        Path file = directory.resolve("removals");
+        String node = "6f9d8a54-0000-4000-8000-000000000001";
+        ClusterChanges removed = ClusterChanges.NONE.with(node, NodeStanding.REMOVED);
+        assertThat(new RemovalFile(file).newest(removed, Runnable::run)).isEqualTo(removed);
+
+        RemovalFile restarted = new RemovalFile(file);
+        assertThat(restarted.newest(ClusterChanges.NONE, Runnable::run)).isEqualTo(removed);
+        assertThat(restarted.newest(removed.without(node), Runnable::run).standings())
+                .isEmpty();
+    }
+}
