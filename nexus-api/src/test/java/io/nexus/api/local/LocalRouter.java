@@ -1,6 +1,5 @@
 package io.nexus.api.local;
 
-import java.util.function.IntToLongFunction;
 import io.nexus.api.error.Problem;
 import io.nexus.api.raft.CommandResult;
 import io.nexus.api.raft.CommandRouter;
@@ -35,6 +34,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.IntToLongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 

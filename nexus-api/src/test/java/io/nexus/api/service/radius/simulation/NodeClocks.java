@@ -1,19 +1,20 @@
 package io.nexus.api.service.radius.simulation;
 
 import io.nexus.api.cluster.clock.ClockGuard;
+import io.nexus.api.cluster.clock.LeaseClock;
+import io.nexus.api.cluster.clock.SegmentClocks;
+import io.nexus.api.local.LocalCluster;
+import io.nexus.crdt.Position;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.model.FeatureLevel;
-import java.time.Instant;
-import java.util.stream.IntStream;
-import io.nexus.api.cluster.clock.LeaseClock;
-import java.util.List;
-import io.nexus.api.local.LocalCluster;
-import java.util.function.LongSupplier;
 import io.nexus.statemachine.storage.NodeStore;
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
-import io.nexus.crdt.Position;
-import io.nexus.api.cluster.clock.SegmentClocks;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
+
 /** The real lease clock of the cluster, over a wall clock that is equally wrong on all nodes, so that no majority corrects it. */
 final class NodeClocks {
     private final Run run;
@@ -39,9 +40,16 @@ final class NodeClocks {
                 new ClockGuard(() -> Instant.ofEpochMilli(loop.now() + errorMillis), nanos, settings),
                 nanos,
                 settings.max(),
-                () -> IntStream.rangeClosed(1, LocalCluster.SEGMENTS).mapToLong(this::loggedMillis).max().orElseThrow(),
+                () -> IntStream.rangeClosed(1, LocalCluster.SEGMENTS)
+                        .mapToLong(this::loggedMillis)
+                        .max()
+                        .orElseThrow(),
                 () -> run.featureLevel() >= FeatureLevel.LEVEL_3);
-        segments = new SegmentClocks(lease, nanos, this::loggedMillis, (segment, key) -> store.segment(segment).get(key));
+        segments = new SegmentClocks(
+                lease,
+                nanos,
+                this::loggedMillis,
+                (segment, key) -> store.segment(segment).get(key));
         lease.setPeers(List.of());
     }
 

@@ -19,7 +19,6 @@ import io.nexus.api.service.radius.session.RadiusSessions;
 import io.nexus.api.transport.radius.ClusterDecisions;
 import io.nexus.api.transport.radius.UdpCaller;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.HexFormat;

@@ -53,7 +53,7 @@ final class SimulatedNode {
     final BngReleaseService gateways;
     final RecordService records;
     final AccessControl access;
-final InstantSource clock;
+    final InstantSource clock;
 
     private final Run run;
     private final InMemoryNodeStore replica = SimulatedCluster.emptyStore();
@@ -69,8 +69,9 @@ final InstantSource clock;
             LocalDirectory allPools,
             Lookups atLeaders,
             RecordService records,
-            Outages outages, InstantSource clock) {
-this.clock = clock;
+            Outages outages,
+            InstantSource clock) {
+        this.clock = clock;
         this.run = run;
         this.records = records;
         IntPredicate isUnreachable =
