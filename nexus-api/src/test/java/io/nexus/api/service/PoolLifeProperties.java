@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * -Dnexus.seeds=N} runs more.
  */
 class PoolLifeProperties {
-    private static final int SEEDS = Integer.getInteger("nexus.seeds", Rounds.scaled(200));
+    private static final int SEEDS = Integer.getInteger("nexus.seeds", Math.max(80, Rounds.scaled(200)));
     private static final int FLAWED_SEEDS = 1_000;
 
     @Test

@@ -52,6 +52,9 @@ class NonInterferenceIntegrationTest {
         long firstSeed = Long.getLong("seed", BaseSeed.get());
         int rounds = Integer.getInteger("nexus.seeds", System.getProperty("seed") == null ? DEFAULT_ROUNDS : 1);
         assertThat(rounds).as("nexus.seeds").isBetween(1, Tenants.MAX_ROUNDS);
+        List<String> open = CallGenerators.operations().stream()
+                .filter(Intruder::isOpenToTenants)
+                .toList();
         int port = FreePorts.base();
         try (SecuredNode alone = new SecuredNode(dir.resolve("alone"), port);
                 SecuredNode shared = new SecuredNode(dir.resolve("shared"), port + 10)) {
@@ -60,15 +63,18 @@ class NonInterferenceIntegrationTest {
             for (long seed = firstSeed; seed < firstSeed + rounds; seed++) {
                 runRound(seed, alone, shared);
             }
+            // A valid call of some operations is rare, so further rounds may be needed to reach them all.
+            int limit = rounds < DEFAULT_ROUNDS ? 0 : Math.min(4 * rounds, Tenants.MAX_ROUNDS);
+            for (int round = rounds; round < limit && !acceptedOperations.containsAll(open); round++) {
+                runRound(firstSeed + round, alone, shared);
+            }
         }
 
         assertThat(String.join("\n", violations)).isEmpty();
         if (rounds >= DEFAULT_ROUNDS) {
             assertThat(acceptedOperations)
                     .as("the operations for which a generator produced a valid call")
-                    .containsAll(CallGenerators.operations().stream()
-                            .filter(Intruder::isOpenToTenants)
-                            .toList());
+                    .containsAll(open);
         }
     }
 

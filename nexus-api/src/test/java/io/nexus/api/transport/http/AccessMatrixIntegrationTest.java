@@ -219,7 +219,9 @@ class AccessMatrixIntegrationTest {
         if (operation.matches(ALLOCATING)) {
             return List.of("bng", "provisioner", "admin");
         }
-        return operation.matches(PROVISIONING) ? List.of("provisioner", "admin") : List.of("admin");
+        return operation.matches(PROVISIONING) && !operation.matches(".*/(repair|RepairPool)")
+                ? List.of("provisioner", "admin")
+                : List.of("admin");
     }
 
     private static Verdict verdictWithoutValidKey(String operation) {
