@@ -1,8 +1,10 @@
 package io.nexus.api.raft.workaround;
 
 import io.nexus.api.raft.HostedGroup;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.stream.Stream;
+import org.apache.ratis.grpc.server.GrpcLogAppender;
 
 /** Finds the log appenders of a leader, which Ratis does not expose. */
 final class Appenders {
@@ -12,6 +14,13 @@ final class Appenders {
         Object leaderState = call(call(leader.division(), "getRole"), "getLeaderStateNonNull");
         return (PromptAppender)
                 ((Stream<?>) call(leaderState, "getLogAppenders")).findFirst().orElseThrow();
+    }
+
+    /** Does what the request timeout does. A poll could miss the moment between a real timeout and the resend. */
+    static void forgetPendingRequests(PromptAppender appender) throws ReflectiveOperationException {
+        Field field = GrpcLogAppender.class.getDeclaredField("pendingRequests");
+        field.setAccessible(true);
+        call(field.get(appender), "clear");
     }
 
     private static Object call(Object target, String name) throws ReflectiveOperationException {

@@ -47,7 +47,7 @@ class LostAcknowledgementIntegrationTest {
         });
         CodeInjectionForTesting.put(AFTER_APPEND, (local, remote, args) -> {
             if (RECEIVED.get().getEntriesCount() > 0 && injected.compareAndSet(false, true)) {
-                awaitRequestTimeout(cluster.node(
+                timeOutRequests(cluster.node(
                         RECEIVED.get().getServerRequest().getRequestorId().toStringUtf8()));
                 throw new IllegalStateException("The stream breaks before the reply");
             }
@@ -61,10 +61,13 @@ class LostAcknowledgementIntegrationTest {
     }
 
     /** After the timeout, the leader cannot relate an error to the request, as with a broken connection. */
-    private static void awaitRequestTimeout(TestNode leader) {
+    private static void timeOutRequests(TestNode leader) {
         await().atMost(TestCluster.PATIENCE).until(() -> {
             HostedGroup group = leader.groups().hosted(0);
-            return group != null && !Appenders.first(group).hasPendingDataRequests();
+            if (group != null) {
+                Appenders.forgetPendingRequests(Appenders.first(group));
+            }
+            return group != null;
         });
     }
 }
