@@ -73,9 +73,19 @@ final class LearningHandler {
                 transaction
                         .notes()
                         .doubt(pool, Doubt.Kind.LOST_WRITES, Math.min(now, begin.lostSinceMillis()), Doubt.OPEN);
-                begin(pool, begin.loss(), begin.waitMillis(), Math.max(begin.earlierLosses(), before.avoidedLosses()));
+                begin(
+                        pool,
+                        begin.loss(),
+                        begin.waitMillis(),
+                        Math.max(begin.earlierLosses(), before.avoidedLosses()),
+                        Math.min(now, begin.lostSinceMillis()));
             } else if (isListening(pool) && begin.waitMillis() > before.loss().waitMillis()) {
-                begin(pool, begin.loss(), begin.waitMillis(), before.loss().earlier());
+                begin(
+                        pool,
+                        begin.loss(),
+                        begin.waitMillis(),
+                        before.loss().earlier(),
+                        before.loss().beganMillis());
             }
         } else {
             Outcome.Rejected incomplete = state.recovery.rejectionForPool(pool.instance());
@@ -90,8 +100,8 @@ final class LearningHandler {
         return before.equals(pool.lostWrites().row()) ? Outcome.Accepted.UNCHANGED : Outcome.Accepted.CHANGED;
     }
 
-    private void begin(PoolState pool, long id, long waitMillis, int earlier) {
-        Loss loss = new Loss(id, transaction.incarnation(), transaction.seq(), now, waitMillis, earlier);
+    private void begin(PoolState pool, long id, long waitMillis, int earlier, long beganMillis) {
+        Loss loss = new Loss(id, transaction.incarnation(), transaction.seq(), now, waitMillis, earlier, beganMillis);
         state.poolsWithLosses.add(pool.instance());
         // A backup of feature level 0 has no sessions, so any of its leases may be one of RADIUS.
         long watchMillis = pool.allocated() + pool.holds().count() > 0 ? DAY_MILLIS : HOUR_MILLIS;
@@ -118,7 +128,7 @@ final class LearningHandler {
         Outcome outcome = step.get();
         for (PoolState pool : incomplete) {
             Loss loss = pool.lostWrites().row().loss();
-            begin(pool, loss.id(), loss.waitMillis(), loss.earlier());
+            begin(pool, loss.id(), loss.waitMillis(), loss.earlier(), loss.beganMillis());
         }
         return outcome;
     }

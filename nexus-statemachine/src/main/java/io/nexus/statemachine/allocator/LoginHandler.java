@@ -5,7 +5,6 @@ import static io.nexus.statemachine.allocator.session.Loops.filter;
 
 import io.nexus.statemachine.allocator.legacy.RulesByLevel;
 import io.nexus.statemachine.allocator.session.DisplacedSessions;
-import io.nexus.statemachine.allocator.session.LineRule;
 import io.nexus.statemachine.allocator.session.LoginRules;
 import io.nexus.statemachine.allocator.session.RuleListener;
 import io.nexus.statemachine.allocator.session.SessionList;
@@ -91,8 +90,9 @@ final class LoginHandler {
         announce(decision, holder.subscriber(), command.attempt().sessionId());
         targets.forEach(pool -> learning.onPacket(pool, command.attempt().leaseSeconds()));
         Rejected rejection = rejection(decision, holder.subscriber());
-        rejection =
-                rejection != null ? rejection : checkVerified(rows, holder, decision, command.requiredFeatureLevel());
+        rejection = rejection != null
+                ? rejection
+                : checkVerified(rows, holder, decision, rules, command.requiredFeatureLevel());
         if (rejection != null) {
             return rejection;
         }
@@ -118,13 +118,13 @@ final class LoginHandler {
 
     /** A redial has to wait if lost writes may have given its address away. A running session that authenticates again must not. */
     private @Nullable Rejected checkVerified(
-            List<UnitState> rows, Identity holder, LoginRules.Decision decision, int featureLevel) {
+            List<UnitState> rows, Identity holder, LoginRules.Decision decision, LoginRules rules, int featureLevel) {
         LoginRules.Compared reason = decision.reason();
         for (UnitState unit : rows) {
             if (unit.isAllocated()
                     && unit.row().holder().equals(holder)
                     && learning.distrusts(unit, featureLevel)
-                    && (reason == null || reason.rule() != LineRule.SAME_SESSION_ID)) {
+                    && (reason == null || !rules.reauthenticates(reason))) {
                 return Rejections.learning(unit.pool());
             }
         }

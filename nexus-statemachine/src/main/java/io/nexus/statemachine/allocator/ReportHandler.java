@@ -544,7 +544,11 @@ final class ReportHandler {
 
     private void supersede(long commandId, UnitState lease) {
         long now = transaction.clockMillis();
-        long endedAt = Math.min(now, Math.max(lease.row().renewedAtMillis() + 1, report.beganAtMillis()));
+        // The lease lasted until the loss, even if a slow clock dates the session earlier.
+        long knownUntil = Math.max(
+                lease.row().renewedAtMillis() + 1,
+                pool.lostWrites().row().loss().beganMillis());
+        long endedAt = Math.min(now, Math.max(knownUntil, report.beganAtMillis()));
         context.deduplicator.rememberEnd(lease, now);
         transaction.end(lease, null, EndReason.SUPERSEDED, endedAt);
         reclaim(commandId, lease);

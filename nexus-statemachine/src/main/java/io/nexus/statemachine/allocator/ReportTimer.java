@@ -184,11 +184,12 @@ final class ReportTimer implements SessionTimer {
      * looks the same, so without Acct-Delay-Time only an unusually short gap is doubted.
      */
     private boolean isReplayed(SessionTiming session, boolean isGapShort) {
-        boolean hasOldTimestamp =
-                nowMillis - timing.latestMillis(nowMillis, session.clockOffsetMillis()) > TRANSIT_MILLIS_MAX;
+        // The retransmission of a report is as late as its gap is long.
+        long lateMillis = Math.min(TRANSIT_MILLIS_MAX, Math.max(ROUNDING_MILLIS, observedMillis / 2));
+        boolean hasOldTimestamp = nowMillis - timing.latestMillis(nowMillis, session.clockOffsetMillis()) > lateMillis;
         boolean hasOldSessionTime = session.loginAtMillis() != 0
                 && beganAtMillis < sentAtMillis() - SessionTracker.CLOCK_SLACK_MILLIS
-                && beganAtMillis > session.loginAtMillis() + TRANSIT_MILLIS_MAX;
+                && beganAtMillis > session.loginAtMillis() + lateMillis;
         return timing.ageMillis() > ROUNDING_MILLIS || (isGapShort && (hasOldTimestamp || hasOldSessionTime));
     }
 

@@ -40,8 +40,10 @@ public record LearningRow(Loss loss, Phase phase, long untilMillis, List<BngProg
      * @param endedMillis when the restore or recovery ended
      * @param waitMillis how long all callers wait after that
      * @param earlier the number of earlier losses whose choices the pool was still avoiding
+     * @param beganMillis the time up to which the rows are right
      */
-    public record Loss(long id, int incarnation, long seq, long endedMillis, long waitMillis, int earlier) {}
+    public record Loss(
+            long id, int incarnation, long seq, long endedMillis, long waitMillis, int earlier, long beganMillis) {}
 
     /**
      * The period in which a BNG's Interim-Updates have arrived since the loss. The pool needs 1.5 intervals of them.
@@ -88,7 +90,7 @@ public record LearningRow(Loss loss, Phase phase, long untilMillis, List<BngProg
                 .u64(loss.id)
                 .vint31(loss.incarnation)
                 .vint(loss.seq);
-        out.vint(loss.endedMillis).vint(loss.waitMillis).vint31(loss.earlier);
+        out.vint(loss.endedMillis).vint(loss.waitMillis).vint31(loss.earlier).vint(loss.beganMillis);
         out.vint(phase.ordinal()).vint(untilMillis).vint(bngs.size());
         for (BngProgress each : bngs) {
             LeaseUsageCodec.writeBng(out, each.bng);
@@ -104,7 +106,7 @@ public record LearningRow(Loss loss, Phase phase, long untilMillis, List<BngProg
         if (version != VERSION) {
             throw in.malformed("learning row has unknown version " + version);
         }
-        Loss loss = new Loss(in.u64(), in.vint31(), in.vint(), in.vint(), in.vint(), in.vint31());
+        Loss loss = new Loss(in.u64(), in.vint31(), in.vint(), in.vint(), in.vint(), in.vint31(), in.vint());
         Phase phase = Phase.values()[in.vint(Phase.values().length - 1)];
         long untilMillis = in.vint();
         List<BngProgress> bngs = new ArrayList<>();

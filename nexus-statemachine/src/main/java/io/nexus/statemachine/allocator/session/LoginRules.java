@@ -220,6 +220,15 @@ public class LoginRules {
                 : SuspectClaim.OTHER_LINE;
     }
 
+    /** True if the login belongs to a running session of the lease, even one that Nexus knows only from its reports. */
+    public final boolean reauthenticates(Compared compared) {
+        return compared.rule == LineRule.SAME_SESSION_ID
+                || (compared.rule.isSameLine()
+                        && any(
+                                compared.lease.row.usage().sessions(),
+                                session -> hasOwnId(session) && session.timing().namesAddress()));
+    }
+
     protected final boolean continuesSession(SessionList sessions) {
         return sessions.has(session -> hasOwnId(session) && !session.isDisplaced());
     }

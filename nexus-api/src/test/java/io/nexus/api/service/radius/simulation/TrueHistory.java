@@ -115,6 +115,7 @@ final class TrueHistory {
             case LOST_WRITES, RESTORING -> false;
             case MISDATED ->
                 mayBeFromTheFuture
+                        || uses.stream().anyMatch(other -> mayStopUndated(other, use))
                         || run.model().has(Hazard.WRONG_CLOCKS)
                         || run.model().has(Hazard.DETAIL_FILES);
             case SUSPECT -> disputed.contains(use.address) || mayBeFromTheFuture;
@@ -150,5 +151,14 @@ final class TrueHistory {
                         use.line + " had " + use.address + " as " + use.login.userName() + ", and the history says "
                                 + answer,
                         millis);
+    }
+
+    /** Without Acct-Delay-Time, the buffered Stop of an earlier holder looks like a current one with a wrong Event-Timestamp. */
+    private static boolean mayStopUndated(AddressUse earlier, AddressUse use) {
+        BngProfile profile = earlier.login.bng().profile;
+        return earlier.address.equals(use.address)
+                && earlier.untilMillis <= use.fromMillis
+                && profile.eventTimestamp()
+                && !profile.delayTime();
     }
 }
