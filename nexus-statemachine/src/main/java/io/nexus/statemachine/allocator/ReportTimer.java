@@ -190,7 +190,9 @@ final class ReportTimer implements SessionTimer {
         boolean hasOldSessionTime = session.loginAtMillis() != 0
                 && beganAtMillis < sentAtMillis() - SessionTracker.CLOCK_SLACK_MILLIS
                 && beganAtMillis > session.loginAtMillis() + lateMillis;
-        return timing.ageMillis() > ROUNDING_MILLIS || (isGapShort && (hasOldTimestamp || hasOldSessionTime));
+        boolean hasLostLogin = session.loginAtMillis() == 0 && pool.lostWrites().isAvoiding(); // so nothing dates it
+        return timing.ageMillis() > ROUNDING_MILLIS
+                || (isGapShort && (hasOldTimestamp || hasOldSessionTime || hasLostLogin));
     }
 
     private void record(ReportInterval measured, AccountingSession previous) {
