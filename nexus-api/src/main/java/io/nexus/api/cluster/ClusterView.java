@@ -2,6 +2,7 @@ package io.nexus.api.cluster;
 
 import io.nexus.statemachine.model.ClusterChanges;
 import io.nexus.statemachine.model.ClusterPlan;
+import java.time.Duration;
 
 /**
  * This node's current view of the cluster: topology, liveness of the nodes and staleness of the local replicas.
@@ -19,6 +20,11 @@ public interface ClusterView {
     /** Returns the membership changes and replica moves in progress, or none if they are not known yet. */
     default ClusterChanges changes() {
         return ClusterChanges.NONE;
+    }
+
+    /** Returns whether this node learned within the given time that a member has left, or was removed or replaced. */
+    default boolean lostMemberWithin(Duration time) {
+        return false;
     }
 
     Liveness liveness(String nodeId);

@@ -11,9 +11,12 @@ import io.nexus.statemachine.codec.ChangesCodec;
 import io.nexus.statemachine.codec.PlanCodec;
 import io.nexus.statemachine.model.ClusterChanges;
 import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.NodeEntry;
+import io.nexus.statemachine.model.NodeStanding;
 import io.nexus.statemachine.ratis.StepListener;
 import io.nexus.statemachine.storage.SegmentStore;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -42,6 +45,7 @@ public final class TopologyTracker implements StepListener {
     private final List<Consumer<ClusterPlan>> listeners = new CopyOnWriteArrayList<>();
     private volatile Snapshot snapshot;
     private volatile boolean recorded;
+    private volatile @Nullable Long lastDepartureNanos;
     private @Nullable Position lastReadPosition;
 
     /**
@@ -57,7 +61,14 @@ public final class TopologyTracker implements StepListener {
     }
 
     /** The topology and the changes in progress, both as of the same entry in the meta group's log. */
-    public record Snapshot(ClusterPlan plan, ClusterChanges changes) {}
+    public record Snapshot(ClusterPlan plan, ClusterChanges changes) {
+        private List<String> memberIds() {
+            return plan.nodes().stream()
+                    .map(NodeEntry::nodeId)
+                    .filter(nodeId -> changes.membershipState(nodeId) != NodeStanding.REMOVED)
+                    .toList();
+        }
+    }
 
     /**
      * Returns the topology and the changes together. A caller that compares them must use this method: with separate
@@ -77,6 +88,12 @@ public final class TopologyTracker implements StepListener {
      */
     public ClusterChanges changes() {
         return snapshot.changes;
+    }
+
+    /** See {@link ClusterView#lostMemberWithin}. */
+    public boolean lostMemberWithin(Duration time) {
+        Long departure = lastDepartureNanos;
+        return departure != null && System.nanoTime() - departure < time.toNanos();
     }
 
     /**
@@ -147,6 +164,9 @@ public final class TopologyTracker implements StepListener {
             newer = plan.version() > before.plan.version();
             boolean newerChanges = changes.version() > before.changes.version();
             next = new Snapshot(newer ? plan : before.plan, newerChanges ? changes : before.changes);
+            if ((newer || newerChanges) && !next.memberIds().containsAll(before.memberIds())) {
+                lastDepartureNanos = System.nanoTime();
+            }
             snapshot = next;
         }
         if (planRow != null) {

@@ -161,6 +161,12 @@ final class StartupGate {
             }
 
             @Override
+            public boolean lostMemberWithin(Duration time) {
+                Components running = components;
+                return running != null && running.cluster.lostMemberWithin(time);
+            }
+
+            @Override
             public Liveness liveness(String nodeId) {
                 Components running = components;
                 return running == null ? new Liveness(State.UP, 0) : running.cluster.liveness(nodeId);

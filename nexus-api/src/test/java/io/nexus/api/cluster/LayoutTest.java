@@ -11,6 +11,8 @@ import io.nexus.crdt.Step;
 import io.nexus.statemachine.catalogue.CatalogueKeys;
 import io.nexus.statemachine.codec.PlanCodec;
 import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.NodeEntry;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,6 +45,19 @@ final class LayoutTest {
         assertThat(layout.isRecorded()).isTrue();
         assertThat(heard).containsExactly(second);
         assertThat(identity.plan()).isEqualTo(second);
+    }
+
+    @Test
+    void lostMemberWithin_countsOnlyDepartures() {
+        List<NodeEntry> grown = new ArrayList<>(first.nodes());
+        grown.add(new NodeEntry("00000000-0000-0000-0000-0000000000ff", "guest", "g:2", "g:3", "g:0", "g:1"));
+        ClusterPlan joined = TestPlans.next(first, grown, first.seats());
+        layout.onStep(step(0, RowKind.PLAN, joined));
+        assertThat(layout.lostMemberWithin(Duration.ofHours(1))).isFalse();
+
+        layout.onStep(step(0, RowKind.PLAN, TestPlans.next(joined, first.nodes(), first.seats())));
+        assertThat(layout.lostMemberWithin(Duration.ofHours(1))).isTrue();
+        assertThat(layout.lostMemberWithin(Duration.ZERO)).isFalse();
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.nexus.api.raft.RaftGroupView.Condition;
 import io.nexus.api.raft.RaftGroupView.GroupState;
 import io.nexus.statemachine.model.ClusterChanges;
 import io.nexus.statemachine.model.ClusterPlan;
+import java.time.Duration;
 import java.util.List;
 
 /** Implements {@link ClusterView} from the tracked topology and the results of heartbeats. */
@@ -26,6 +27,11 @@ public record ObservedCluster(
     @Override
     public ClusterChanges changes() {
         return topology.changes();
+    }
+
+    @Override
+    public boolean lostMemberWithin(Duration time) {
+        return topology.lostMemberWithin(time);
     }
 
     @Override

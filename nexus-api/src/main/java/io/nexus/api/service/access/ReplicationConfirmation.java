@@ -27,6 +27,9 @@ public final class ReplicationConfirmation {
     /** The longest wait after a revocation or a change of an expiry. It has a margin for different clock rates. */
     public static final Duration FENCE_WAIT = RevocationFence.CURRENT.plusMillis(100);
 
+    /** After this time, a former member either has stopped serving or knows that its catalogue is stale. */
+    private static final Duration DEPARTURE_NOTICE = RevocationFence.CURRENT.multipliedBy(3);
+
     private static final Executor NEXT_POLL =
             CompletableFuture.delayedExecutor(25, TimeUnit.MILLISECONDS, Runnable::run);
 
@@ -59,6 +62,7 @@ public final class ReplicationConfirmation {
     /**
      * Like {@link #unconfirmedNodes}, for a write that may end a credential. It waits for every node, whatever the
      * caller's deadline, until a node that lacks the write must know that it is stale; see {@link RevocationFence}.
+     * A member that has just left confirms nothing but may still serve, so it takes the whole wait as well.
      *
      * <p>A repeated revocation continues the wait of the first. Otherwise a client with a shorter timeout for each attempt
      * would never get a response while a node is down.
@@ -84,7 +88,8 @@ public final class ReplicationConfirmation {
         boolean mayConfirm = behind.stream()
                 .anyMatch(node ->
                         awaitsDownNodes || cluster.liveness(node.nodeId()).state() != ClusterView.State.DOWN);
-        return mayConfirm && System.nanoTime() - untilNanos < 0
+        boolean awaitsFormerMember = awaitsDownNodes && cluster.lostMemberWithin(DEPARTURE_NOTICE);
+        return (mayConfirm || awaitsFormerMember) && System.nanoTime() - untilNanos < 0
                 ? CompletableFuture.runAsync(() -> {}, NEXT_POLL)
                         .thenCompose(elapsed -> poll(write, untilNanos, awaitsDownNodes))
                 : CompletableFuture.completedFuture(

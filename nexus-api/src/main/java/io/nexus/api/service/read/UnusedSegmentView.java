@@ -6,6 +6,7 @@ import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.statemachine.model.ClusterChanges;
 import io.nexus.statemachine.model.ClusterPlan;
+import java.time.Duration;
 
 /**
  * The view of the cluster from which lookups, watches and backups take the staleness that they report. In this view, an
@@ -41,6 +42,11 @@ public record UnusedSegmentView(ClusterView cluster, PoolDirectory pools) implem
     @Override
     public ClusterChanges changes() {
         return cluster.changes();
+    }
+
+    @Override
+    public boolean lostMemberWithin(Duration time) {
+        return cluster.lostMemberWithin(time);
     }
 
     @Override

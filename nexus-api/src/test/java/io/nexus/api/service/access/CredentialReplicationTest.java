@@ -18,9 +18,11 @@ import io.nexus.statemachine.model.NodeEntry;
 import io.nexus.statemachine.model.Role;
 import io.nexus.statemachine.rows.NexusIndexRule;
 import io.nexus.statemachine.storage.InMemoryNodeStore;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -83,6 +85,32 @@ final class CredentialReplicationTest {
     }
 
     @Test
+    void revocation_waitsWhileAFormerMemberMayStillServe() {
+        Token write = create("a");
+        CompletableFuture<Void> noticed = new CompletableFuture<>();
+        ClusterView view = new ThreeNodes() {
+            @Override
+            public ClusterPlan plan() {
+                return LocalCluster.plan();
+            }
+
+            @Override
+            public boolean lostMemberWithin(Duration time) {
+                return !noticed.isDone();
+            }
+        };
+        ReplicationConfirmation confirmation = new ReplicationConfirmation(view, cluster.store, nodeId -> null);
+        assertThat(confirmation.unconfirmedNodes(write, LocalCluster.deadlineNanos()))
+                .isDone();
+
+        CompletableFuture<List<String>> fenced = confirmation.fence(write, ended("a", 9));
+        assertThat(fenced.isDone()).isFalse();
+
+        noticed.complete(null);
+        assertThat(fenced.join()).isEmpty();
+    }
+
+    @Test
     void repeatedRevocation_continuesItsWait_butAnExpiryStartsAgain() {
         ReplicationConfirmation confirmation =
                 new ReplicationConfirmation(new ThreeNodes(), cluster.store, nodeId -> null);
@@ -121,7 +149,7 @@ final class CredentialReplicationTest {
                 .token();
     }
 
-    private static final class ThreeNodes implements ClusterView {
+    private static class ThreeNodes implements ClusterView {
         @Override
         public String selfId() {
             return LocalCluster.NODE;
