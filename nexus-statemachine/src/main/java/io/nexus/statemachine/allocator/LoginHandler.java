@@ -32,6 +32,7 @@ import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.BngRow;
+import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.LineKeys;
 import io.nexus.statemachine.rows.Suspicion;
 import io.nexus.statemachine.rows.UnitRow;
@@ -282,9 +283,12 @@ final class LoginHandler {
                 binding = existingBinding;
             }
         }
-        sessions.add(SessionStates.pending(
-                attempt, before, transaction.suspectSelector().hasTaken(), transaction.clockMillis()));
-        writer.write(lease, sessions.toUsage(binding.at(lease.row().attachment().gateway())));
+        FormerRow suspect = transaction.suspectSelector().taken();
+        sessions.inheritDoubt(suspect);
+        sessions.add(SessionStates.pending(attempt, before, suspect != null, transaction.clockMillis()));
+        LeaseUsage next = sessions.toUsage(binding.at(lease.row().attachment().gateway()));
+        // A new lease is verified, even if it inherits its doubt from an unverified one.
+        writer.write(lease, suspect == null ? next : lease.pool().lostWrites().afterReport(next, true));
     }
 
     /** Removes only this attempt. A retransmission that another node accepted has an entry of its own. */

@@ -506,7 +506,7 @@ final class ReportHandler {
                 allocate(commandId, unit, report.resolved(ended.holder().subscriber(), report.line(), 0, true));
         if (lease != null) {
             transaction.suspects().resume(lease, ended);
-            trackReclaimed(lease, reference);
+            trackReclaimed(lease, ended, reference);
             if (suspicion.isDisprovedBy(timer.sentAtMillis(), ended.endedAtMillis())) {
                 transaction.suspects().disproved(lease, suspicion);
             }
@@ -520,10 +520,11 @@ final class ReportHandler {
         if (rules.protectsUnavailableAddresses() && report.is(Flag.STOP) && !hasStopped && !command.isOutdated()) {
             context.reclaimer.stopped(unit, report, command.leaseSeconds());
         }
+        FormerRow former = unit.former();
         boolean isWholeUnit = named.contains(pool.plan().prefix(unit.unit()));
         UnitState lease = isWholeUnit && !report.is(Flag.STOP) ? allocate(commandId, unit, report) : null;
         if (lease != null) {
-            trackReclaimed(lease, Reference.NAMED);
+            trackReclaimed(lease, former, Reference.NAMED);
         }
     }
 
@@ -574,8 +575,9 @@ final class ReportHandler {
         return transaction.unit(pool, unit.unit());
     }
 
-    private void trackReclaimed(UnitState lease, Reference reference) {
+    private void trackReclaimed(UnitState lease, @Nullable FormerRow former, Reference reference) {
         SessionList sessions = transaction.sessions(lease);
+        sessions.inheritDoubt(former);
         if (lease.row().usage().binding() == null && !UnboundLeases.mayHaveUnrecordedSession(lease.row())) {
             sessions.add(SessionStates.inherited(
                     "", transaction.clockMillis(), lease.row().expiresAtMillis()));

@@ -26,7 +26,7 @@ final class SuspectSelector {
     private List<UnitState> ofName = List.of();
     private Function<UnitState, SuspectClaim> claims = unit -> SuspectClaim.OTHER_LINE;
     private boolean isForLogin;
-    private boolean hasTaken;
+    private @Nullable FormerRow taken;
 
     /** @param mayReuse no other pool could serve the command; see {@link LastResort} */
     SuspectSelector(BatchTransaction transaction, boolean mayReuse) {
@@ -94,7 +94,7 @@ final class SuspectSelector {
     /** Notes that the command is about to allocate this unit. */
     void taking(UnitState unit) {
         Suspicion suspicion = unit.suspicion();
-        hasTaken |= suspicion != null;
+        taken = suspicion == null ? taken : former(unit);
         if (suspicion != null && claims.apply(unit) != SuspectClaim.OWN_LINE) {
             transaction.suspects().announce(RuleListener.SuspectEvent.REUSED, suspicion, unit);
         }
@@ -114,8 +114,10 @@ final class SuspectSelector {
         return isForLogin;
     }
 
-    boolean hasTaken() {
-        return hasTaken;
+    /** Returns the former row of the suspect unit that the command has allocated; null if it has allocated none. */
+    @Nullable
+    FormerRow taken() {
+        return taken;
     }
 
     private List<UnitState> claimed(PoolState pool, SuspectClaim claim) {

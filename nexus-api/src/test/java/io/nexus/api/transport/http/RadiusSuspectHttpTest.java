@@ -109,6 +109,28 @@ class RadiusSuspectHttpTest extends RadiusSessionTestBase {
                 .doesNotContain(lines.get(1).ip(), lines.get(2).ip());
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void nextLease_endsByInference_whileTheIpv6SessionMayBeUp(boolean stopsIpv4) {
+        RadiusLine live = user(1, "p,pd").up().report("Start", ID, "ipv6", "Framed-IP-Address", "");
+        String address = live.ip();
+        if (stopsIpv4) {
+            RadiusLine neighbour = user(2, "p").up();
+            pass(1, 60, live, neighbour);
+            live.report("Interim-Update", ID, "ipv6", "Framed-IP-Address", "");
+            pass(6, 60, live, neighbour);
+            live.report("Stop");
+        } else {
+            accountingOn(DELAY, "0");
+        }
+        assertThat(RadiusLine.holder(http, address)).isEmpty();
+        assertThat(live.with(ID, "again").up().ip()).isEqualTo(address);
+        live.report("Stop");
+
+        assertThat(RadiusLine.holder(http, address)).isEmpty();
+        assertThat(churn("p")).doesNotContain(address);
+    }
+
     @Test
     void suspicion_endsAfterTheLimitForASilentBng() {
         RadiusLine gone = user(1, "p").up();

@@ -8,6 +8,8 @@ import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AccountingSession.State;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.FormerRow;
+import io.nexus.statemachine.rows.Suspicion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -39,6 +41,29 @@ public final class SessionList {
         if (UnboundLeases.mayHaveUnrecordedSession(before)) {
             add(SessionStates.inherited(
                     before.attachment().gateway(), before.renewedAtMillis(), before.expiresAtMillis()));
+        }
+    }
+
+    /**
+     * Keeps a new lease of a suspect address {@linkplain SessionLiveness#isInDoubt in doubt} if a further session of the former
+     * lease may be up. A login or report replaces only one session that named the address, and not, for example, the line's
+     * separate IPv6 session.
+     *
+     * @param former the address's row before the new lease; null if it had none
+     */
+    public void inheritDoubt(@Nullable FormerRow former) {
+        if (former == null || former.suspicion() == null) {
+            return;
+        }
+        LeaseUsage usage = former.suspicion().lease().usage();
+        List<AccountingSession> dropped =
+                filter(usage.sessions(), session -> liveness.leavesDoubt(session) && !sessions.contains(session));
+        boolean hasOneStopped = former.suspicion().cause() == Suspicion.Cause.PARTIAL_STOP;
+        if (dropped.size() > 1
+                || (!hasOneStopped && any(dropped, session -> !session.timing().namesAddress()))) {
+            inferredAtMillis = former.endedAtMillis();
+        } else if (liveness.isInDoubt(usage)) {
+            inferredAtMillis = usage.inferredAtMillis();
         }
     }
 
