@@ -107,6 +107,7 @@ public record DataDirectory(Path root) {
             StoredIdentity stored = file.read().orElse(null);
             if (stored == null) {
                 checkNoOrphanedData();
+                deleteRemovals();
                 stored = StoredIdentity.blank(UUID.randomUUID().toString());
                 file.write(stored);
             }
@@ -116,6 +117,15 @@ public record DataDirectory(Path root) {
         } catch (RuntimeException e) {
             close(lock);
             throw e;
+        }
+    }
+
+    /** The file of an earlier cluster may have a higher version, which would hide the removals of the next one. */
+    private void deleteRemovals() {
+        try {
+            Files.deleteIfExists(removals());
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot delete " + removals(), e);
         }
     }
 

@@ -30,6 +30,17 @@ final class DataDirectoryTest {
     }
 
     @Test
+    void open_deletesTheRemovalsOnlyOfAnEarlierIdentity() throws IOException {
+        Path removals = Files.createFile(new DataDirectory(root).removals());
+        withIdentity(NodeIdentity::nodeId);
+        assertThat(removals).doesNotExist();
+
+        Files.createFile(removals);
+        withIdentity(NodeIdentity::nodeId);
+        assertThat(removals).exists();
+    }
+
+    @Test
     void open_wholeWayIntoACluster_isRemembered() throws IOException {
         ClusterPlan plan = withIdentity(identity -> {
             ClusterPlan drawn = plan(identity, 3);
