@@ -219,7 +219,7 @@ final class AddressSelector {
         }
         long keptUnit = pool.holds().firstKept(pool.widePrefixes()::covers);
         FormerRow kept = formerRow(pool, keptUnit);
-        if (kept != null && kept.freeAtMillis() <= transaction.clockMillis()) {
+        if (kept != null && freeAtMillis(pool, keptUnit, kept) <= transaction.clockMillis()) {
             return new Selected(Prospect.YIELDED, keptUnit);
         }
         long expiredUnit = firstExpired(pool, request.holder, false);
@@ -236,7 +236,7 @@ final class AddressSelector {
         }
         long availableAtMillis = Math.min(
                 yielding == null ? Long.MAX_VALUE : yielding.restedAtMillis(),
-                kept == null ? Long.MAX_VALUE : kept.freeAtMillis());
+                kept == null ? Long.MAX_VALUE : freeAtMillis(pool, keptUnit, kept));
         availableAtMillis = Math.min(availableAtMillis, suspects.reusableAtMillis(pool));
         return poolFull(pool, availableAtMillis == Long.MAX_VALUE ? 0 : availableAtMillis - transaction.clockMillis());
     }
@@ -366,7 +366,7 @@ final class AddressSelector {
      */
     private @Nullable Rejected rejection(PoolState pool, long unit, @Nullable FormerRow former, Identity holder) {
         long now = transaction.clockMillis();
-        if (former == null || former.freeAtMillis() <= now) {
+        if (former == null || freeAtMillis(pool, unit, former) <= now) {
             return null;
         }
         if (former.suspicion() != null) {
@@ -391,5 +391,10 @@ final class AddressSelector {
                         : Rejections.onHold(pool, unit);
             }
         };
+    }
+
+    /** An Expire command renews the quarantine of a collision, but may come late. */
+    private static long freeAtMillis(PoolState pool, long unit, FormerRow former) {
+        return Remains.isDeclined(former) && pool.hasCollision(unit) ? Long.MAX_VALUE : former.freeAtMillis();
     }
 }

@@ -138,14 +138,15 @@ public final class Remains {
                 .withSuspicion(suspicion);
     }
 
-    /** Returns the quarantine row for a declined address. In a pool without that quarantine, only a suspicion remains. */
+    /** Returns the quarantine row for a declined address. In a pool without that quarantine, only a collision or suspicion leaves a row. */
     static @Nullable FormerRow declined(UnitState lease, BatchTransaction transaction) {
         long seconds = lease.pool().terms().declineSeconds();
         if (seconds > 0) {
             return former(Kind.DECLINED, lease.row(), End.of(transaction, transaction.clockMillis()), 0, seconds);
         }
+        FormerRow collided = collided(lease, lease.row(), transaction);
         Suspicion suspicion = transaction.suspects().outlasting(lease);
-        return suspicion == null ? null : suspect(lease, suspicion, transaction);
+        return collided != null || suspicion == null ? collided : suspect(lease, suspicion, transaction);
     }
 
     private static FormerRow former(Kind kind, AllocationRow row, End end, long heldSeconds, long quarantineSeconds) {

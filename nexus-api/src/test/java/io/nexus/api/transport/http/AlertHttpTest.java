@@ -277,6 +277,16 @@ final class AlertHttpTest {
     }
 
     @Test
+    void collision_keepsTheAddressFromAThirdSubscriber_whileExpiryIsLate() {
+        collide(FeatureLevel.LEVEL_3);
+        fill("p", 2, 9);
+        release("user1", "p");
+        http.cluster.clockMillis.addAndGet(86_401_000);
+
+        assertThat(http.allocate("third", "p").text("reason")).isEqualTo("POOL_EXHAUSTED");
+    }
+
+    @Test
     void collision_atLevel2_isNotRecorded() {
         collide(FeatureLevel.LEVEL_2);
 
