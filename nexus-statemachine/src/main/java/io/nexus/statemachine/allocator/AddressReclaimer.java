@@ -19,9 +19,7 @@ import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.rows.ExpiryGuardRow;
 import io.nexus.statemachine.rows.FormerRow;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -33,8 +31,6 @@ record AddressReclaimer(BatchTransaction transaction, AllocateHandler allocateHa
     /** The rejections that reported use overrides: the address is in use already, so its hold or quarantine ends. */
     private static final Set<Reason> OVERRIDDEN =
             Set.of(Reason.ADDRESS_HELD, Reason.ADDRESS_QUARANTINED, Reason.ADDRESS_DECLINED);
-
-    private static final int MAC_OFFSET = 2;
 
     /** Allocates the unit to the reporting subscriber. Returns the rejection, or null if the unit has a lease now. */
     @Nullable
@@ -70,7 +66,7 @@ record AddressReclaimer(BatchTransaction transaction, AllocateHandler allocateHa
         if (before != null
                 && before.kind() == FormerRow.Kind.DECLINED
                 && claimant != null
-                && !claimant.is(before.holder(), mac(report))
+                && !claimant.is(before.holder(), report.line().macOctets())
                 && ReportMatcher.areRelated(before.holder().subscriber(), report.subscriber())) {
             FormerRow after = quarantine(unit, before.holder(), TimeUnit.SECONDS.toMillis(leaseSeconds));
             if (after.freeAtMillis() < before.freeAtMillis()) {
@@ -98,7 +94,7 @@ record AddressReclaimer(BatchTransaction transaction, AllocateHandler allocateHa
         Command.Allocate allocate = new Command.Allocate(
                 pool.instance(),
                 identity(unit, report),
-                mac(report),
+                report.line().macOctets(),
                 pool.plan().prefix(unit.unit()),
                 AllocType.SESSION,
                 leaseSeconds,
@@ -182,11 +178,5 @@ record AddressReclaimer(BatchTransaction transaction, AllocateHandler allocateHa
 
     static String name(SessionReport report) {
         return report.subscriber().isEmpty() ? "session:" + report.sessionId() : report.subscriber();
-    }
-
-    static byte[] mac(SessionReport report) {
-        byte[] octets =
-                ByteBuffer.allocate(Long.BYTES).putLong(report.line().mac()).array();
-        return report.line().mac() == 0 ? new byte[0] : Arrays.copyOfRange(octets, MAC_OFFSET, Long.BYTES);
     }
 }

@@ -5,16 +5,25 @@ import io.nexus.statemachine.model.EndReason;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.Suspicion;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Writes changed sessions into a lease's row, and ends the lease when its last session is gone. Lives for one batch.
  */
 record LeaseUsageWriter(BatchTransaction transaction, CommandDeduplicator deduplicator) {
+    /** If another device now has the lease, the former device's time becomes a history entry. */
     void write(UnitState lease, LeaseUsage usage) {
-        if (!usage.equals(lease.row().usage())) {
-            transaction.replace(lease, lease.row().withUsage(usage, transaction.incarnation(), transaction.seq()));
+        if (usage.equals(lease.row().usage())) {
+            return;
         }
+        AllocationRow row = lease.row().withUsage(usage, transaction.incarnation(), transaction.seq());
+        byte[] mac = transaction.guard().tracksEvidence() ? LeaseDevice.macAfter(lease, usage) : row.mac();
+        if (!Arrays.equals(mac, row.mac())) {
+            transaction.history().add(lease, EndReason.MOVED, transaction.clockMillis());
+            row = row.withDevice(mac, transaction.clockMillis());
+        }
+        transaction.replace(lease, row);
     }
 
     /** Ends the lease by this inference, or with null by proof. Returns true if it ended. */
@@ -37,7 +46,7 @@ record LeaseUsageWriter(BatchTransaction transaction, CommandDeduplicator dedupl
             endIfUnused(lease, EndReason.UNCONFIRMED, null);
         } else if (mayEnd(lease, false)) {
             deduplicator.rememberEnd(lease, transaction.clockMillis());
-            transaction.end(lease, null, EndReason.UNCONFIRMED);
+            transaction.end(lease, Remains.collided(lease, lease.row(), transaction), EndReason.UNCONFIRMED);
         }
     }
 

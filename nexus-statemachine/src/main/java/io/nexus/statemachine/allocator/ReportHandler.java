@@ -259,7 +259,12 @@ final class ReportHandler {
         UnitRow before = unitState.currentRow();
         int earlierMatches = matches.size();
         apply(commandId, unitState, reference);
-        if (reference != Reference.NAMED
+        // After a takeover, the lease's entries may name the other line, so a report without the address counts too.
+        boolean isOfSharedLease = matches.size() > earlierMatches
+                && reference != Reference.REPLACED
+                && before instanceof AllocationRow shared
+                && shared.usage().hasDisplacedSession();
+        if ((reference != Reference.NAMED && !isOfSharedLease)
                 || report.requiredFeatureLevel() < FeatureLevel.LEVEL_3
                 || rules.isLate(hasStopped, beganAfterStop)
                 || pool.plan().isWithheld(unitState.unit())) {
@@ -396,6 +401,9 @@ final class ReportHandler {
                 && !sessions.has(session -> session.isUser()
                         && !session.hasLapsed(now)
                         && session.bng().hasLabel(attached.gateway()));
+        moves |= transaction.guard().tracksEvidence()
+                && !attached.equals(report.attachment())
+                && LeaseDevice.showsOtherCircuit(lease.row(), sessions.toUsage(binding), report);
         RequestedLease requestedLease = new RequestedLease(AllocType.SESSION, deadlineMillis - now, false);
         context.renewHandler.extend(lease, requestedLease, Stage.ACTIVE, moves ? report.attachment() : Attachment.NONE);
         Binding next = isOwnAttachment ? binding.at(lease.row().attachment().gateway()) : binding;

@@ -79,6 +79,7 @@ final class ReportedUseRecorder {
                                 && session.seenAtMillis() >= since
                                 && session.id().equals(report.sessionId()));
         if (lease.usage().hasDisplacedSession()
+                || LeaseDevice.showsOtherDevice(lease)
                 || any(lease.usage().sessions(), session -> session.timing().hasTwin())) {
             record(null); // several lines share the lease, and its entry names only one
         } else if (!isRecorded) {
@@ -149,7 +150,7 @@ final class ReportedUseRecorder {
 
     /** True if the entry names the reporting line. The session's own lease may have been at another BNG. */
     private boolean isOfLine(HistoryRow entry, @Nullable Identity holder) {
-        byte[] mac = AddressReclaimer.mac(report);
+        byte[] mac = report.line().macOctets();
         Attachment at = entry.attachment();
         String circuit = report.attachment().circuit();
         boolean isAtBng = at.mayBeAt(report.attachment().gateway());
@@ -194,7 +195,7 @@ final class ReportedUseRecorder {
         if (use.from < to) {
             Identity user = holder == null ? Identity.of(AddressReclaimer.name(report)) : holder;
             HistoryRow entry = new HistoryRow(
-                    reason, AllocType.SESSION, user, AddressReclaimer.mac(report), report.attachment(), to - use.from);
+                    reason, AllocType.SESSION, user, report.line().macOctets(), report.attachment(), to - use.from);
             transaction
                     .notes()
                     .add(

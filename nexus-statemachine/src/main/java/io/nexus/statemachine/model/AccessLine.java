@@ -1,5 +1,8 @@
 package io.nexus.statemachine.model;
 
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
 /**
  * The device and the access line behind a RADIUS packet. The components are only compared, so all but the MAC address are
  * hashes. 0 is unknown.
@@ -140,5 +143,13 @@ public record AccessLine(
     /** True if both components are known and not equal. */
     public static boolean differ(long a, long b) {
         return a != 0 && b != 0 && a != b;
+    }
+
+    /** Returns the six octets of the MAC address, or none if it is unknown. */
+    public byte[] macOctets() {
+        return mac == 0
+                ? new byte[0]
+                : Arrays.copyOfRange(
+                        ByteBuffer.allocate(Long.BYTES).putLong(mac).array(), 2, Long.BYTES);
     }
 }

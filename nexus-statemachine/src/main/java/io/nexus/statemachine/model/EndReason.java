@@ -16,6 +16,6 @@ public enum EndReason {
      * The allocation was in a backup or a discarded replica and could not be restored. The end time is an upper bound.
      */
     SUPERSEDED,
-    /** The holder moved to another BNG or circuit. The allocation continues in a new history entry. */
+    /** The holder moved to another BNG, circuit or device. The allocation continues in a new history entry. */
     MOVED
 }

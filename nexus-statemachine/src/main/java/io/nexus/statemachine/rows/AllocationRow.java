@@ -43,7 +43,7 @@ import io.nexus.statemachine.model.Stage;
  * @param commandId the id of the command that created the allocation
  * @param mac six octets, or empty
  * @param expiresAtMillis deadline of the lease or offer, not before renewedAtMillis; 0 if and only if permanent
- * @param attachedAtMillis when the current attachment began; allocatedAtMillis unless it moved
+ * @param attachedAtMillis when the current attachment and MAC address began; allocatedAtMillis unless it moved
  * @param leaseMillis the lease time granted when the deadline was set; 0 if permanent
  * @param usage the access line and the RADIUS sessions that use it
  */
@@ -186,6 +186,26 @@ public record AllocationRow(
                 attachedAtMillis,
                 leaseMillis,
                 next);
+    }
+
+    /** Returns this allocation as used by another device from the given time on. */
+    public AllocationRow withDevice(byte[] nextMac, long sinceMillis) {
+        return new AllocationRow(
+                type,
+                causalLength,
+                incarnation,
+                seq,
+                commandId,
+                owner,
+                nextMac,
+                allocatedAtMillis,
+                renewedAtMillis,
+                expiresAtMillis,
+                stage,
+                attachment,
+                Math.max(attachedAtMillis, sinceMillis),
+                leaseMillis,
+                usage);
     }
 
     public AllocationRow {

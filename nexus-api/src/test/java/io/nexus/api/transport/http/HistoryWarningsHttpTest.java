@@ -7,6 +7,7 @@ import io.nexus.api.local.LocalCluster;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.LearningCommand;
+import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.RowKeys;
 import java.time.Instant;
@@ -208,5 +209,44 @@ class HistoryWarningsHttpTest extends RadiusHttpTestBase {
         assertThat(at(9, 39, 50, 119, 120))
                 .containsExactly("ann", "ann LOST_WRITES", "bob LOST_WRITES", "bob LOST_WRITES", "bob");
         assertThat(http.get(path(50) + "&format=csv").body()).contains(",moved,LOST_WRITES\r\n");
+    }
+
+    private RadiusLine staticLine(int number) {
+        return line("cpe", number).query("pool_id=p").with("reply:Framed-IP-Address", IP);
+    }
+
+    private List<String> valuesAt(long second, String field) {
+        return http.get(path(second)).json().findValuesAsText(field);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 02:aa:00:00:00:02", "2, 02:aa:00:00:00:01"})
+    void takeoverOfAStaticAddress_namesEachDeviceForItsTime(int level, String macAfterwards) {
+        http.cluster.router.featureLevel(level);
+        staticLine(1).login();
+        advanceTo(40);
+        staticLine(2).up();
+        advanceTo(50);
+
+        assertThat(valuesAt(39, "mac")).containsExactly("02:aa:00:00:00:01");
+        assertThat(valuesAt(40, "mac")).containsExactly(macAfterwards);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"p, 200", "'p,pd', 503"})
+    void reportAfterATakeoverOrItsRollback_returnsTheLeaseToItsDeviceAndCircuit(String pools, int status) {
+        RadiusLine first = staticLine(1).login();
+        advanceTo(40);
+        int prefixes = http.cluster.directory.byId("pd").instance();
+        http.cluster.router.fail(command -> SessionCommand.Login.unwrap(command) instanceof Command.Allocate allocate
+                && allocate.instance() == prefixes);
+        assertThat(staticLine(2).query("pool_id=" + pools).access().status()).isEqualTo(status);
+        advanceTo(60);
+        first.report(UPDATE, AGE, "60");
+        advanceTo(70);
+
+        assertThat(valuesAt(50, "mac")).contains("02:aa:00:00:00:01");
+        assertThat(valuesAt(65, "mac")).containsExactly("02:aa:00:00:00:01");
+        assertThat(valuesAt(65, "circuit_id")).containsExactly("eth 1/1/1");
     }
 }
