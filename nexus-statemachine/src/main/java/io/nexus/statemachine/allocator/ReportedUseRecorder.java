@@ -82,9 +82,17 @@ final class ReportedUseRecorder {
                 || LeaseDevice.showsOtherDevice(lease)
                 || any(lease.usage().sessions(), session -> session.timing().hasTwin())) {
             record(null); // several lines share the lease, and its entry names only one
-        } else if (!isRecorded) {
+        } else if (!isRecorded || wasForeign(lease)) {
             record(lease.holder());
         }
+    }
+
+    /** True if the session has an open period to end, as a link of a bundle has whose Start came before the first link's. */
+    private boolean wasForeign(AllocationRow lease) {
+        return any(
+                lease.usage().sessions(),
+                session -> session.state() == AccountingSession.State.FOREIGN
+                        && session.id().equals(report.sessionId()));
     }
 
     /** @param holder the identity under which the session has the lease; null if it has none */
