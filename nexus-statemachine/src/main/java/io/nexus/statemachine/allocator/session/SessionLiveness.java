@@ -68,9 +68,14 @@ public class SessionLiveness {
         return !hasWaitedEnough && (bng == null || !hasMissedReports(session, bng, leaseMillis));
     }
 
-    /** True if the session may be up although Nexus takes it for ended. A redial of its line removes that doubt. */
+    /**
+     * True if the session may be up although Nexus takes it for ended. A login may have lost all its reports. For a session
+     * that has reported, a redial of its line removes the doubt.
+     */
     protected boolean leavesDoubt(AccountingSession session) {
-        return session.isReporting() && session.timing().path() != SessionTiming.SUPERSEDED;
+        return session.isPending()
+                || session.state() == AccountingSession.State.OVERFLOW
+                || (session.isReporting() && session.timing().path() != SessionTiming.SUPERSEDED);
     }
 
     /** True if the lease has dropped such a session, within the time for which an address stays suspect. */
