@@ -131,6 +131,7 @@ final class ReportDelivery {
                                     result -> result.isCompletedExceptionally()
                                             || result.join().isLate());
                             plan.leasesOfLogin(holder, anchors).forEach(named::tag);
+                            plan.leasesAmongClones(holder, anchors).forEach(named::tag);
                             plan.otherLeases(holder, anchors).forEach(this::send);
                             return matches();
                         }))

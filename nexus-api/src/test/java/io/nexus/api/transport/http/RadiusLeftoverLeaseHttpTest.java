@@ -154,6 +154,7 @@ class RadiusLeftoverLeaseHttpTest extends RadiusSessionTestBase {
 
     @Test
     void redial_prefersItsOwnLease_toOneThatItsReportsKeptForAClone() {
+        http.cluster.router.featureLevel(2); // level 3 keeps both leases only while the replica lags
         RadiusLine clone = line("cpe", 1)
                 .query("pool_id=v4,pd")
                 .with("NAS-Identifier", "bng-2", "NAS-IP-Address", "192.0.2.2")
@@ -163,6 +164,7 @@ class RadiusLeftoverLeaseHttpTest extends RadiusSessionTestBase {
         String own = line.prefix();
         clone.report("Stop");
         line.report("Interim-Update", "Delegated-IPv6-Prefix", "");
+        http.cluster.router.featureLevel(3);
 
         assertThat(clone.leased()).containsExactly(false, true);
         assertThat(line.login(ID, "again").prefix()).isEqualTo(own);

@@ -132,6 +132,34 @@ class RadiusSuspectHttpTest extends RadiusSessionTestBase {
     }
 
     @Test
+    void lateStop_provesNoEnd_ifALaterLoginHasLostAllItsReports() {
+        RadiusLine neighbour = user(2, "p").up();
+        RadiusLine earlier = user(1, "p").up();
+        pass(1, 60, neighbour);
+        RadiusLine live = user(1, "p").with(ID, "again").login();
+        pass(5, 60, neighbour);
+
+        earlier.report("Stop", DELAY, "310", "Acct-Session-Time", "50");
+
+        assertThat(live.leased()).containsExactly(false);
+        assertThat(churn("p")).doesNotContain(live.ip());
+    }
+
+    @Test
+    void restart_endsALease_althoughACloneReportsAtAnotherBng() {
+        RadiusLine line = user(1, "p,pd").up();
+        RadiusLine clone = user(1, "p,pd")
+                .with("NAS-Identifier", "bng-2", "NAS-IP-Address", "192.0.2.2")
+                .login(ID, "")
+                .report("Start", "Delegated-IPv6-Prefix", "");
+
+        accountingOn(DELAY, "0");
+
+        assertThat(line.leased()).containsExactly(false, false);
+        assertThat(clone.leased()).containsExactly(true, true);
+    }
+
+    @Test
     void suspicion_endsAfterTheLimitForASilentBng() {
         RadiusLine gone = user(1, "p").up();
         accountingOn();

@@ -14,7 +14,9 @@ import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.command.SessionCommand.Report;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.LeaseMatch;
+import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.RadiusAttribute;
@@ -109,6 +111,46 @@ public class ReportPlan {
                 unit -> filter(own, other -> areOfOneKind(unit.pool(), other.pool()))
                                 .size()
                         == 1);
+    }
+
+    /**
+     * Tells the leases of clones apart: lines at different BNGs with the same name, MAC address and port. If the anchor and
+     * exactly one lease of another kind are at the reporting BNG, that lease counts as if a Class attribute named it. The
+     * report would otherwise look like a standby BNG's, and keep the clone's lease even after a restart of the clone's BNG.
+     */
+    public List<StoredUnit> leasesAmongClones(Subscriber holder, List<LeaseMatch> anchors) {
+        if (anchors.isEmpty()
+                || holder.leases().size() <= 2
+                || packet.report.requiredFeatureLevel() < FeatureLevel.LEVEL_3) {
+            return List.of();
+        }
+        LeaseUsage.Binding anchor = anchors.get(0).binding();
+        if (anchor.line().mac() == 0 || !anchor.isAt(packet.report.attachment().gateway())) {
+            return List.of();
+        }
+        List<StoredUnit> alike = filter(
+                holder.leases(),
+                unit -> !packet.addresses.namesKindOf(unit.pool().spec())
+                        && any(
+                                Objects.requireNonNull(unit.lineLease()).usage().lines(),
+                                line -> !line.isContradictedBy(anchor.line())));
+        return filter(alike, unit -> {
+            List<StoredUnit> ofKind = filter(alike, other -> areOfOneKind(unit.pool(), other.pool()));
+            return ofKind.size() > 1
+                    && Objects.requireNonNull(unit.lineLease()).usage().lines().contains(anchor.line())
+                    && filter(ofKind, this::isAtReportingBng).equals(List.of(unit));
+        });
+    }
+
+    private boolean isAtReportingBng(StoredUnit unit) {
+        AllocationRow lease = Objects.requireNonNull(unit.lineLease());
+        Bng bng = packet.report.bng();
+        return bng.hasLabel(lease.attachment().gateway())
+                || any(
+                        lease.usage().sessions(),
+                        session -> session.isAt(bng)
+                                && (session.loginAtMillis() != 0
+                                        || session.timing().namesAddress()));
     }
 
     /** Returns the report for each pool in which the replica shows a lease or suspect address that may be the line's. */
