@@ -8,6 +8,7 @@ import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AccountingSession.State;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionReport.Flag;
@@ -76,7 +77,7 @@ public class ReportMatcher {
         }
         List<AccountingSession> own = filter(lease.usage().sessions(), session -> session.state() != State.FOREIGN);
         AccessLine line = binding.line();
-        AccessLine other = report.line();
+        AccessLine other = hasOnlyNewRemoteId(line, own) ? line : report.line();
         String holder = lease.holder().subscriber();
         boolean isNamed = reference.isNamed();
         boolean isSameName = holder.equals(report.subscriber());
@@ -116,6 +117,20 @@ public class ReportMatcher {
             }
         }
         return ReportRule.NO_PROOF;
+    }
+
+    /**
+     * True if the BNG, NAS-Port, circuit and device are the line's. An ISP may change the remote id during a connection, and an
+     * outage may hide the re-authentication that shows it. Needs feature level 3.
+     */
+    private boolean hasOnlyNewRemoteId(AccessLine line, List<AccountingSession> own) {
+        return AccessLine.differ(line.agentRemote(), report.line().agentRemote())
+                && report.requiredFeatureLevel() >= FeatureLevel.LEVEL_3
+                && line.mac() != 0
+                && line.agentCircuit() != 0
+                && line.nasPort() != 0
+                && line.isSameButForRemoteId(report.line())
+                && any(own, session -> session.isAt(report.bng()));
     }
 
     private boolean hasSameId(AccountingSession session) {

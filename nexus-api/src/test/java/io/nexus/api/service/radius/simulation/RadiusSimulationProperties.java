@@ -83,7 +83,9 @@ class RadiusSimulationProperties {
 
     @ParameterizedTest
     @ValueSource(
-            longs = {101, 1128, 1163, 1167, 1256, 2154, 2161, 3135, 710022, 710197, 710358, 710366, 730248, 810014})
+            longs = {
+                101, 1128, 1163, 1167, 1256, 2154, 2161, 3135, 710022, 710197, 710358, 710366, 730248, 810014, 810132
+            })
     void disasterModel_holdsInRareRuns(long seed) {
         assertThat(DisasterSimulation.run(seed, FeatureLevel.HIGHEST).violations())
                 .isEmpty();
