@@ -260,6 +260,11 @@ public enum ConfigKey {
             ValueKind.singleBind(RadiusConfig.ACCT_PORT),
             "",
             "UDP listen address for accounting. Empty: RADIUS is off."),
+    RADIUS_SOURCE_ADDR(
+            "radius.source_addr",
+            ValueKind.localAddress(),
+            "",
+            "Source of packets to AAA servers of its address family. Empty: the route selects it."),
     RADIUS_CLIENTS_FILE("radius.clients_file", ValueKind.file(), "", "The RADIUS clients file.");
 
     private static final String ENV_PREFIX = "NEXUS_";

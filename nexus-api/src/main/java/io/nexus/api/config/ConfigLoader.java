@@ -192,7 +192,10 @@ public final class ConfigLoader {
     /** Requires the accounting port with any RADIUS key, because leases would expire in use without accounting. */
     private void checkRadius() {
         List<ConfigKey> set = Stream.of(
-                        ConfigKey.RADIUS_AUTH_ADDR, ConfigKey.RADIUS_ACCT_ADDR, ConfigKey.RADIUS_CLIENTS_FILE)
+                        ConfigKey.RADIUS_AUTH_ADDR,
+                        ConfigKey.RADIUS_ACCT_ADDR,
+                        ConfigKey.RADIUS_SOURCE_ADDR,
+                        ConfigKey.RADIUS_CLIENTS_FILE)
                 .filter(key -> !String.valueOf(values.get(key)).isEmpty())
                 .toList();
         for (ConfigKey key : List.of(ConfigKey.RADIUS_ACCT_ADDR, ConfigKey.RADIUS_CLIENTS_FILE)) {
@@ -285,7 +288,8 @@ public final class ConfigLoader {
                 ? new RadiusConfig(
                         values.get(ConfigKey.RADIUS_AUTH_ADDR) instanceof HostPort auth ? auth : null,
                         accounting,
-                        get(ConfigKey.RADIUS_CLIENTS_FILE))
+                        get(ConfigKey.RADIUS_CLIENTS_FILE),
+                        get(ConfigKey.RADIUS_SOURCE_ADDR))
                 : null;
     }
 

@@ -1,12 +1,16 @@
 package io.nexus.api.config;
 
 import io.nexus.statemachine.model.Prefix;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One entry of the RADIUS clients file: the BNGs in some networks, and what Nexus does with their packets.
  *
+ * @param secret the secret wherever {@code overrides} has none; null if only the sources of a {@code secrets_file} are served
  * @param upstreams the AAA servers in order of preference; in proxy mode, empty only while no name resolves
  * @param pools ids of pools and pool groups, which may name attributes as in {@code homes-{NAS-Identifier}}; empty for
  *     those of the realm's ISP
@@ -21,7 +25,7 @@ import java.util.List;
 public record RadiusClient(
         String name,
         List<Prefix> networks,
-        SharedSecret secret,
+        @Nullable SharedSecret secret,
         Mode mode,
         List<Upstream> upstreams,
         List<String> pools,
@@ -32,7 +36,9 @@ public record RadiusClient(
         boolean unsignedUpstreams,
         int disconnectPort,
         InterimInterval interimInterval,
-        boolean ignoresAccountingOn) {
+        boolean ignoresAccountingOn,
+        SecretOverrides overrides,
+        Forwarding forwarding) {
 
     public RadiusClient {
         networks = List.copyOf(networks);
@@ -68,7 +74,9 @@ public record RadiusClient(
                 unsignedUpstreams,
                 disconnectPort,
                 InterimInterval.AUTO,
-                false);
+                false,
+                SecretOverrides.NONE,
+                Forwarding.DEFAULT);
     }
 
     /** Returns this entry with other AAA servers. */
@@ -87,7 +95,58 @@ public record RadiusClient(
                 unsignedUpstreams,
                 disconnectPort,
                 interimInterval,
-                ignoresAccountingOn);
+                ignoresAccountingOn,
+                overrides,
+                forwarding);
+    }
+
+    /** Returns the secret of the BNG with this address, or null if it has none. */
+    public @Nullable SharedSecret secretOf(InetAddress bng) {
+        SharedSecret listed = overrides.bySource == null ? null : overrides.bySource.find(bng);
+        return listed == null ? secret : listed;
+    }
+
+    /** Returns the secret of a Disconnect-Request to this address, or null if the address has no BNG's secret. */
+    public @Nullable SharedSecret disconnectSecretOf(InetAddress bng) {
+        SharedSecret own = secretOf(bng);
+        return own == null || overrides.disconnect == null ? own : overrides.disconnect;
+    }
+
+    /** Returns the secrets with which the entry's requests may reach its upstreams. */
+    Stream<SharedSecret> upstreamSecrets() {
+        return overrides.upstream != null
+                ? Stream.of(overrides.upstream)
+                : Stream.concat(
+                        Stream.ofNullable(secret),
+                        overrides.bySource == null ? Stream.empty() : overrides.bySource.within(networks));
+    }
+
+    /**
+     * The secrets that take precedence over {@code secret_file}. Each is null if its key is absent.
+     *
+     * @param bySource the secrets of single BNGs
+     * @param upstream the secret between the nodes and the AAA servers
+     * @param disconnect the secret of Disconnect-Requests
+     */
+    public record SecretOverrides(
+            @Nullable SecretTable bySource,
+            @Nullable SharedSecret upstream,
+            @Nullable SharedSecret disconnect) {
+        public static final SecretOverrides NONE = new SecretOverrides(null, null, null);
+    }
+
+    /**
+     * How packets change between a BNG and the AAA server.
+     *
+     * @param hidden the salted attributes to convert besides the built-in ones, as {@code VENDOR.NUMBER}
+     * @param replacesNasAddress whether the packet's source replaces the NAS address
+     */
+    public record Forwarding(List<String> hidden, boolean replacesNasAddress) {
+        public static final Forwarding DEFAULT = new Forwarding(List.of(), false);
+
+        public Forwarding {
+            hidden = hidden.stream().distinct().sorted().toList();
+        }
     }
 
     /** The role that Nexus plays for the entry's BNGs. */

@@ -1,6 +1,8 @@
 package io.nexus.api.config;
 
+import io.nexus.api.config.RadiusClient.Forwarding;
 import io.nexus.api.config.RadiusClient.Mode;
+import io.nexus.api.config.RadiusClient.SecretOverrides;
 import io.nexus.api.config.RadiusClient.Upstream;
 import io.nexus.statemachine.model.Parsed;
 import io.nexus.statemachine.model.Prefix;
@@ -28,19 +30,29 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
 
 /** Parses the RADIUS clients file, which is a YAML list of {@link RadiusClient} entries. No error contains a secret. */
 public final class RadiusClientsFile {
+    /** The keys whose values are the paths of files with secrets. */
+    public static final List<String> SECRET_KEYS =
+            List.of("secret_file", "secrets_file", "upstream_secret_file", "disconnect_secret_file");
+
     private static final int BYTES_MAX = 1 << 20;
     private static final int ENTRIES_MAX = 1_024;
     private static final int NETWORKS_MAX = 1_024;
     private static final int UPSTREAMS_MAX = 8;
     private static final int POOLS_MAX = 16;
+    private static final int HIDDEN_MAX = 64;
     private static final int TEXT_MAX = 253;
     private static final int UNRESOLVED_SHOWN_MAX = 100;
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{([^{}]*)}");
-    private static final List<String> REQUIRED = List.of("name", "networks", "secret_file", "mode");
+    private static final List<String> REQUIRED = List.of("name", "networks", "mode");
     private static final Set<String> KEYS = new LinkedHashSet<>(List.of(
             "name",
             "networks",
             "secret_file",
+            "secrets_file",
+            "upstream_secret_file",
+            "disconnect_secret_file",
+            "hidden",
+            "nas_address",
             "mode",
             "upstreams",
             "pools",
@@ -59,6 +71,7 @@ public final class RadiusClientsFile {
     private final Set<String> names = new HashSet<>();
     private final Map<Prefix, String> entryByNetwork = new HashMap<>();
     private final Map<String, Parsed<SharedSecret>> secrets = new HashMap<>();
+    private final Map<String, Parsed<SecretTable>> tables = new HashMap<>();
     private final Map<String, Parsed<Upstream>> upstreams = new HashMap<>();
 
     private RadiusClientsFile(
@@ -161,8 +174,16 @@ public final class RadiusClientsFile {
             label = name == null ? label : name;
             checkKeys(tuples);
             List<Prefix> networks = list("networks", NETWORKS_MAX, this::network);
-            SharedSecret secret =
-                    one("secret_file", file -> secrets.computeIfAbsent(file, key -> SecretFile.read(directory, key)));
+            SharedSecret secret = secret("secret_file");
+            SecretOverrides overrides = new SecretOverrides(
+                    one(
+                            "secrets_file",
+                            file -> tables.computeIfAbsent(file, key -> SecretFile.readTable(directory, key))),
+                    secret("upstream_secret_file"),
+                    secret("disconnect_secret_file"));
+            Forwarding forwarding = new Forwarding(
+                    list("hidden", HIDDEN_MAX, RadiusClientsFile::vendorAttribute),
+                    "source".equals(one("nas_address", text -> choice(text, "keep", "source"))));
             String mode = one("mode", text -> choice(text, "shadow", "proxy"));
             if ("proxy".equals(mode) && elements("upstreams").isEmpty()) {
                 yaml.error(node, label + ".upstreams", "is required in proxy mode; list the AAA servers");
@@ -177,7 +198,7 @@ public final class RadiusClientsFile {
             int disconnectPort = optional("disconnect_port", RadiusClientsFile::port, 0);
             InterimInterval interval = optional("interim_interval", RadiusClientsFile::interval, InterimInterval.AUTO);
             String accountingOn = optional("accounting_on", text -> choice(text, "apply", "ignore"), "apply");
-            return name == null || secret == null || mode == null
+            return name == null || mode == null
                     ? null
                     : new RadiusClient(
                             name,
@@ -193,17 +214,23 @@ public final class RadiusClientsFile {
                             unsigned.contains("upstreams"),
                             disconnectPort,
                             interval,
-                            accountingOn.equals("ignore"));
+                            accountingOn.equals("ignore"),
+                            overrides,
+                            forwarding);
+        }
+
+        private @Nullable SharedSecret secret(String key) {
+            return one(key, file -> secrets.computeIfAbsent(file, name -> SecretFile.read(directory, name)));
         }
 
         private void checkKeys(List<NodeTuple> tuples) {
             for (NodeTuple tuple : tuples) {
                 String key = YamlDocument.scalar(tuple.getKeyNode());
-                if (key.equals("secret")) {
+                if (SECRET_KEYS.contains(key + "_file")) {
                     yaml.error(
                             tuple.getKeyNode(),
-                            label + ".secret",
-                            "unknown key; write the secret into a file, and name that in secret_file");
+                            label + "." + key,
+                            "unknown key; write the secret into a file, and name that in " + key + "_file");
                 } else if (!KEYS.contains(key)) {
                     // YAML reads "{secret:abc}" as one key, so only the leading word is repeated.
                     String word = key.replaceFirst("(?s)[^\\w-].*", "");
@@ -213,6 +240,9 @@ public final class RadiusClientsFile {
             REQUIRED.stream()
                     .filter(key -> elements(key).isEmpty())
                     .forEach(key -> yaml.error(node, label + "." + key, "is required"));
+            if (elements("secret_file").isEmpty() && elements("secrets_file").isEmpty()) {
+                yaml.error(node, label + ".secret_file", "is required, unless the entry has a secrets_file");
+            }
             if (values.containsKey("credential") && elements("credential").isEmpty()) {
                 // An unset variable in a template must not lift the limit.
                 yaml.error(node, label + ".credential", "is empty; name a credential, or remove the key for no limit");
@@ -329,6 +359,13 @@ public final class RadiusClientsFile {
         return text.contains("{")
                 ? template(text)
                 : Parsed.bad("would give all subscribers one id; name an attribute, like \"{Calling-Station-Id}\"");
+    }
+
+    private static Parsed<String> vendorAttribute(String text) {
+        return text.matches("[1-9][0-9]{0,7}\\.[1-9][0-9]{0,2}")
+                        && Integer.parseInt(text.substring(text.indexOf('.') + 1)) <= 255
+                ? Parsed.ok(text)
+                : ValueKind.expected("VENDOR.NUMBER like 4874.58, with a number from 1 to 255", text);
     }
 
     private static Parsed<Integer> port(String text) {

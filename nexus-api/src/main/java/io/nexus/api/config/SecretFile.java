@@ -9,27 +9,37 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.function.Function;
 
-/** Reads a RADIUS shared secret, which is the only line of its file. A byte order mark and line ends are not part of it. */
+/** Reads the files that hold RADIUS shared secrets. A byte order mark and line ends are not part of a secret. */
 final class SecretFile {
     private static final int BYTES_MAX = 4 << 10;
 
     private SecretFile() {}
 
+    /** Reads a file whose only line is the secret. */
+    static Parsed<SharedSecret> read(Path directory, String name) {
+        return load(directory, name, BYTES_MAX, SecretFile::parse);
+    }
+
+    static Parsed<SecretTable> readTable(Path directory, String name) {
+        return load(directory, name, SecretTable.BYTES_MAX, SecretTable::parse);
+    }
+
     /**
-     * Reads the secret. A problem never repeats {@code name}, because an operator may have written the secret in its place.
+     * A problem never repeats {@code name}, because an operator may have written the secret in its place.
      *
      * @param name the file's path, which is absolute or relative to {@code directory}
      */
-    static Parsed<SharedSecret> read(Path directory, String name) {
+    private static <T> Parsed<T> load(Path directory, String name, int bytesMax, Function<String, Parsed<T>> parser) {
         try {
             Path file = directory.resolve(name);
             if (!Files.readAttributes(file, BasicFileAttributes.class).isRegularFile()) {
                 return Parsed.bad("expected a regular file, got a directory, pipe or device");
             }
-            Parsed<String> text = ConfigText.read(file, BYTES_MAX);
+            Parsed<String> text = ConfigText.read(file, bytesMax);
             return text.isOk()
-                    ? parse(text.get())
+                    ? parser.apply(text.get().replaceFirst("^\uFEFF", ""))
                     : Parsed.bad("the file is unusable: %s", String.valueOf(text.problem()));
         } catch (NoSuchFileException | InvalidPathException e) {
             return Parsed.bad(
@@ -44,10 +54,7 @@ final class SecretFile {
     }
 
     private static Parsed<SharedSecret> parse(String text) {
-        var lines = text.replaceFirst("^\uFEFF", "")
-                .lines()
-                .filter(line -> !line.isBlank())
-                .toList();
+        var lines = text.lines().filter(line -> !line.isBlank()).toList();
         if (lines.size() != 1) {
             return Parsed.bad(
                     "the file %s; write only the secret into it, on one line",

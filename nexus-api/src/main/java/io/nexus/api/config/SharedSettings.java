@@ -34,7 +34,7 @@ public final class SharedSettings {
         return settings;
     }
 
-    /** Returns the values of an entry of the RADIUS clients file by key, without its name and secret. */
+    /** Returns the values of an entry of the RADIUS clients file by key, without its name and secrets. */
     public static Map<String, String> of(RadiusClient client) {
         Map<String, String> settings = new LinkedHashMap<>();
         settings.put(
@@ -42,6 +42,8 @@ public final class SharedSettings {
         settings.put("mode", client.mode().name().toLowerCase(Locale.ROOT));
         settings.put("upstreams", ValueKind.format(client.upstreams()));
         settings.put("pools", ValueKind.format(client.pools()));
+        settings.put("hidden", ValueKind.format(client.forwarding().hidden()));
+        settings.put("nas_address", client.forwarding().replacesNasAddress() ? "source" : "keep");
         settings.put("space", client.space());
         settings.put("subscriber_id", client.subscriberId());
         settings.put("credential", client.credential());
@@ -93,7 +95,15 @@ public final class SharedSettings {
             case RADIUS_AUTH_ADDR -> radius == null || radius.authAddr() == null ? "empty" : "set";
             case RADIUS_ACCT_ADDR -> radius == null ? "empty" : "set";
             // Names and addresses. A node that joined later has other peers than the initial nodes.
-            case PEER_ID, PEERS, PEER_ADDR, RAFT_ADDR, ADVERTISE_HOST, GRPC_ADDR, HTTP_ADDR, ALLOWED_HOSTS -> null;
+            case PEER_ID,
+                    PEERS,
+                    PEER_ADDR,
+                    RAFT_ADDR,
+                    ADVERTISE_HOST,
+                    GRPC_ADDR,
+                    HTTP_ADDR,
+                    ALLOWED_HOSTS,
+                    RADIUS_SOURCE_ADDR -> null;
 
             // Matters only to a node without data
             case AUTO_JOIN, BOOTSTRAP -> null;

@@ -2,6 +2,7 @@ package io.nexus.api.config;
 
 import io.nexus.api.common.ApiKeys;
 import io.nexus.api.common.DurationText;
+import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Parsed;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -65,6 +66,17 @@ public record ValueKind(String description, boolean list, boolean number, Functi
                 text -> text.isEmpty() || HostPort.isHost(text)
                         ? Parsed.ok(text)
                         : expected("a host name or IP address without port", text));
+    }
+
+    /** An optional IP address of this machine. */
+    static ValueKind localAddress() {
+        return new ValueKind(
+                "IP address",
+                false,
+                false,
+                text -> text.isEmpty() || (AddressText.parseAddress(text).isOk() && HostPort.isHost(text))
+                        ? Parsed.ok(text)
+                        : expected("an IP address of this machine, without port", text));
     }
 
     static ValueKind path() {

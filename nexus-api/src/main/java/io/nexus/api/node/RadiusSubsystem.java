@@ -12,6 +12,7 @@ import io.nexus.api.transport.radius.ClusterDecisions;
 import io.nexus.api.transport.radius.CountingListener;
 import io.nexus.api.transport.radius.RadiusEndpoint;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,19 +39,22 @@ final class RadiusSubsystem implements AutoCloseable {
         this.config = config;
         this.base = base;
         this.readiness = readiness;
-        endpoint = new RadiusEndpoint(new RadiusEndpoint.Dependencies(
-                base.radiusClients(),
-                new ClusterDecisions(
-                        services.radius,
-                        access,
-                        base.setup().config().limits().requestTimeout(),
+        InetAddress source = config.sourceAddr().isEmpty() ? null : InetAddress.getByName(config.sourceAddr());
+        endpoint = new RadiusEndpoint(
+                source,
+                new RadiusEndpoint.Dependencies(
+                        base.radiusClients(),
+                        new ClusterDecisions(
+                                services.radius,
+                                access,
+                                base.setup().config().limits().requestTimeout(),
+                                base.meters(),
+                                base.setup().self(base.identity().nodeId()).name()),
+                        readiness::writable,
+                        new CountingListener(services.radiusCounters),
+                        services.clock,
                         base.meters(),
-                        base.setup().self(base.identity().nodeId()).name()),
-                readiness::writable,
-                new CountingListener(services.radiusCounters),
-                services.clock,
-                base.meters(),
-                fatal));
+                        fatal));
     }
 
     /** Opens the ports. Call {@link #close} if this method fails. */
@@ -105,7 +109,8 @@ final class RadiusSubsystem implements AutoCloseable {
             warnings.add(Kind.RADIUS_UPSTREAM_SILENT.about(
                     self,
                     "the RADIUS upstream " + new HostPort(port.getHostString(), port.getPort()) + " does not respond;"
-                            + " check that it runs, and that it has this node as a client with the BNGs' secret"));
+                            + " check that it runs, and that it has this node as a client with the secret of"
+                            + " upstream_secret_file, or else the BNGs' secret"));
         }
         return warnings;
     }

@@ -58,7 +58,7 @@ final class RadiusClientsFileTest {
                 """);
 
         assertThat(SharedSettings.of(clients.all().get(0)))
-                .hasSize(11)
+                .hasSize(13)
                 .containsEntry("interim_interval", "300")
                 .containsEntry("accounting_on", "ignore")
                 .containsAllEntriesOf(Map.of(

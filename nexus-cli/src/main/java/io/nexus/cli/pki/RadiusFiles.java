@@ -30,6 +30,7 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 public final class RadiusFiles {
     public static final String CLIENTS_FILE = "radius.yaml";
     public static final String SECRET_FILE = "radius.secret";
+    public static final String UPSTREAM_SECRET_FILE = "radius-upstream.secret";
 
     /** As 32 hexadecimal digits, the secret needs no quoting in a BNG's configuration. */
     private static final int GENERATED_BYTES = 16;
@@ -51,13 +52,15 @@ public final class RadiusFiles {
      * Describes one entry, which is in proxy mode if it has upstreams.
      *
      * @param secretFile null for a random secret
+     * @param upstreamSecretFile null if the AAA servers have the BNGs' secret
      */
     public static RadiusFiles create(
             List<String> networks,
             List<String> upstreams,
             List<String> pools,
             List<String> unsigned,
-            @Nullable Path secretFile) {
+            @Nullable Path secretFile,
+            @Nullable Path upstreamSecretFile) {
         String text = """
                 # Keep this file equal on all nodes, which reload it when it changes. See docs/guides/radius.md.
                 - name: bngs
@@ -77,10 +80,17 @@ public final class RadiusFiles {
                         ConfigWriter.list(upstreams),
                         ConfigWriter.list(pools),
                         ConfigWriter.list(unsigned));
-        byte[] secret = secretFile == null ? generateSecret() : readSecret(secretFile);
-        return new RadiusFiles(
-                Path.of(CLIENTS_FILE),
-                Map.of(Path.of(CLIENTS_FILE), text.getBytes(UTF_8), Path.of(SECRET_FILE), secret));
+        Map<Path, byte[]> contents = new HashMap<>();
+        contents.put(
+                Path.of(SECRET_FILE),
+                secretFile == null ? generateSecret() : readSecret("--radius-secret-file", secretFile));
+        if (upstreamSecretFile != null) {
+            text += "  upstream_secret_file: " + UPSTREAM_SECRET_FILE + "\n";
+            contents.put(
+                    Path.of(UPSTREAM_SECRET_FILE), readSecret("--radius-upstream-secret-file", upstreamSecretFile));
+        }
+        contents.put(Path.of(CLIENTS_FILE), text.getBytes(UTF_8));
+        return new RadiusFiles(Path.of(CLIENTS_FILE), contents);
     }
 
     private static byte[] generateSecret() {
@@ -89,14 +99,14 @@ public final class RadiusFiles {
         return (HexFormat.of().formatHex(random) + "\n").getBytes(UTF_8);
     }
 
-    private static byte[] readSecret(Path file) {
+    private static byte[] readSecret(String option, Path file) {
         try (InputStream in = Files.newInputStream(file)) {
             return in.readNBytes(READ_BYTES_MAX);
         } catch (IOException e) {
             // The message omits the path, because a user may have passed the secret in its place.
             throw new CommandException(
                     ExitCode.USAGE,
-                    "Cannot read --radius-secret-file (" + e.getClass().getSimpleName()
+                    "Cannot read " + option + " (" + e.getClass().getSimpleName()
                             + "). Give the path of a file that holds the secret.");
         }
     }
@@ -124,7 +134,7 @@ public final class RadiusFiles {
         return new RadiusFiles(home.relativize(clientsFile), contents);
     }
 
-    /** Reads only the key {@code secret_file}, because other values may be valid only on a node's machine. */
+    /** Reads only the keys that name secret files, because other values may be valid only on a node's machine. */
     private static List<Path> secretFiles(Path clientsFile) throws IOException {
         List<Path> files = new ArrayList<>();
         try {
@@ -133,10 +143,12 @@ public final class RadiusFiles {
                     .build();
             if (new Load(settings).loadFromString(Files.readString(clientsFile)) instanceof List<?> entries) {
                 for (Object entry : entries) {
-                    if (entry instanceof Map<?, ?> keys && keys.containsKey("secret_file")) {
-                        files.add(clientsFile
-                                .resolveSibling(String.valueOf(keys.get("secret_file")))
-                                .normalize());
+                    for (String key : RadiusClientsFile.SECRET_KEYS) {
+                        if (entry instanceof Map<?, ?> keys && keys.get(key) != null && !"".equals(keys.get(key))) {
+                            files.add(clientsFile
+                                    .resolveSibling(String.valueOf(keys.get(key)))
+                                    .normalize());
+                        }
                     }
                 }
             }

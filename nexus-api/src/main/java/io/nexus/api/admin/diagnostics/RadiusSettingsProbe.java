@@ -5,12 +5,15 @@ import io.grpc.Channel;
 import io.grpc.stub.StreamObserver;
 import io.nexus.api.config.RadiusClient;
 import io.nexus.api.config.RadiusClients;
+import io.nexus.api.config.SecretTable;
+import io.nexus.api.config.SharedSecret;
 import io.nexus.api.config.SharedSettings;
 import io.nexus.api.peer.UnaryCall;
 import io.nexus.api.peer.v1.CompareSecretsReply;
 import io.nexus.api.peer.v1.CompareSecretsRequest;
 import io.nexus.api.peer.v1.RadiusSecretServiceGrpc;
 import io.nexus.api.v1.RadiusClientSummary;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
@@ -22,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Describes this node's RADIUS clients for its report. Any digest of a secret would let the report's reader test guesses
@@ -102,11 +106,24 @@ public final class RadiusSettingsProbe extends RadiusSecretServiceGrpc.RadiusSec
         observer.onCompleted();
     }
 
+    /** Chains the HMACs of all secrets. With only a {@code secret_file}, the proof equals that of earlier releases. */
     private static byte[] proof(RadiusClient entry, byte[] nonce) {
+        SecretTable table = entry.overrides().bySource();
+        byte[] proof = extend(nonce, "", entry.secret());
+        proof = extend(proof, "sources", table == null ? null : table.digest());
+        proof = extend(proof, "upstream", entry.overrides().upstream());
+        return extend(proof, "disconnect", entry.overrides().disconnect());
+    }
+
+    private static byte[] extend(byte[] proof, String purpose, @Nullable SharedSecret secret) {
+        if (secret == null) {
+            return proof;
+        }
         try {
             Mac mac = Mac.getInstance(ALGORITHM);
-            mac.init(new SecretKeySpec(entry.secret().bytes(), ALGORITHM));
-            return mac.doFinal(nonce);
+            mac.init(new SecretKeySpec(secret.bytes(), ALGORITHM));
+            mac.update(purpose.getBytes(StandardCharsets.UTF_8));
+            return mac.doFinal(proof);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("Every JVM has " + ALGORITHM, e);
         }

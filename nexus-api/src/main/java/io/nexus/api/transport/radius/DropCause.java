@@ -7,11 +7,12 @@ import java.util.stream.Stream;
 
 /** The reason why the endpoint ignored a packet or left a request unanswered. */
 public enum DropCause {
-    UNKNOWN_SOURCE("No entry of the clients file has this address in its networks."),
+    UNKNOWN_SOURCE("No entry of the clients file has this address in its networks, or the entry's secrets_file"
+            + " lacks it."),
     MALFORMED("The packet is not valid RADIUS."),
     WRONG_PORT("This port does not serve such packets. Are the authentication and accounting ports swapped?"),
     WRONG_SECRET("The packet's authenticator is wrong, so the sender probably has another secret than the entry's"
-            + " secret_file."),
+            + " secret_file or secrets_file."),
     UNSIGNED("The packet has no Message-Authenticator. Enable it on the BNG, or set `unsigned: [clients]`, which"
             + " accel-ppp needs by default. EAP, Status-Server and packets with Proxy-State always need it."),
     SHADOW_MODE("The entry is in shadow mode, which ignores logins. Set `mode: proxy` before BNGs send them here."),
@@ -22,7 +23,7 @@ public enum DropCause {
             "The AAA server did not respond. It may be down, lack this node as a client, or have another secret."),
     UPSTREAM_INVALID(
             "The AAA server's response is malformed, late or has a wrong authenticator. If no login succeeds, the"
-                    + " server has another secret than the BNGs."),
+                    + " server has another secret for this node; name that one in upstream_secret_file."),
     UPSTREAM_UNSIGNED("The AAA server's response has no Message-Authenticator. Upgrade the server, or set"
             + " `unsigned: [upstreams]`, which Debian 12's FreeRADIUS needs. EAP always needs it."),
     SEND_FAILED("The operating system refused to send a packet.");

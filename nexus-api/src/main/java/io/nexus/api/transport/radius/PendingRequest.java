@@ -1,6 +1,5 @@
 package io.nexus.api.transport.radius;
 
-import io.nexus.api.transport.radius.codec.PacketSigner;
 import io.nexus.api.transport.radius.codec.RadiusMessage;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
@@ -9,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 final class PendingRequest {
     final Key key;
     final ClientPacket packet;
-    final PacketSigner signer;
+    final Signers signers;
     final long admittedNanos;
 
     /** Set while the AAA server has the request. */
@@ -40,10 +39,10 @@ final class PendingRequest {
     /** What RFC 5080, section 2.2.2, compares to find a duplicate, besides the authenticator. */
     record Key(Network.Socket socket, InetSocketAddress source, int identifier) {}
 
-    PendingRequest(Key key, ClientPacket packet, PacketSigner signer, long admittedNanos) {
+    PendingRequest(Key key, ClientPacket packet, Signers signers, long admittedNanos) {
         this.key = key;
         this.packet = packet;
-        this.signer = signer;
+        this.signers = signers;
         this.admittedNanos = admittedNanos;
     }
 }

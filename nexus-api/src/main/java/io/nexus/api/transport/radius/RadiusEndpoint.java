@@ -7,6 +7,7 @@ import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.transport.radius.codec.RadiusMessage;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.InstantSource;
 import java.util.List;
@@ -42,10 +43,11 @@ public final class RadiusEndpoint implements AutoCloseable {
             Meters meters,
             FatalHandler fatal) {}
 
-    public RadiusEndpoint(Dependencies dependencies) throws IOException {
+    /** @param source the local address of the sockets to AAA servers of its family; null if the route selects it */
+    public RadiusEndpoint(@Nullable InetAddress source, Dependencies dependencies) throws IOException {
         Meters meters = dependencies.meters();
         PacketMonitor monitor = new PacketMonitor(meters, dependencies.listener());
-        loop = new UdpLoop();
+        loop = new UdpLoop(source);
         gate = new RequestGate(dependencies.clients(), monitor, dependencies.clock(), loop::nanos);
         dispatcher = new RequestDispatcher(loop, dependencies.decisions(), monitor, dependencies.canServe());
         fatal = dependencies.fatal();
@@ -68,7 +70,7 @@ public final class RadiusEndpoint implements AutoCloseable {
             ClientPacket packet =
                     gate.check(code, from, buffer, size, request -> dispatcher.shed(socket, from, request));
             if (packet != null) {
-                dispatcher.receive(socket, code, packet, gate.signer(packet.client()));
+                dispatcher.receive(socket, code, packet, gate.signers(packet));
             }
         });
     }

@@ -109,10 +109,13 @@ final class RequestDispatcher {
     }
 
     /** @param portCode the code of the requests that the socket serves */
-    void receive(Network.Socket socket, int portCode, ClientPacket packet, PacketSigner signer) {
+    void receive(Network.Socket socket, int portCode, ClientPacket packet, Signers signers) {
         RadiusMessage message = packet.message();
         PendingRequest request = new PendingRequest(
-                new PendingRequest.Key(socket, packet.source(), message.identifier()), packet, signer, network.nanos());
+                new PendingRequest.Key(socket, packet.source(), message.identifier()),
+                packet,
+                signers,
+                network.nanos());
         if (message.code() == RadiusMessage.STATUS_SERVER) {
             answerStatus(request, portCode);
             return;
@@ -371,9 +374,11 @@ final class RequestDispatcher {
     }
 
     private static byte[] sign(PendingRequest request, RadiusMessage response) {
-        return request.signer.signResponse(
-                response.withIdentifier(request.key.identifier()),
-                request.packet.message().authenticator());
+        return request.signers
+                .client()
+                .signResponse(
+                        response.withIdentifier(request.key.identifier()),
+                        request.packet.message().authenticator());
     }
 
     private void send(PendingRequest request, byte[] datagram) {

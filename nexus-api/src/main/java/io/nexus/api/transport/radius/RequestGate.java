@@ -10,6 +10,7 @@ import java.net.InetSocketAddress;
 import java.net.ProtocolException;
 import java.time.InstantSource;
 import java.util.Map;
+import java.util.Objects;
 import java.util.WeakHashMap;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -31,8 +32,16 @@ final class RequestGate {
         this.nanos = nanos;
     }
 
-    PacketSigner signer(RadiusClient client) {
-        return signers.computeIfAbsent(client.secret(), secret -> new PacketSigner(secret.bytes()));
+    /** Returns the signers of a request that {@link #check} has let pass. */
+    Signers signers(ClientPacket packet) {
+        PacketSigner client = signer(
+                Objects.requireNonNull(packet.client().secretOf(packet.source().getAddress())));
+        SharedSecret upstream = packet.client().overrides().upstream();
+        return new Signers(client, upstream == null ? client : signer(upstream));
+    }
+
+    private PacketSigner signer(SharedSecret secret) {
+        return signers.computeIfAbsent(secret, key -> new PacketSigner(key.bytes()));
     }
 
     /**
@@ -45,8 +54,10 @@ final class RequestGate {
     ClientPacket check(
             int portCode, InetSocketAddress source, byte[] buffer, int size, Predicate<RadiusMessage> shedder) {
         RadiusClient client = clients.get().find(source.getAddress());
-        if (client == null) {
-            monitor.dropped(DropCause.UNKNOWN_SOURCE, source, "no entry", nanos.getAsLong());
+        SharedSecret secret = client == null ? null : client.secretOf(source.getAddress());
+        if (client == null || secret == null) {
+            String detail = client == null ? "no entry" : "no line in the secrets_file of entry " + client.name();
+            monitor.dropped(DropCause.UNKNOWN_SOURCE, source, detail, nanos.getAsLong());
             return null;
         }
         RadiusMessage request;
@@ -61,7 +72,7 @@ final class RequestGate {
         }
         ClientPacket packet =
                 new ClientPacket(client, source, request, clock.instant().getEpochSecond());
-        DropCause cause = fault(portCode, packet);
+        DropCause cause = fault(portCode, packet, secret);
         if (cause != null) {
             monitor.dropped(cause, source, "entry " + client.name() + ", code " + request.code(), nanos.getAsLong());
             return null;
@@ -69,13 +80,13 @@ final class RequestGate {
         return packet;
     }
 
-    private @Nullable DropCause fault(int portCode, ClientPacket packet) {
+    private @Nullable DropCause fault(int portCode, ClientPacket packet, SharedSecret secret) {
         RadiusMessage request = packet.message();
         RadiusClient client = packet.client();
         if (request.code() != portCode && request.code() != RadiusMessage.STATUS_SERVER) {
             return DropCause.WRONG_PORT;
         }
-        PacketSigner.Verdict verdict = signer(client).verifyRequest(request);
+        PacketSigner.Verdict verdict = signer(secret).verifyRequest(request);
         if (verdict == PacketSigner.Verdict.WRONG) {
             return DropCause.WRONG_SECRET;
         }

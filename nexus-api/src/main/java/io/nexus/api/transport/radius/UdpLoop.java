@@ -3,6 +3,7 @@ package io.nexus.api.transport.radius;
 import io.nexus.api.transport.radius.codec.RadiusMessage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.PortUnreachableException;
 import java.net.StandardSocketOptions;
@@ -13,6 +14,7 @@ import java.nio.channels.Selector;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,10 +34,14 @@ final class UdpLoop implements Network {
     private final Selector selector = Selector.open();
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final ByteBuffer buffer = ByteBuffer.allocate(RadiusMessage.BYTES_MAX);
+    private final @Nullable InetAddress source;
     private volatile boolean isStopping;
     private long nextLogNanos = System.nanoTime();
 
-    UdpLoop() throws IOException {}
+    /** @param source the local address of connected sockets of its family; null if the route selects it */
+    UdpLoop(@Nullable InetAddress source) throws IOException {
+        this.source = source;
+    }
 
     /** Opens a listening socket, and returns its address. */
     InetSocketAddress listen(InetSocketAddress address, Receiver receiver) throws IOException {
@@ -51,12 +57,17 @@ final class UdpLoop implements Network {
     @Override
     public Socket connect(InetSocketAddress peer, Receiver receiver, Runnable onClosedPort) throws IOException {
         UdpSocket socket = open(receiver, onClosedPort);
+        boolean binds = source != null && source.getClass().isInstance(peer.getAddress());
         try {
+            if (binds) {
+                socket.channel.bind(new InetSocketAddress(source, 0));
+            }
             socket.channel.connect(peer);
             return socket;
         } catch (IOException | RuntimeException e) {
             socket.close();
-            throw new IOException("Cannot open a socket to " + peer + ": " + e, e);
+            throw new IOException(
+                    "Cannot open a socket to " + peer + (binds ? " from radius.source_addr" : "") + ": " + e, e);
         }
     }
 

@@ -114,13 +114,13 @@ final class UpstreamPort {
 
     /** Gives the request an identifier, and signs the message that stands for it. */
     Slot acquire(PendingRequest request, RadiusMessage forwarded) throws IOException {
-        signer = request.signer;
+        signer = request.signers.upstream();
         if (free.isEmpty()) {
             openSocket();
         }
         Slot slot = free.removeFirst();
         slot.request = request;
-        slot.datagram = request.signer.signRequest(forwarded.withIdentifier(slot.identifier));
+        slot.datagram = signer.signRequest(forwarded.withIdentifier(slot.identifier));
         return slot;
     }
 

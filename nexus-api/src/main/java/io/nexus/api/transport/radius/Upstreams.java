@@ -2,6 +2,7 @@ package io.nexus.api.transport.radius;
 
 import io.nexus.api.config.RadiusClient;
 import io.nexus.api.transport.radius.codec.Attribute;
+import io.nexus.api.transport.radius.codec.HiddenAttributes;
 import io.nexus.api.transport.radius.codec.PacketSigner;
 import io.nexus.api.transport.radius.codec.RadiusMessage;
 import java.io.IOException;
@@ -18,9 +19,8 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 
 /**
- * Forwards requests to the AAA servers, and verifies their responses. Both legs share one secret, and an Access-Request
- * keeps its authenticator, so CHAP and hidden attributes pass as opaque octets. It repeats a request unprompted only if
- * the first server's port is closed. Not thread-safe.
+ * Forwards requests to the AAA servers, and verifies their responses. It converts hidden attributes between the BNG's
+ * secret and the server's. It repeats a request unprompted only if the first server's port is closed. Not thread-safe.
  */
 final class Upstreams {
     private final Network network;
@@ -36,16 +36,19 @@ final class Upstreams {
     }
 
     /**
-     * Returns the request as the AAA server gets it. Without a NAS address, the server would attribute it to this node, and
+     * Returns the request with its NAS address for the AAA server. Without one, the server would attribute it to this node, and
      * an Accounting-On would end the sessions of all BNGs.
      */
     static RadiusMessage forwarded(ClientPacket packet) {
         RadiusMessage request = packet.message();
-        if (request.has(Attribute.NAS_IP_ADDRESS) || request.has(Attribute.NAS_IPV6_ADDRESS)) {
+        if (!packet.client().forwarding().replacesNasAddress()
+                && (request.has(Attribute.NAS_IP_ADDRESS) || request.has(Attribute.NAS_IPV6_ADDRESS))) {
             return request;
         }
         InetAddress source = packet.source().getAddress();
         List<Attribute> attributes = new ArrayList<>(request.attributes());
+        attributes.removeIf(attribute ->
+                attribute.type() == Attribute.NAS_IP_ADDRESS || attribute.type() == Attribute.NAS_IPV6_ADDRESS);
         attributes.add(new Attribute(
                 source instanceof Inet4Address ? Attribute.NAS_IP_ADDRESS : Attribute.NAS_IPV6_ADDRESS,
                 source.getAddress()));
@@ -62,14 +65,27 @@ final class Upstreams {
                         slot == null && !request.packet.message().has(Attribute.STATE));
                 if (slot == null || port.isLive()) {
                     cancel(request);
-                    slot = port.acquire(request, forwarded(request.packet));
+                    HiddenAttributes hidden =
+                            hidden(request.packet, request.signers.client(), request.signers.upstream());
+                    slot = port.acquire(request, hidden.convert(forwarded(request.packet)));
                     request.slot = slot;
                 }
             }
             slot.send();
+        } catch (ProtocolException e) {
+            monitor.dropped(
+                    DropCause.MALFORMED, request.packet.source(), String.valueOf(e.getMessage()), network.nanos());
         } catch (IOException e) {
             monitor.dropped(DropCause.SEND_FAILED, request.packet.source(), e.toString(), network.nanos());
         }
+    }
+
+    private static HiddenAttributes hidden(ClientPacket request, PacketSigner from, PacketSigner to) {
+        return new HiddenAttributes(
+                from,
+                to,
+                request.message().authenticator(),
+                request.client().forwarding().hidden());
     }
 
     void cancel(PendingRequest request) {
@@ -121,12 +137,16 @@ final class Upstreams {
         DropCause cause = DropCause.UPSTREAM_INVALID;
         try {
             RadiusMessage response = RadiusMessage.parse(buffer, size);
-            PacketSigner.Verdict verdict = request.signer.verifyResponse(response, slot.requestAuthenticator());
+            PacketSigner.Verdict verdict =
+                    request.signers.upstream().verifyResponse(response, slot.requestAuthenticator());
             if (verdict != PacketSigner.Verdict.WRONG && answers(response, request.packet)) {
                 if (verdict == PacketSigner.Verdict.SIGNED || mayBeUnsigned(response, request.packet)) {
                     slot.port().responded();
+                    RadiusMessage converted = hidden(
+                                    request.packet, request.signers.upstream(), request.signers.client())
+                            .convert(response);
                     cancel(request);
-                    responses.accept(request, response);
+                    responses.accept(request, converted);
                     return;
                 }
                 cause = DropCause.UPSTREAM_UNSIGNED;

@@ -367,7 +367,9 @@ class ClusterDecisionsTest {
                 false,
                 0,
                 interval,
-                true);
+                true,
+                client.overrides(),
+                client.forwarding());
     }
 
     @Test

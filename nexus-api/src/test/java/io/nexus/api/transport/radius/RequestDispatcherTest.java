@@ -683,7 +683,7 @@ final class RequestDispatcherTest {
             ClientPacket packet =
                     gate.check(code, from, buffer, size, request -> dispatcher.shed(socket, from, request));
             if (packet != null) {
-                dispatcher.receive(socket, code, packet, gate.signer(packet.client()));
+                dispatcher.receive(socket, code, packet, gate.signers(packet));
             }
         });
     }

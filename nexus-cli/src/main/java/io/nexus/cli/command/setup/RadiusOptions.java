@@ -29,9 +29,16 @@ final class RadiusOptions {
     @Option(
             names = "--radius-secret-file",
             paramLabel = "FILE",
-            description = "File or pipe with the shared secret. Default: a random secret.")
+            description = "File or pipe with the BNGs' secret. Default: a random secret.")
     @Nullable
     Path secretFile;
+
+    @Option(
+            names = "--radius-upstream-secret-file",
+            paramLabel = "FILE",
+            description = "File or pipe with the secret between the nodes and the AAA servers. Default: the BNGs'.")
+    @Nullable
+    Path upstreamSecretFile;
 
     @Option(
             names = "--radius-pool",
@@ -58,9 +65,13 @@ final class RadiusOptions {
     @Nullable
     RadiusFiles files() {
         if (!networks.isEmpty()) {
-            return RadiusFiles.create(networks, upstreams, pools, unsigned, secretFile);
+            return RadiusFiles.create(networks, upstreams, pools, unsigned, secretFile, upstreamSecretFile);
         }
-        if (!upstreams.isEmpty() || !pools.isEmpty() || !unsigned.isEmpty() || secretFile != null) {
+        if (!upstreams.isEmpty()
+                || !pools.isEmpty()
+                || !unsigned.isEmpty()
+                || secretFile != null
+                || upstreamSecretFile != null) {
             throw new CommandException(ExitCode.USAGE, "Also give --radius-clients, with the networks of the BNGs.");
         }
         return null;

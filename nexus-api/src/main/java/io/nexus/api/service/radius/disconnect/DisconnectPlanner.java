@@ -2,6 +2,7 @@ package io.nexus.api.service.radius.disconnect;
 
 import io.nexus.api.config.RadiusClient;
 import io.nexus.api.config.RadiusClients;
+import io.nexus.api.config.SharedSecret;
 import io.nexus.api.service.access.CredentialSource;
 import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.directory.CatalogueDirectory;
@@ -23,6 +24,7 @@ import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -56,10 +58,13 @@ public final class DisconnectPlanner {
         this.clock = clock;
     }
 
-    /** An address, and the entry of the clients file that contains it. */
-    private record Peer(InetAddress address, RadiusClient client) {
+    /** An address, the entry of the clients file that contains it, and the secret of its Disconnect-Requests. */
+    private record Peer(
+            InetAddress address,
+            RadiusClient client,
+            @Nullable SharedSecret secret) {
         boolean acceptsRequests() {
-            return client.disconnectPort() != 0;
+            return client.disconnectPort() != 0 && secret != null;
         }
     }
 
@@ -99,7 +104,7 @@ public final class DisconnectPlanner {
         }
         return new DisconnectPlan.Request(
                 new InetSocketAddress(peer.address, peer.client.disconnectPort()),
-                peer.client.secret(),
+                Objects.requireNonNull(peer.secret),
                 entry.id(),
                 userName,
                 isIpv4Address ? session.address().address() : "",
@@ -115,10 +120,14 @@ public final class DisconnectPlanner {
 
     /**
      * Prefers the NAS address, because the source may be a proxy. If the source's entry has a disconnect port, the
-     * request stays within that entry, because a BNG behind NAT may report the address of another one.
+     * request stays within that entry, because a BNG behind NAT may report the address of another one. With
+     * {@code nas_address: source}, the NAS address does not count.
      */
     private static Optional<Peer> destination(Bng bng, Optional<Peer> source, RadiusClients configured) {
         Optional<Peer> sender = source.filter(Peer::acceptsRequests);
+        if (source.isPresent() && source.get().client.forwarding().replacesNasAddress()) {
+            return sender;
+        }
         return Stream.of(bng.ipv4(), bng.ipv6())
                 .flatMap(address -> peer(address, configured).stream())
                 .filter(nas -> nas.acceptsRequests()
@@ -136,7 +145,7 @@ public final class DisconnectPlanner {
             InetAddress address = InetAddress.getByName(parsed.get().address()); // a literal needs no lookup
             return Optional.ofNullable(configured.find(address))
                     .filter(client -> !address.isMulticastAddress() && !address.isAnyLocalAddress())
-                    .map(client -> new Peer(address, client));
+                    .map(client -> new Peer(address, client, client.disconnectSecretOf(address)));
         } catch (UnknownHostException e) {
             return Optional.empty();
         }

@@ -239,14 +239,14 @@ public final class AttributeDictionary {
         return (long) vendor << Byte.SIZE | number;
     }
 
-    private static int vendorOf(Attribute attribute) {
+    static int vendorOf(Attribute attribute) {
         return attribute.type() == Attribute.VENDOR_SPECIFIC && attribute.value().length > VENDOR_ID_BYTES
                 ? ByteBuffer.wrap(attribute.value()).getInt()
                 : 0;
     }
 
     /** Returns a standard attribute itself, and a vendor's attributes if they have the layout of RFC 2865, section 5.26. */
-    private static List<Attribute> partsOf(Attribute attribute, int vendor) {
+    static List<Attribute> partsOf(Attribute attribute, int vendor) {
         if (vendor == 0) {
             return List.of(attribute);
         }
@@ -265,7 +265,7 @@ public final class AttributeDictionary {
         return parts;
     }
 
-    private static Attribute vendorSpecific(int vendor, List<Attribute> parts) {
+    static Attribute vendorSpecific(int vendor, List<Attribute> parts) {
         ByteBuffer value = ByteBuffer.allocate(VENDOR_ID_BYTES
                         + parts.stream().mapToInt(Attribute::size).sum())
                 .putInt(vendor);

@@ -80,6 +80,16 @@ public final class PacketSigner {
         return Arrays.copyOfRange(datagram, AUTHENTICATOR_OFFSET, HEADER_BYTES);
     }
 
+    boolean hasSecretOf(PacketSigner other) {
+        return MessageDigest.isEqual(secret, other.secret);
+    }
+
+    /** Returns the 16 octets that hide one block of an attribute (RFC 2865, section 5.2). */
+    byte[] keyBlock(byte[] seed) {
+        md5.update(secret);
+        return md5.digest(seed);
+    }
+
     private byte[] sign(RadiusMessage message, byte[] seed, boolean computesAuthenticator) {
         byte[] bytes = encode(withBlankSignature(message), seed);
         if (!isAccounting(message)) {
@@ -134,7 +144,7 @@ public final class PacketSigner {
         return request.code() == RadiusMessage.ACCESS_REQUEST || request.code() == RadiusMessage.STATUS_SERVER;
     }
 
-    private static boolean isAccounting(RadiusMessage message) {
+    static boolean isAccounting(RadiusMessage message) {
         return message.code() == RadiusMessage.ACCOUNTING_REQUEST
                 || message.code() == RadiusMessage.ACCOUNTING_RESPONSE;
     }
