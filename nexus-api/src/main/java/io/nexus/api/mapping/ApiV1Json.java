@@ -236,6 +236,9 @@ public final class ApiV1Json {
         if (options.allAddresses()) {
             json.put("all_addresses", true);
         }
+        if (options.sharedRange() != null) {
+            json.put("shared_range", options.sharedRange().toString());
+        }
         if (options.blockLength() != 0) {
             json.put("block_length", options.blockLength());
         }

@@ -23,6 +23,7 @@ import io.nexus.statemachine.model.PoolOptions;
 import io.nexus.statemachine.model.PoolRange;
 import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Prefix;
+import java.util.Objects;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +45,11 @@ public final class PoolMapper {
                 terms(spec),
                 Integer.toUnsignedLong(spec.getReplicas()),
                 new Requests.PoolOptions(
-                        spec.getRange(), spec.getAllAddresses(), spec.getRadiusAttribute(), spec.getBlockLength()));
+                        spec.getRange(),
+                        spec.getAllAddresses(),
+                        spec.getRadiusAttribute(),
+                        spec.getBlockLength(),
+                        spec.getSharedRange()));
     }
 
     public static Requests.PoolChange request(UpdatePoolRequest request) {
@@ -167,7 +172,9 @@ public final class PoolMapper {
     }
 
     private static void put(PoolOptions options, PoolSpec.Builder spec) {
-        spec.setAllAddresses(options.allAddresses()).setBlockLength(options.blockLength());
+        spec.setAllAddresses(options.allAddresses())
+                .setBlockLength(options.blockLength())
+                .setSharedRange(Objects.toString(options.sharedRange(), ""));
         if (options.range() != null) {
             spec.setRange(options.range().addresses().firstToLast());
         }

@@ -87,6 +87,7 @@ final class RequestFingerprint {
                 + ", allAddresses=" + options.allAddresses()
                 + ", radiusAttribute=" + options.radiusAttribute()
                 + (options.blockLength() == 0 ? "" : ", blockLength=" + options.blockLength())
+                + (options.sharedRange().isEmpty() ? "" : ", sharedRange=" + options.sharedRange())
                 + "]";
     }
 

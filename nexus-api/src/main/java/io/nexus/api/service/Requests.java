@@ -91,9 +91,11 @@ public final class Requests {
      * @param range {@code first-last}; empty: none
      * @param radiusAttribute the dictionary spelling; empty: the default for the pool's length
      * @param blockLength 0: no blocks
+     * @param sharedRange the addresses of another allocator; empty for none
      */
-    public record PoolOptions(String range, boolean allAddresses, String radiusAttribute, int blockLength) {
-        public static final PoolOptions DEFAULT = new PoolOptions("", false, "", 0);
+    public record PoolOptions(
+            String range, boolean allAddresses, String radiusAttribute, int blockLength, String sharedRange) {
+        public static final PoolOptions DEFAULT = new PoolOptions("", false, "", 0, "");
     }
 
     /**

@@ -3313,6 +3313,9 @@ components:
         block_length:
           type: integer
           description: The prefix length of the blocks that keep each BNG's addresses together; 0 for none.
+        shared_range:
+          type: string
+          description: The range that another allocator hands out. Nexus records its use, but never chooses from it.
         radius_attribute:
           type: string
           description: >-
@@ -3353,6 +3356,9 @@ components:
         block_length:
           type: integer
           description: The prefix length of the blocks that keep each BNG's addresses together; 0 for none.
+        shared_range:
+          type: string
+          description: The range that another allocator hands out. Nexus records its use, but never chooses from it.
         radius_attribute:
           type: string
           description: >-
@@ -3407,6 +3413,9 @@ components:
         block_length:
           type: integer
           description: The prefix length of the blocks that keep each BNG's addresses together; 0 for none.
+        shared_range:
+          type: string
+          description: The range that another allocator hands out. Nexus records its use, but never chooses from it.
         radius_attribute:
           type: string
           description: >-

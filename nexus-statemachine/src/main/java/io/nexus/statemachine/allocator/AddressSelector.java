@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A pool that has {@linkplain LostWrites lost writes} reverses the order within rules 6 and 7. While it learns, it grants
  * only a verified unit, or one that a report or an API caller names as in use.
  *
- * <p>A unit in a {@linkplain WidePrefixIndex wide prefix} of a session is in use, so no rule selects it.
+ * <p>A unit in a {@linkplain WidePrefixIndex wide prefix} of a session is in use, so no rule selects it. Rules 5 to 9
+ * also skip the <em>shared range</em>, whose addresses another allocator hands out.
  */
 final class AddressSelector {
     /** The number of expired leases that are examined when the pool has no other unit. Expire commands end the rest. */
@@ -110,7 +111,7 @@ final class AddressSelector {
         UnitState current = request.current;
         boolean holds = current != null && current.isAllocated();
         boolean isOwn = holds && current != null && current.unit() == request.requestedUnit;
-        if (request.requestedUnit != UnitBitmap.NONE && !isOwn && pool.plan().isWithheld(request.requestedUnit)) {
+        if (request.requestedUnit != UnitBitmap.NONE && !isOwn && isRefusedByPlan(pool, request)) {
             return notSelected(Rejections.withheld(pool, pool.plan().prefix(request.requestedUnit)));
         }
         if (holds && current != null) {
@@ -127,6 +128,13 @@ final class AddressSelector {
         }
         Selection selection = choose(pool, request);
         return selection instanceof NotSelected || pool.hasCausalLengthLeft() ? selection : poolFull(pool, 0);
+    }
+
+    /** An offer names only a wish. Other requests name an address that is static or in use, which a shared range must record. */
+    private static boolean isRefusedByPlan(PoolState pool, Request request) {
+        return request.isOffer && request.requestedUnit != pool.reservedFor(request.holder, request.mac)
+                ? pool.plan().isOffLimits(request.requestedUnit)
+                : pool.plan().isWithheld(request.requestedUnit);
     }
 
     private Selection choose(PoolState pool, Request request) {
@@ -189,7 +197,7 @@ final class AddressSelector {
         }
         UnitState previous = request.current;
         if (previous != null
-                && (pool.plan().isWithheld(previous.unit())
+                && (pool.plan().isOffLimits(previous.unit())
                         || pool.widePrefixes().covers(previous.unit()))) {
             previous = null;
         }
@@ -306,7 +314,7 @@ final class AddressSelector {
             long unit = lease.unit();
             boolean isOnlyExpired = pool.gatewayIds().cutoffOf(lease.row()) == null; // false if a BNG release ended it
             boolean isUnrestricted =
-                    !pool.plan().isWithheld(unit) && pool.reservations().claimantOf(unit) == null;
+                    !pool.plan().isOffLimits(unit) && pool.reservations().claimantOf(unit) == null;
             FormerRow former = Remains.released(lease, transaction.clockMillis(), transaction);
             if (isOnlyExpired
                     && isUnrestricted

@@ -86,10 +86,10 @@ final class HoldIndex {
         suspect.stopSkipping(range);
     }
 
-    /** Excludes the units that the plan withholds from {@link #firstYielding} and {@link #firstKept}. */
+    /** Excludes the units that the pool never chooses from {@link #firstYielding} and {@link #firstKept}. */
     void withhold(AddressPlan plan) {
         RoaringBitmap withheld = new RoaringBitmap();
-        for (UnitRange range : plan.withheld()) {
+        for (UnitRange range : plan.offLimits()) {
             withheld.add(range.first(), range.last() + 1);
         }
         yielding.withhold(withheld);

@@ -207,6 +207,7 @@ final class LoginHandler {
                     lease.row(),
                     pool.plan().prefix(lease.unit()),
                     isFixed,
+                    pool.entry().spec().isShared(pool.plan().prefix(lease.unit())),
                     transaction.guard().liveness(pool)));
         }
         return leases;

@@ -158,7 +158,7 @@ final class PoolGroupBindingHandler {
     }
 
     private static boolean isReturnable(PoolState pool, UnitState last) {
-        return !pool.terms().draining() && !pool.plan().isWithheld(last.unit());
+        return !pool.terms().draining() && !pool.plan().isOffLimits(last.unit());
     }
 
     /** Returns the pool that served an earlier attempt of this command and whose allocation has ended, or null. */

@@ -293,11 +293,11 @@ final class PoolState {
         return isFree;
     }
 
-    /** Makes the unit free, unless it is still allocated, held, reserved or withheld. */
+    /** Makes the unit free, unless it is still allocated, held, reserved or off limits. */
     private void vacate(long unit) {
         int bit = (int) unit;
         boolean isKept = allocatedUnits.contains(bit) || holds.contains(unit) || reserved.contains(bit);
-        if (!isKept && !plan.isWithheld(unit)) {
+        if (!isKept && !plan.isOffLimits(unit)) {
             units.clear(unit);
             blocks.addFree(unit, 1);
         }

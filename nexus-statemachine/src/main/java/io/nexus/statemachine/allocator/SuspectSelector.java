@@ -124,7 +124,7 @@ final class SuspectSelector {
         return filter(
                 ofName,
                 unit -> unit.pool() == pool
-                        && !pool.plan().isWithheld(unit.unit())
+                        && !pool.plan().isOffLimits(unit.unit())
                         && !isBlocked(pool, unit.unit())
                         && claims.apply(unit) == claim);
     }

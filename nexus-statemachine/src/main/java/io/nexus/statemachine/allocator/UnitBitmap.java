@@ -27,10 +27,10 @@ final class UnitBitmap {
     private long reserved;
     private long allocated;
 
-    /** Returns a bitmap in which the units that the plan withholds are taken. */
+    /** Returns a bitmap in which the units that the pool never chooses are taken. */
     static UnitBitmap of(AddressPlan plan) {
         UnitBitmap units = new UnitBitmap(plan.unitCount());
-        for (UnitRange range : plan.withheld()) {
+        for (UnitRange range : plan.offLimits()) {
             units.reserve(range.first(), range.last());
         }
         return units;

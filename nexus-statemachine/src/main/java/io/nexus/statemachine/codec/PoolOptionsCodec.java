@@ -11,6 +11,7 @@ final class PoolOptionsCodec {
     private static final int ALL_ADDRESSES = 0x02;
     private static final int RANGE = 0x04;
     private static final int BLOCK_LENGTH = 0x08;
+    private static final int SHARED_RANGE = 0x10;
 
     /** An attribute is stored as its index in this list. */
     private static final List<RadiusAttribute> ATTRIBUTES = List.of(
@@ -27,7 +28,8 @@ final class PoolOptionsCodec {
         writer.u8((attribute != null ? RADIUS_ATTRIBUTE : 0)
                 | (options.allAddresses() ? ALL_ADDRESSES : 0)
                 | (range != null ? RANGE : 0)
-                | (options.blockLength() != 0 ? BLOCK_LENGTH : 0));
+                | (options.blockLength() != 0 ? BLOCK_LENGTH : 0)
+                | (options.sharedRange() != null ? SHARED_RANGE : 0));
         if (attribute != null) {
             writer.vint31(ATTRIBUTES.indexOf(attribute));
         }
@@ -43,18 +45,22 @@ final class PoolOptionsCodec {
         if (options.blockLength() != 0) {
             writer.vint31(options.blockLength());
         }
+        if (options.sharedRange() != null) {
+            PrefixCodec.writeRange(writer, options.sharedRange());
+        }
     }
 
     static PoolOptions read(ByteReader reader) {
         int flags = reader.u8();
-        if (flags == 0 || (flags & ~(RADIUS_ATTRIBUTE | ALL_ADDRESSES | RANGE | BLOCK_LENGTH)) != 0) {
+        if (flags == 0 || (flags & ~(RADIUS_ATTRIBUTE | ALL_ADDRESSES | RANGE | BLOCK_LENGTH | SHARED_RANGE)) != 0) {
             throw reader.malformed("Invalid pool option flags " + flags);
         }
         return new PoolOptions(
                 (flags & RADIUS_ATTRIBUTE) != 0 ? ATTRIBUTES.get(reader.vint(ATTRIBUTES.size() - 1)) : null,
                 (flags & ALL_ADDRESSES) != 0,
                 (flags & RANGE) != 0 ? readRange(reader) : null,
-                (flags & BLOCK_LENGTH) != 0 ? readBlockLength(reader) : 0);
+                (flags & BLOCK_LENGTH) != 0 ? readBlockLength(reader) : 0,
+                (flags & SHARED_RANGE) != 0 ? PrefixCodec.readRange(reader) : null);
     }
 
     private static int readBlockLength(ByteReader reader) {

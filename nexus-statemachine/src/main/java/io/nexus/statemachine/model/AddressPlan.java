@@ -170,6 +170,24 @@ public final class AddressPlan {
         return contains(withheld, unit);
     }
 
+    /** Returns the units that the pool never chooses, ascending: the withheld ones, and those of another allocator. */
+    @Internal
+    public List<UnitRange> offLimits() {
+        AddressRange shared = spec.options().sharedRange();
+        if (shared == null || !shared.overlaps(cidr)) {
+            return withheld;
+        }
+        List<UnitRange> ranges = new ArrayList<>(withheld);
+        ranges.addAll(units(shared.within(cidr)));
+        return merged(ranges);
+    }
+
+    /** True if the unit is one of {@link #offLimits}. */
+    @Internal
+    public boolean isOffLimits(long unit) {
+        return isWithheld(unit) || (spec.options().sharedRange() != null && spec.isShared(prefix(unit)));
+    }
+
     private static UnitRange bounds(List<UnitRange> ascending) {
         return new UnitRange(
                 ascending.get(0).first(), ascending.get(ascending.size() - 1).last());

@@ -10,13 +10,25 @@ import org.jspecify.annotations.Nullable;
  * @param range null: the pool owns its whole CIDR; set it through {@link PoolSpec#withRange}
  * @param blockLength the prefix length of the pool's {@linkplain BlockLayout blocks}, which need {@link FeatureLevel#LEVEL_2};
  *     0 for none
+ * @param sharedRange the addresses that another allocator hands out, which need {@link FeatureLevel#LEVEL_3}; null for none. The
+ *     pool records their use, but never chooses one of them
  */
 public record PoolOptions(
         @Nullable RadiusAttribute radiusAttribute,
         boolean allAddresses,
         @Nullable PoolRange range,
-        int blockLength) {
+        int blockLength,
+        @Nullable AddressRange sharedRange) {
     public static final PoolOptions DEFAULT = new PoolOptions(null, false);
+
+    /** For a pool without another allocator. */
+    public PoolOptions(
+            @Nullable RadiusAttribute radiusAttribute,
+            boolean allAddresses,
+            @Nullable PoolRange range,
+            int blockLength) {
+        this(radiusAttribute, allAddresses, range, blockLength, null);
+    }
 
     /** For a pool without blocks. */
     public PoolOptions(@Nullable RadiusAttribute radiusAttribute, boolean allAddresses, @Nullable PoolRange range) {
@@ -29,10 +41,14 @@ public record PoolOptions(
     }
 
     PoolOptions withRange(@Nullable PoolRange newRange) {
-        return new PoolOptions(radiusAttribute, allAddresses, newRange, blockLength);
+        return new PoolOptions(radiusAttribute, allAddresses, newRange, blockLength, sharedRange);
     }
 
     public PoolOptions withBlockLength(int length) {
-        return new PoolOptions(radiusAttribute, allAddresses, range, length);
+        return new PoolOptions(radiusAttribute, allAddresses, range, length, sharedRange);
+    }
+
+    public PoolOptions withSharedRange(@Nullable AddressRange addresses) {
+        return new PoolOptions(radiusAttribute, allAddresses, range, blockLength, addresses);
     }
 }

@@ -270,8 +270,17 @@ public record PoolSpec(
         return options.radiusAttribute();
     }
 
+    /** True if another allocator may hand out a part of the prefix; see {@link PoolOptions#sharedRange}. */
+    public boolean isShared(Prefix prefix) {
+        AddressRange shared = options.sharedRange();
+        return shared != null && shared.overlaps(prefix);
+    }
+
     /** The lowest {@link FeatureLevel} at which a node may store this pool. */
     public int requiredFeatureLevel() {
+        if (options.sharedRange() != null) {
+            return FeatureLevel.LEVEL_3;
+        }
         if (options.blockLength() != 0) {
             return FeatureLevel.LEVEL_2;
         }

@@ -3,6 +3,7 @@ package io.nexus.api.service.pool;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.Requests;
+import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.FieldProblem;
 import io.nexus.statemachine.model.Ids;
@@ -61,6 +62,15 @@ public final class PoolRequestValidator {
         if (withAddresses.extent().shrinksTo() != null) {
             check(withAddresses.shrunk());
         }
+        AddressRange shared = spec.options().sharedRange();
+        if (shared != null && !withAddresses.stayingAddresses().contains(shared)) {
+            throw Problem.field(
+                            "shared_range",
+                            "The shared range %s is not inside %s.",
+                            shared,
+                            withAddresses.stayingText())
+                    .exception();
+        }
         return withAddresses;
     }
 
@@ -71,7 +81,12 @@ public final class PoolRequestValidator {
                                 ? null
                                 : RequestValidator.value("radius_attribute", RadiusAttribute.parse(attribute)),
                         requested.allAddresses())
-                .withBlockLength(requested.blockLength());
+                .withBlockLength(requested.blockLength())
+                .withSharedRange(
+                        requested.sharedRange().isEmpty()
+                                ? null
+                                : RequestValidator.value(
+                                        "shared_range", TypedAddresses.range(requested.sharedRange())));
     }
 
     /** Throws one exception that lists all problems of the pool. */

@@ -265,6 +265,9 @@ public final class PoolService {
     }
 
     private static String newestOption(PoolSpec spec) {
+        if (spec.options().sharedRange() != null) {
+            return "a shared_range";
+        }
         if (spec.options().blockLength() != 0) {
             return "a block_length";
         }

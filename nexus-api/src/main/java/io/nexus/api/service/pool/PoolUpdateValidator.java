@@ -9,6 +9,7 @@ import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.RadiusAttribute;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,7 @@ final class PoolUpdateValidator {
             "all_addresses",
             "radius_attribute",
             "block_length",
+            "shared_range",
             "gateway",
             "exclusions",
             "dns",
@@ -120,7 +122,10 @@ final class PoolUpdateValidator {
                 fields.contains("radius_attribute") ? wanted.radiusAttribute() : named,
                 fields.contains("block_length")
                         ? wanted.blockLength()
-                        : current.options().blockLength());
+                        : current.options().blockLength(),
+                fields.contains("shared_range")
+                        ? wanted.sharedRange()
+                        : Objects.toString(current.options().sharedRange(), ""));
     }
 
     private static Requests.Terms terms(PoolTerms current, Requests.Terms wanted, Collection<String> fields) {

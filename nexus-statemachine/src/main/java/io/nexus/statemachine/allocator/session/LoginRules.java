@@ -42,13 +42,15 @@ public class LoginRules {
      * A lease of the user name.
      *
      * @param isFixed the address is permanent or reserved, so another cannot replace it
+     * @param isShared another allocator hands the address out
      */
-    public record Lease(AllocationRow row, Prefix address, boolean isFixed, SessionLiveness liveness) {}
+    public record Lease(
+            AllocationRow row, Prefix address, boolean isFixed, boolean isShared, SessionLiveness liveness) {}
 
     /**
      * A lease, compared with the login.
      *
-     * @param isWanted the address is the requested one; if any will do, no other line reports it
+     * @param isWanted the address is the requested one; if any will do, no other line or allocator claims it
      */
     public record Compared(Lease lease, LineRule rule, boolean isWanted) {
         boolean fits() {
@@ -86,7 +88,9 @@ public class LoginRules {
         int otherLines = 0;
         for (Lease lease : leases) {
             LineRule rule = matcher.match(lease.row, isNameShared, requested != null || lease.isFixed, lease.liveness);
-            boolean isWanted = requested == null ? !isDisputed(lease) : requested.equals(lease.address);
+            boolean isWanted = requested == null
+                    ? !isDisputed(lease) && !returnsToOtherAllocator(lease, rule)
+                    : requested.equals(lease.address);
             (lease.row.holder().equals(holder) ? own : others).add(new Compared(lease, rule, isWanted));
             otherLines += isOtherLineOnline(lease.row, isNameShared, lease.liveness) ? 1 : 0;
         }
@@ -120,6 +124,11 @@ public class LoginRules {
                 Comparator.comparing((Compared each) -> each.rule.isSameLine())
                         .thenComparing(Compared::isWanted)
                         .thenComparing(Compared::rule));
+    }
+
+    /** The other allocator frees its address when the session ends, so only that session may keep it. */
+    private boolean returnsToOtherAllocator(Lease lease, LineRule rule) {
+        return lease.isShared && !lease.isFixed && !reauthenticates(new Compared(lease, rule, true));
     }
 
     private static boolean isDisputed(Lease lease) {

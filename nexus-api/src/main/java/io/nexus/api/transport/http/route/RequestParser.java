@@ -161,8 +161,11 @@ final class RequestParser {
                 leasePolicy(body),
                 body.integer("replicas"),
                 new Requests.PoolOptions(
-                        body.text("range"), body.flag("all_addresses"), body.text("radius_attribute"), (int)
-                                body.integer("block_length", 0, 128)));
+                        body.text("range"),
+                        body.flag("all_addresses"),
+                        body.text("radius_attribute"),
+                        (int) body.integer("block_length", 0, 128),
+                        body.text("shared_range")));
     }
 
     static Requests.PoolChange poolUpdate(String id, JsonFields body) {
