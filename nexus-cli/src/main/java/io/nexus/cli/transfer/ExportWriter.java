@@ -27,16 +27,19 @@ public final class ExportWriter {
 
     private final PrintWriter out;
     private final Format format;
-    private final boolean hasBlocks;
+    private final int omittedPoolColumns;
     private long lines;
 
     public ExportWriter(PrintWriter out, Format format) {
-        this(out, format, false);
+        this(out, format, List.of());
     }
 
-    /** Without {@code hasBlocks}, a CSV file of pools has no column {@code block_length}. */
-    public ExportWriter(PrintWriter out, Format format, boolean hasBlocks) {
-        this.hasBlocks = hasBlocks;
+    /** A CSV file of pools omits the trailing columns {@code block_length} and {@code shared_range} unless a pool needs them. */
+    public ExportWriter(PrintWriter out, Format format, List<PoolSpec> pools) {
+        boolean hasBlocks = pools.stream().anyMatch(pool -> pool.getBlockLength() != 0);
+        boolean isShared =
+                pools.stream().anyMatch(pool -> !pool.getSharedRange().isEmpty());
+        this.omittedPoolColumns = isShared ? 0 : hasBlocks ? 1 : 2;
         this.out = out;
         this.format = format;
     }
@@ -85,11 +88,7 @@ public final class ExportWriter {
     }
 
     private List<FieldDescriptor> fields(Kind kind) {
-        return hasBlocks || kind != Kind.POOL
-                ? kind.fields
-                : kind.fields.stream()
-                        .filter(field -> field.getNumber() != PoolSpec.BLOCK_LENGTH_FIELD_NUMBER)
-                        .toList();
+        return kind == Kind.POOL ? kind.fields.subList(0, kind.fields.size() - omittedPoolColumns) : kind.fields;
     }
 
     private void write(Kind kind, Message message) {

@@ -24,6 +24,8 @@ import io.nexus.cli.transfer.BlockPages;
 import io.nexus.cli.transfer.ExportWriter;
 import io.nexus.cli.transfer.export.LeaseExport;
 import io.nexus.cli.transfer.export.LeaseFormat;
+import io.nexus.cli.transfer.export.RadippoolFormat;
+import io.nexus.cli.transfer.export.ReportedSessions;
 import io.nexus.cli.transfer.export.SuspectLeases;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -58,7 +60,7 @@ import picocli.CommandLine.Option;
             "  nexus export --to nexus.jsonl",
             "  nexus export --pool homes --format csv",
             "  nexus export --format kea4 --subnet-id homes=7 --to kea-leases4.csv",
-            "  nexus export --format radippool --zone Europe/Berlin --nas bng-1=192.0.2.1"
+            "  nexus export --format radippool --zone Europe/Berlin --pool-key port"
         })
 public final class ExportCommand implements Callable<Integer> {
     private static final int CATALOGUE_SEGMENT = 0;
@@ -147,6 +149,9 @@ public final class ExportCommand implements Callable<Integer> {
             List<Pool> selected = selectPools(client);
             ClusterSource source = new ClusterSource(client);
             if (leaseFormat != null) {
+                if (leaseFormat instanceof RadippoolFormat table) {
+                    table.use(ReportedSessions.read(client, selected));
+                }
                 writeLeases(new LeaseExport(leaseFormat, selected), source);
             } else if (to == null) {
                 write(source, selected, cluster.out(), null);
@@ -265,7 +270,9 @@ public final class ExportCommand implements Callable<Integer> {
                 .filter(pool -> pool.getSpec().getBlockLength() != 0)
                 .toList();
         ExportWriter export = new ExportWriter(
-                out, format == Format.csv ? ExportWriter.Format.csv : ExportWriter.Format.jsonl, !withBlocks.isEmpty());
+                out,
+                format == Format.csv ? ExportWriter.Format.csv : ExportWriter.Format.jsonl,
+                selected.stream().map(Pool::getSpec).toList());
         export.header(filter.kind());
         if (includes(ExportWriter.Kind.POOL)) {
             selected.forEach(pool -> export.pool(pool.getSpec()));

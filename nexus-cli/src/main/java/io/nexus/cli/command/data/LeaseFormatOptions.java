@@ -31,7 +31,7 @@ final class LeaseFormatOptions {
     @Option(
             names = "--pool-key",
             paramLabel = "KEY",
-            description = "radippool: the value of pool_key: username, mac or circuit. Default: username.")
+            description = "radippool: the value of pool_key: username, mac, circuit or port. Default: username.")
     @Nullable
     PoolKey poolKey;
 
@@ -39,13 +39,14 @@ final class LeaseFormatOptions {
             names = "--nas",
             paramLabel = "BNG=ADDRESS",
             description =
-                    "radippool: the NAS-IP-Address of a BNG whose id is a name; * stands for all others. Repeatable.")
+                    "radippool: the NAS-IP-Address of a BNG that has not reported one; * stands for all others. Repeatable.")
     Map<String, String> nasAddresses = new LinkedHashMap<>();
 
     @Option(
             names = "--mac-format",
             paramLabel = "EXAMPLE",
-            description = "radippool: the notation of Calling-Station-Id. Default: aa:bb:cc:dd:ee:ff.")
+            description =
+                    "radippool: the notation of Calling-Station-Id. Default: as the BNG has sent it, or else aa:bb:cc:dd:ee:ff.")
     @Nullable
     String macExample;
 
@@ -70,7 +71,7 @@ final class LeaseFormatOptions {
                         Objects.requireNonNullElse(zone, ZoneId.of("UTC")),
                         Objects.requireNonNullElse(poolKey, PoolKey.username),
                         nasAddresses,
-                        Objects.requireNonNullElse(macExample, "aa:bb:cc:dd:ee:ff"));
+                        macExample);
         };
     }
 }

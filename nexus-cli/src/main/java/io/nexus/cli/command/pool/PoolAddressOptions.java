@@ -126,6 +126,9 @@ final class PoolAddressOptions {
             table.row("blocks", "/" + spec.getBlockLength() + ", " + pool.getBoundBlocks() + " bound");
             table.row("host routes", pool.getOutsideBlocks() + " (leases outside their BNG's blocks)");
         }
+        if (!spec.getSharedRange().isEmpty()) {
+            table.row("old allocator", spec.getSharedRange() + " (see `nexus pool share`)");
+        }
         if (hasPausedBlocks(pool)) {
             table.row("blocks paused", "until " + Texts.time(pool.getBlocksPausedUntil()));
         }

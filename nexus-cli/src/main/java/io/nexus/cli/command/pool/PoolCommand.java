@@ -46,6 +46,7 @@ import picocli.CommandLine.Parameters;
             PoolMapCommand.class,
             DismissCollisionsCommand.class,
             PoolUpdateCommand.class,
+            PoolShareCommand.class,
             PoolDeleteCommand.class,
             PoolRepairCommands.Learn.class,
             PoolRepairCommands.Resume.class,

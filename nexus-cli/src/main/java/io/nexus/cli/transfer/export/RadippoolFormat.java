@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Formats the {@code radippool} table of FreeRADIUS 3 as CSV, without the generated {@code id}.
@@ -37,21 +38,22 @@ public final class RadippoolFormat implements LeaseFormat {
     /** A /10. The table needs a row for every address. */
     static final long POOL_SIZE_MAX = 1L << 22;
 
-    private static final String HEADER =
+    static final String HEADER =
             "pool_name,framedipaddress,nasipaddress,calledstationid,callingstationid,expiry_time,username,pool_key";
     private static final String NEVER = "9999-12-31 00:00:00";
-    private static final String LONG_AGO = "2000-01-01 00:00:00";
+    static final String LONG_AGO = "2000-01-01 00:00:00";
     private static final String ANY_BNG = "*";
     private static final String SAFE_PUNCTUATION = "@.-_: /";
-    private static final int MYSQL_USERNAME_MAX = 64;
-    private static final int MYSQL_NAME_MAX = 30;
+    static final int MYSQL_USERNAME_MAX = 64;
+    static final int MYSQL_NAME_MAX = 30;
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT);
 
-    /** The value that identifies a lease in sqlippool. Nexus does not store the default one, NAS-Port. */
+    /** The value that identifies a lease in sqlippool. The stock configuration uses NAS-Port. */
     public enum PoolKey {
         username("User-Name"),
         mac("Calling-Station-Id"),
-        circuit("NAS-Port-Id");
+        circuit("NAS-Port-Id"),
+        port("NAS-Port");
 
         private final String attribute;
 
@@ -63,7 +65,9 @@ public final class RadippoolFormat implements LeaseFormat {
     private final ZoneId zone;
     private final PoolKey poolKey;
     private final Map<String, String> nasAddresses;
-    private final String macExample;
+    private final @Nullable String macExample;
+    private ReportedSessions sessions = new ReportedSessions();
+    private long guessedMacs;
     private final Set<String> keys = new HashSet<>();
     private long unmatched;
     private long sharedKeys;
@@ -73,13 +77,19 @@ public final class RadippoolFormat implements LeaseFormat {
 
     /**
      * @param nasAddresses NAS-IP-Address by BNG id, or by {@code *} for all other allocations
-     * @param macExample any MAC address in the notation that the BNGs use in Calling-Station-Id
+     * @param macExample any MAC address in the notation that the BNGs use in Calling-Station-Id; null for the reported one
      */
-    public RadippoolFormat(ZoneId zone, PoolKey poolKey, Map<String, String> nasAddresses, String macExample) {
+    public RadippoolFormat(
+            ZoneId zone, PoolKey poolKey, Map<String, String> nasAddresses, @Nullable String macExample) {
         this.zone = zone;
         this.poolKey = poolKey;
         this.nasAddresses = nasAddresses;
         this.macExample = macExample;
+    }
+
+    /** Supplies what the options leave open. */
+    public void use(ReportedSessions reported) {
+        sessions = reported;
     }
 
     @Override
@@ -95,8 +105,7 @@ public final class RadippoolFormat implements LeaseFormat {
                         ExitCode.USAGE, "--nas " + bng + ": '" + address + "' is not an IPv4 address.");
             }
         });
-        if (!Macs.parse(macExample).isOk()
-                || macExample.chars().filter(HexFormat::isHexDigit).count() != 12) {
+        if (macExample != null && !isMacExample(macExample)) {
             throw new CommandException(
                     ExitCode.USAGE,
                     "--mac-format must be a MAC address with twelve digits, such as AA-BB-CC-DD-EE-FF.");
@@ -118,16 +127,34 @@ public final class RadippoolFormat implements LeaseFormat {
         return HEADER;
     }
 
+    static boolean isMacExample(String text) {
+        return Macs.parse(text).isOk()
+                && text.chars().filter(HexFormat::isHexDigit).count() == 12;
+    }
+
+    /** The escaped cells by which sqlippool finds a session's row. An unknown one is empty. */
+    record Holder(String nas, String caller, String username, String key) {}
+
+    Holder holder(Allocation allocation) {
+        ReportedSessions.Session session = sessions.of(allocation);
+        String name = session == null ? allocation.getSubscriberId() : session.username();
+        String caller =
+                session == null || macExample != null ? macInBngNotation(allocation) : escaped(session.caller());
+        String key = switch (poolKey) {
+            case username -> escaped(name);
+            case mac -> caller;
+            case circuit -> escaped(allocation.getCircuitId());
+            case port -> session != null && session.isLatestOf(allocation) ? escaped(session.port()) : "";
+        };
+        return new Holder(nasAddress(allocation.getGatewayId()), caller, escaped(unambiguous(name)), key);
+    }
+
     @Override
     public String line(Allocation allocation) {
-        String nas = nasAddress(allocation.getGatewayId());
-        String mac = inBngNotation(ClientIds.mac(allocation));
-        String username = escaped(unambiguous(allocation.getSubscriberId()));
-        String key = switch (poolKey) {
-            case username -> escaped(allocation.getSubscriberId());
-            case mac -> mac;
-            case circuit -> escaped(allocation.getCircuitId());
-        };
+        Holder holder = holder(allocation);
+        String nas = holder.nas;
+        String username = holder.username;
+        String key = holder.key;
         if (nas.isEmpty() || key.isEmpty()) {
             // A login without NAS-IP-Address or without the key's attribute would match an empty cell.
             unmatched++;
@@ -136,6 +163,7 @@ public final class RadippoolFormat implements LeaseFormat {
             sharedKeys++;
         }
         boolean isTooWide = username.length() > MYSQL_USERNAME_MAX
+                || holder.caller.length() > MYSQL_NAME_MAX
                 || key.length() > MYSQL_NAME_MAX
                 || allocation.getPoolId().length() > MYSQL_NAME_MAX;
         tooWide += isTooWide ? 1 : 0;
@@ -144,7 +172,7 @@ public final class RadippoolFormat implements LeaseFormat {
         String expiry = isPermanent
                 ? NEVER
                 : TIME.format(Instant.ofEpochSecond(allocation.getExpiresAt()).atZone(zone));
-        return row(allocation.getPoolId(), allocation.getIp(), nas, "", mac, expiry, username, key);
+        return row(allocation.getPoolId(), allocation.getIp(), nas, "", holder.caller, expiry, username, key);
     }
 
     @Override
@@ -164,25 +192,32 @@ public final class RadippoolFormat implements LeaseFormat {
     }
 
     private String nasAddress(String bng) {
-        return nasAddresses.getOrDefault(bng, isIpv4(bng) ? bng : nasAddresses.getOrDefault(ANY_BNG, ""));
+        return nasAddresses.getOrDefault(
+                bng, isIpv4(bng) ? bng : nasAddresses.getOrDefault(ANY_BNG, sessions.nasAddress(bng)));
     }
 
     private static boolean isIpv4(String text) {
         return !text.contains(":") && AddressText.parseAddress(text).isOk();
     }
 
-    private String inBngNotation(String mac) {
+    private String macInBngNotation(Allocation allocation) {
+        String mac = ClientIds.mac(allocation);
         if (mac.isEmpty()) {
             return "";
         }
+        String example = macExample != null ? macExample : sessions.macExample(allocation.getGatewayId());
+        if (example == null) {
+            guessedMacs++;
+            return mac;
+        }
         String digits = mac.replace(":", "");
-        StringBuilder text = new StringBuilder(macExample);
+        StringBuilder text = new StringBuilder(example);
         for (int i = 0, next = 0; i < text.length(); i++) {
             if (HexFormat.isHexDigit(text.charAt(i))) {
                 text.setCharAt(i, digits.charAt(next++));
             }
         }
-        return macExample.chars().anyMatch(Character::isUpperCase)
+        return example.chars().anyMatch(Character::isUpperCase)
                 ? text.toString().toUpperCase(Locale.ROOT)
                 : text.toString();
     }
@@ -197,7 +232,7 @@ public final class RadippoolFormat implements LeaseFormat {
     }
 
     /** Escapes as rlm_sql does with the default {@code safe_characters}. Non-ASCII characters stay. */
-    private static String escaped(String text) {
+    static String escaped(String text) {
         StringBuilder escaped = new StringBuilder(text.length());
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
@@ -226,6 +261,14 @@ public final class RadippoolFormat implements LeaseFormat {
         List<String> notes = new ArrayList<>();
         notes.add("Times are in " + zone + ", which must be the database's time zone (--zone).");
         notes.add("Set pool_key = \"%{" + poolKey.attribute + "}\" in mods-available/sqlippool (--pool-key).");
+        if (poolKey != PoolKey.port && !sessions.isEmpty()) {
+            notes.add("To keep the stock pool_key, export with --pool-key port.");
+        }
+        if (guessedMacs > 0) {
+            notes.add(Plurals.count(guessedMacs, "MAC address", "MAC addresses")
+                    + " of unknown notation: written as aa:bb:cc:dd:ee:ff. If the BNG sends another, give --mac-format,"
+                    + " or these rows expire in use.");
+        }
         if (unmatched > 0) {
             notes.add(Plurals.count(unmatched, "allocation") + " without a NAS address (--nas) or a pool key: sqlippool"
                     + " keeps these addresses until they expire, but gives their holders other ones.");
@@ -241,12 +284,13 @@ public final class RadippoolFormat implements LeaseFormat {
         }
         if (tooWide > 0) {
             notes.add("Warning: " + Plurals.count(tooWide, "allocation") + " too wide for the stock MySQL schema. Widen"
-                    + " pool_name, username and pool_key first.");
+                    + " pool_name, callingstationid, username and pool_key first.");
         }
         if (guardedCells > 0) {
             notes.add(Plurals.count(guardedCells, "cell")
                     + " with an apostrophe that keeps the text from being read as a formula or NULL."
                     + " After loading, run: UPDATE radippool SET pool_name = TRIM(LEADING '''' FROM pool_name),"
+                    + " callingstationid = TRIM(LEADING '''' FROM callingstationid),"
                     + " username = TRIM(LEADING '''' FROM username), pool_key = TRIM(LEADING '''' FROM pool_key);");
         }
         return notes;

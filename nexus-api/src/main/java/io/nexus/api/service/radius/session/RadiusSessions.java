@@ -7,6 +7,7 @@ import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.service.radius.session.StoppedSessions.Stopped;
 import io.nexus.api.service.record.RecordKind;
 import io.nexus.api.service.record.RecordService;
+import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.Prefix;
 import java.time.InstantSource;
 import java.util.HashMap;
@@ -30,6 +31,9 @@ public final class RadiusSessions {
     private static final Logger LOG = LoggerFactory.getLogger(RadiusSessions.class);
     /** Covers the clock skew between nodes and the delay between the Access-Accept and the start of the session. */
     private static final long SLACK_SECONDS = 5;
+
+    /** The longest value of a RADIUS attribute (RFC 2865, section 5). */
+    private static final int SPELLING_LENGTH_MAX = 253;
 
     private static final long MILLIS_PER_SECOND = 1_000;
     private static final String ACCEPTED = "accepted";
@@ -168,7 +172,26 @@ public final class RadiusSessions {
 
     private Map<String, Object> fields(
             RadiusPacket packet, PacketIdentity identity, String state, String ip, long startedSeconds) {
-        return fields(packet, identity.attachment().circuit(), identity.mac(), state, ip, startedSeconds);
+        Map<String, Object> fields =
+                fields(packet, identity.attachment().circuit(), identity.mac(), state, ip, startedSeconds);
+        Map<String, String> spellings = new HashMap<>();
+        addSpelling(spellings, packet, "Calling-Station-Id", identity.mac());
+        addSpelling(spellings, packet, "User-Name", Ids.subscriber(packet.subscriber()));
+        if (!spellings.isEmpty()) {
+            fields.put("metadata", spellings);
+        }
+        return fields;
+    }
+
+    /** Keeps an attribute that differs from its normal form, because an export for sqlippool needs the exact text. */
+    private static void addSpelling(
+            Map<String, String> spellings, RadiusPacket packet, String attribute, String normal) {
+        String sent = packet.text(attribute);
+        if (!sent.equals(normal)
+                && sent.length() <= SPELLING_LENGTH_MAX
+                && sent.chars().noneMatch(Character::isISOControl)) {
+            spellings.put(attribute, sent);
+        }
     }
 
     public Map<String, Object> fields(
