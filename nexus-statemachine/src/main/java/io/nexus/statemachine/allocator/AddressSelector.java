@@ -132,7 +132,8 @@ final class AddressSelector {
 
     /** An offer names only a wish. Other requests name an address that is static or in use, which a shared range must record. */
     private static boolean isRefusedByPlan(PoolState pool, Request request) {
-        return request.isOffer && request.requestedUnit != pool.reservedFor(request.holder, request.mac)
+        boolean isWish = request.isOffer && request.requestedUnit != pool.reservedFor(request.holder, request.mac);
+        return isWish
                 ? pool.plan().isOffLimits(request.requestedUnit)
                 : pool.plan().isWithheld(request.requestedUnit);
     }

@@ -268,6 +268,9 @@ final class PoolShareCommand implements Callable<Integer> {
         } else if (!current.contains(wanted) && poolName == null) {
             note("Before the old allocator gets further addresses, it must know their leases:"
                     + " add --radippool, or load `nexus export --pool " + id + "`.");
+        } else if (current.range() == null && wanted.range() != null) {
+            note(
+                    "The SQL trusts the rows that exist. If the table has been out of use, empty it and repeat this command.");
         }
     }
 
