@@ -6,18 +6,23 @@ import io.nexus.statemachine.codec.ChangesCodec;
 import io.nexus.statemachine.model.ClusterChanges;
 import io.nexus.statemachine.model.NodeStanding;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the latest removal of a node outside the store. A node whose corrupt store was replaced would otherwise accept the
  * removed node's certificate until it has caught up. Thread-safe.
  */
 final class RemovalFile {
+    private static final Logger LOG = LoggerFactory.getLogger(RemovalFile.class);
+
     private final Path file;
+    private final AtomicBoolean needsRetry = new AtomicBoolean();
     private volatile ClusterChanges saved;
 
     /** Blocks on disk. */
@@ -32,11 +37,16 @@ final class RemovalFile {
         }
     }
 
-    /** Returns the newer of these changes and the saved ones. Saves new ones with a removal, on an executor of one thread. */
+    /**
+     * Returns the newer of these changes and the saved ones. Saves new ones with a removal, on an executor of one thread. If that
+     * write fails, the next call repeats it.
+     */
     ClusterChanges newest(ClusterChanges stored, Executor disk) {
         ClusterChanges known = saved;
         if (stored.version() > known.version() && stored.standings().containsValue(NodeStanding.REMOVED)) {
             save(stored, disk);
+        } else if (needsRetry.compareAndSet(true, false)) {
+            disk.execute(() -> write(true));
         }
         return stored.version() < known.version() ? known : stored;
     }
@@ -44,13 +54,18 @@ final class RemovalFile {
     private synchronized void save(ClusterChanges changes, Executor disk) {
         if (changes.version() > saved.version()) {
             saved = changes;
-            disk.execute(() -> {
-                try {
-                    DurableFile.replace(file, ChangesCodec.encode(changes));
-                } catch (IOException e) {
-                    throw new UncheckedIOException("cannot write " + file, e);
-                }
-            });
+            disk.execute(() -> write(false));
+        }
+    }
+
+    private void write(boolean isRetry) {
+        try {
+            DurableFile.replace(file, ChangesCodec.encode(saved));
+        } catch (IOException e) {
+            needsRetry.set(true);
+            if (!isRetry) {
+                LOG.error("Cannot write {}. The node keeps trying. Check the disk.", file, e);
+            }
         }
     }
 }
