@@ -11,6 +11,7 @@ import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.Doubt;
 import io.nexus.statemachine.rows.LearningRow;
@@ -211,6 +212,13 @@ final class LearningHandler {
                         && state.recovery.rejectionForPool(lease.pool().instance()) != null);
     }
 
+    /** Returns the time up to which the pool may have lost reports with its writes; 0 if it has lost none. */
+    long lostUntilMillis(PoolState pool) {
+        return state.recovery.rejectionForPool(pool.instance()) != null
+                ? now
+                : pool.lostWrites().endedMillis();
+    }
+
     /** Notes a login or report, which shows that RADIUS uses the pool. */
     void onPacket(PoolState pool, long leaseSeconds) {
         LearningRow row = pool.lostWrites().row();
@@ -323,24 +331,29 @@ final class LearningHandler {
         learn(pool, until, List.copyOf(bngs.values()));
     }
 
-    /** Returns the longest interval of the BNG's sessions. Unless most are measured, the others count a third of their lease. */
+    /**
+     * Returns the longest interval of the BNG's sessions. An unmeasured one counts the interval that was configured for its login.
+     * Unless most are measured, it counts a third of its lease.
+     */
     private long intervalOf(PoolState pool, Bng bng) {
-        long measured = 0;
-        List<Long> assumed = new ArrayList<>();
+        long known = ReportInterval.STANDARD_MILLIS_MIN;
+        long assumed = 0;
         int majority = 0;
         for (long unit : pool.bngs().unitsFrom(bng, 0, SAMPLE)) {
-            for (AccountingSession session :
-                    transaction.unit(pool, unit).row().usage().sessions()) {
+            LeaseUsage usage = transaction.unit(pool, unit).row().usage();
+            LeaseUsage.Binding binding = usage.binding();
+            long configured = binding == null
+                    ? 0
+                    : TimeUnit.SECONDS.toMillis(binding.leaseSecondsMin()) / SessionLiveness.REPORTS_PER_LEASE;
+            for (AccountingSession session : usage.sessions()) {
                 long longest = (session.expiresAtMillis() - session.seenAtMillis()) / SessionLiveness.REPORTS_PER_LEASE;
                 long interval = session.timing().intervalMillis();
-                measured = Math.max(measured, Math.min(interval, longest));
-                assumed.add(longest);
+                known = Math.max(known, interval > 0 ? Math.min(interval, longest) : configured);
+                assumed = Math.max(assumed, interval > 0 ? 0 : longest);
                 majority += interval > 0 ? 1 : -1;
             }
         }
-        assumed.sort(null); // the median, because an outage stretches the leases of some sessions
-        long unmeasured = majority > 0 || assumed.isEmpty() ? 0 : assumed.get(assumed.size() / 2);
-        return Math.max(ReportInterval.STANDARD_MILLIS_MIN, Math.max(measured, unmeasured));
+        return majority > 0 ? known : Math.max(known, assumed);
     }
 
     private void learn(PoolState pool, long untilMillis, List<BngProgress> bngs) {

@@ -125,7 +125,8 @@ final class ReportHandler {
         this.rules = RulesByLevel.of(report);
         this.matcher = rules.matcher();
         this.pool = pool;
-        this.timer = rules.timer(timing -> new ReportTimer(transaction, pool, command, rules, timing));
+        this.timer = rules.timer(timing ->
+                new ReportTimer(transaction, pool, command, rules, timing, context.learning.lostUntilMillis(pool)));
         this.named = rules.protectsUnavailableAddresses()
                 ? WidePrefixReports.withUnreservedUnits(pool, command.named())
                 : command.named();

@@ -38,6 +38,7 @@ final class ReportTimer implements SessionTimer {
     private final ReportTiming timing;
     private final long nowMillis;
     private final long beganAtMillis;
+    private final long lostUntilMillis;
     private Bng bng;
     private long requestedMillis;
     private long observedMillis;
@@ -48,7 +49,9 @@ final class ReportTimer implements SessionTimer {
             PoolState pool,
             SessionCommand.Report command,
             ReportRules rules,
-            ReportTiming timing) {
+            ReportTiming timing,
+            long lostUntilMillis) {
+        this.lostUntilMillis = lostUntilMillis;
         this.transaction = transaction;
         this.rules = rules;
         this.guard = transaction.guard();
@@ -135,8 +138,10 @@ final class ReportTimer implements SessionTimer {
         if (previous != null && timing.isUpdate()) {
             ReportInterval measured = ReportInterval.of(previous, sentAt, row.expectedMillis());
             if (measured.kind() != ReportInterval.Kind.TOO_SHORT) {
+                // The time since a restored report includes the lost period, so the earlier measurement is better.
+                boolean keepsInterval = rules.tracksPath() && interval > 0 && measuredAt < lostUntilMillis;
                 measuredAt = sentAt;
-                interval = measured.millis();
+                interval = keepsInterval ? interval : measured.millis();
             }
             isOnTime = measured.kind() == ReportInterval.Kind.ON_TIME;
             record(measured, previous);

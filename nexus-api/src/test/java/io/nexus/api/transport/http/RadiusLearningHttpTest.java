@@ -240,6 +240,21 @@ class RadiusLearningHttpTest extends RadiusHttpTestBase {
     }
 
     @Test
+    void gapAcrossTheLoss_doesNotReplaceAMeasuredInterval() {
+        http.pool("p", "10.1.0.0/28", "\"ttl\":86400");
+        RadiusLine reportsOnce = user(1).up();
+        pass(2, 60, reportsOnce);
+        RadiusLine unmeasured = user(2).up();
+        http.cluster.passSeconds(3_600);
+        loseWrites(0);
+
+        reportsOnce.report(UPDATE);
+        pass(5, 60, unmeasured);
+
+        assertThat(user(3).access().status()).isEqualTo(200);
+    }
+
+    @Test
     void assumedInterval_givesWayToTheMeasuredOne() {
         http.pool("p", "10.1.0.0/28", "\"ttl\":86400");
         RadiusLine unmeasured = user(1).up();
@@ -248,6 +263,20 @@ class RadiusLearningHttpTest extends RadiusHttpTestBase {
         pass(5, 60, unmeasured);
 
         assertThat(user(2).access().status()).isEqualTo(200);
+    }
+
+    @Test
+    void unmeasuredMinorityWithALongerInterval_prolongsTheWait() {
+        pool("rotate");
+        RadiusLine[] majority = {user(1).up(), user(2).up()};
+        user(3).query("pool_id=p&interim_interval=300").up();
+        loseWrites(0);
+
+        pass(8, 60, majority);
+        assertThat(user(4).access().text("reason")).isEqualTo(WAITS);
+
+        pass(1, 60, majority);
+        assertThat(user(4).access().status()).isEqualTo(200);
     }
 
     @Test
