@@ -337,6 +337,19 @@ class RadiusSuspectHttpTest extends RadiusSessionTestBase {
         assertThat(line.login(REMOTE_ID, "fast").ip()).isEqualTo(own);
     }
 
+    @ParameterizedTest
+    @CsvSource({"3, true", "2, false"})
+    void reportingSessionWithoutAMac_authenticatesAgain_afterALateLogin(int level, boolean keepsAddress) {
+        http.cluster.router.featureLevel(level);
+        RadiusLine line = onCircuit(1).with("Calling-Station-Id", "").up();
+        String own = line.ip();
+        http.cluster.passSeconds(1);
+        line.access(ID, "earlier");
+        pass(1, 60, line);
+
+        assertThat(line.login(REMOTE_ID, "fast").ip().equals(own)).isEqualTo(keepsAddress);
+    }
+
     private RadiusLine onCircuit(int number) {
         return line("cpe", number)
                 .query("pool_id=p")

@@ -187,12 +187,21 @@ public class LineMatcher {
                     : session.id().equals(login.sessionId());
             boolean isCurrent = !isSuperseded(session, users)
                     || (isSameCircuit
-                            && (line.isSameButForRemoteId(other) || hasReportedSinceAllLogins(session, users)));
+                            && (line.isSameButForRemoteId(other) || hasReportedSinceAllLogins(session, users)))
+                    || isReportingOnLoginCircuit(session, use);
             if (isSameRequest && isCurrent && session.isUser() && session.isAt(login.bng())) {
                 return mayBeLine && !mayBeIdOfOtherLine(line, users);
             }
         }
         return false;
+    }
+
+    /** Without a MAC address, a session outlasts a later login only if all else agrees and it has reported on time since. */
+    private boolean isReportingOnLoginCircuit(AccountingSession session, Use use) {
+        return session.timing().isMeasured() // never below feature level 3
+                && agree(use.line.agentCircuit(), login.line().agentCircuit())
+                && use.line.isSameButForRemoteId(login.line())
+                && hasReportedSinceAllLogins(session, use.users);
     }
 
     /** True if the login's session id proves nothing, although the lease lists it. */
