@@ -285,7 +285,7 @@ final class LoginHandler {
             }
         }
         FormerRow suspect = transaction.suspectSelector().taken();
-        sessions.inheritDoubt(suspect);
+        sessions.inheritDoubt(suspect, transaction.suspectSelector().hasTakenOwn());
         sessions.add(SessionStates.pending(attempt, before, suspect != null, transaction.clockMillis()));
         LeaseUsage next = sessions.toUsage(binding.at(lease.row().attachment().gateway()));
         // A new lease is verified, even if it inherits its doubt from an unverified one.

@@ -352,10 +352,7 @@ final class ReportHandler {
         } else if (isStop) {
             tracker.close(result.session());
             context.writer.write(lease, pool.lostWrites().afterReport(sessions.toUsage(binding), verifies));
-            Suspicion suspicion =
-                    rules.provesEnd(reference) && !isInDoubt(lease.row().usage())
-                            ? null
-                            : transaction.suspects().infer(Suspicion.Cause.PARTIAL_STOP, report.bng(), pool, row);
+            Suspicion suspicion = suspicionAfterStop(row, lease.row().usage(), reference);
             boolean isInUse = lease.row().usage().isInUse(sessions::isLive);
             if (wasInUse) {
                 context.writer.endIfUnused(lease, EndReason.RELEASED, suspicion);
@@ -478,6 +475,17 @@ final class ReportHandler {
                 && rules.isOfEndedLease(former.suspicion().lease(), former.endedAtMillis(), reference, isKnown);
     }
 
+    /** Returns null if no session may use the address. A Stop that proves its own end leaves only the rest of an earlier doubt. */
+    private @Nullable Suspicion suspicionAfterStop(AllocationRow before, LeaseUsage after, Reference reference) {
+        boolean provesEnd = rules.provesEnd(reference);
+        Suspicion suspicion = provesEnd && !isInDoubt(after)
+                ? null
+                : transaction.suspects().infer(Suspicion.Cause.PARTIAL_STOP, report.bng(), pool, before);
+        return suspicion != null && provesEnd
+                ? suspicion.shortenedBy(transaction.clockMillis() - after.inferredAtMillis())
+                : suspicion;
+    }
+
     private boolean isInDoubt(LeaseUsage usage) {
         return transaction.guard().liveness(pool).isInDoubt(usage);
     }
@@ -515,7 +523,7 @@ final class ReportHandler {
                 allocate(commandId, unit, report.resolved(ended.holder().subscriber(), report.line(), 0, true));
         if (lease != null) {
             transaction.suspects().resume(lease, ended);
-            trackReclaimed(lease, ended, reference);
+            trackReclaimed(lease, ended, true, reference);
             if (suspicion.isDisprovedBy(timer.sentAtMillis(), ended.endedAtMillis())) {
                 transaction.suspects().disproved(lease, suspicion);
             }
@@ -533,7 +541,7 @@ final class ReportHandler {
         boolean isWholeUnit = named.contains(pool.plan().prefix(unit.unit()));
         UnitState lease = isWholeUnit && !report.is(Flag.STOP) ? allocate(commandId, unit, report) : null;
         if (lease != null) {
-            trackReclaimed(lease, former, Reference.NAMED);
+            trackReclaimed(lease, former, false, Reference.NAMED);
         }
     }
 
@@ -584,9 +592,9 @@ final class ReportHandler {
         return transaction.unit(pool, unit.unit());
     }
 
-    private void trackReclaimed(UnitState lease, @Nullable FormerRow former, Reference reference) {
+    private void trackReclaimed(UnitState lease, @Nullable FormerRow former, boolean isSameLine, Reference reference) {
         SessionList sessions = transaction.sessions(lease);
-        sessions.inheritDoubt(former);
+        sessions.inheritDoubt(former, isSameLine);
         if (lease.row().usage().binding() == null && !UnboundLeases.mayHaveUnrecordedSession(lease.row())) {
             sessions.add(SessionStates.inherited(
                     "", transaction.clockMillis(), lease.row().expiresAtMillis()));

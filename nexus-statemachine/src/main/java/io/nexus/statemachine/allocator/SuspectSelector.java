@@ -27,6 +27,7 @@ final class SuspectSelector {
     private Function<UnitState, SuspectClaim> claims = unit -> SuspectClaim.OTHER_LINE;
     private boolean isForLogin;
     private @Nullable FormerRow taken;
+    private boolean hasTakenOwn;
 
     /** @param mayReuse no other pool could serve the command; see {@link LastResort} */
     SuspectSelector(BatchTransaction transaction, boolean mayReuse) {
@@ -94,8 +95,12 @@ final class SuspectSelector {
     /** Notes that the command is about to allocate this unit. */
     void taking(UnitState unit) {
         Suspicion suspicion = unit.suspicion();
-        taken = suspicion == null ? taken : former(unit);
-        if (suspicion != null && claims.apply(unit) != SuspectClaim.OWN_LINE) {
+        if (suspicion == null) {
+            return;
+        }
+        taken = former(unit);
+        hasTakenOwn = claims.apply(unit) == SuspectClaim.OWN_LINE;
+        if (!hasTakenOwn) {
             transaction.suspects().announce(RuleListener.SuspectEvent.REUSED, suspicion, unit);
         }
     }
@@ -118,6 +123,11 @@ final class SuspectSelector {
     @Nullable
     FormerRow taken() {
         return taken;
+    }
+
+    /** True if the command has proved to come from the line of the {@link #taken} unit. */
+    boolean hasTakenOwn() {
+        return hasTakenOwn;
     }
 
     private List<UnitState> claimed(PoolState pool, SuspectClaim claim) {

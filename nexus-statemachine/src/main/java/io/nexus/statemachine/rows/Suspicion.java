@@ -61,6 +61,10 @@ public record Suspicion(
         return new Suspicion(cause, bng, lease, millis, Math.max(1, interval + interval / 2), hasStrictHold);
     }
 
+    public Suspicion shortenedBy(long elapsedMillis) {
+        return new Suspicion(cause, bng, lease, millis - elapsedMillis, reservedMillis, hasStrictHold);
+    }
+
     public Suspicion withoutStrictHold() {
         return new Suspicion(cause, bng, lease, millis, reservedMillis, false);
     }

@@ -165,10 +165,10 @@ class HistoryWarningsHttpTest extends RadiusHttpTestBase {
         assertThat(at(19, 30)).containsExactly("ann", "SUSPECT");
         advanceTo(50);
         line("eve", 3).query("pool_id=p").up().report("Stop");
-        assertThat(at(19, 30, 50)).containsExactly("ann", "SUSPECT", "");
+        assertThat(at(19, 30, 50)).containsExactly("ann", "SUSPECT", "SUSPECT");
         assertThat(http.get(path(30) + "&format=csv").body()).contains(",reason,warnings\r\n,,", "no Stop proved");
 
-        advanceTo(1_000_100);
+        advanceTo(7 * 86_400 + 1_000_100);
         assertThat(storedNotes()).isZero();
     }
 

@@ -159,6 +159,33 @@ class RadiusSuspectHttpTest extends RadiusSessionTestBase {
         assertThat(clone.leased()).containsExactly(true, true);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"full pool", "static", "report"})
+    void stopOfAnotherLine_neitherEndsNorProlongsTheSuspicion(String takenBy) {
+        String address = user(1, "p").up().ip();
+        accountingOn(DELAY, "0");
+
+        for (int round = 0; round < 2; round++) {
+            http.cluster.passSeconds(3 * 86_400);
+            List<RadiusLine> lines = switch (takenBy) {
+                case "full pool" -> up(5, "p");
+                case "static" ->
+                    List.of(newcomer("p")
+                            .login("reply:Framed-IP-Address", address)
+                            .with("Framed-IP-Address", address));
+                default ->
+                    List.of(newcomer("p").with("Framed-IP-Address", address).report("Start"));
+            };
+            assertThat(RadiusLine.holder(http, address)).isNotEmpty();
+            lines.forEach(line -> line.report("Stop"));
+            assertThat(RadiusLine.holder(http, address)).isEmpty();
+            assertThat(churn("p")).doesNotContain(address);
+        }
+
+        http.cluster.passSeconds(86_400 + 2);
+        assertThat(churn("p")).contains(address);
+    }
+
     @Test
     void suspicion_endsAfterTheLimitForASilentBng() {
         RadiusLine gone = user(1, "p").up();

@@ -47,11 +47,11 @@ public final class SessionList {
     /**
      * Keeps a new lease of a suspect address {@linkplain SessionLiveness#isInDoubt in doubt} if a further session of the former
      * lease may be up. A login or report replaces only one session that named the address, and not, for example, the line's
-     * separate IPv6 session.
+     * separate IPv6 session. Another line replaces none. The doubt ends when the suspicion would have ended.
      *
      * @param former the address's row before the new lease; null if it had none
      */
-    public void inheritDoubt(@Nullable FormerRow former) {
+    public void inheritDoubt(@Nullable FormerRow former, boolean isSameLine) {
         if (former == null || former.suspicion() == null) {
             return;
         }
@@ -59,9 +59,11 @@ public final class SessionList {
         List<AccountingSession> dropped =
                 filter(usage.sessions(), session -> liveness.leavesDoubt(session) && !sessions.contains(session));
         boolean hasOneStopped = former.suspicion().cause() == Suspicion.Cause.PARTIAL_STOP;
-        if (dropped.size() > 1
+        if (!isSameLine
+                || dropped.size() > 1
                 || (!hasOneStopped && any(dropped, session -> !session.timing().namesAddress()))) {
-            inferredAtMillis = former.endedAtMillis();
+            inferredAtMillis = liveness.doubtBeganMillis(
+                    former.endedAtMillis() + former.suspicion().millis());
         } else if (liveness.isInDoubt(usage)) {
             inferredAtMillis = usage.inferredAtMillis();
         }

@@ -84,6 +84,11 @@ public class SessionLiveness {
                 && nowMillis - usage.inferredAtMillis() < guard.limits().silenceMillis();
     }
 
+    /** Returns when a doubt began that lasts until this time. */
+    long doubtBeganMillis(long untilMillis) {
+        return Math.max(1, Math.min(nowMillis, untilMillis - guard.limits().silenceMillis()));
+    }
+
     public boolean isOverLimit(AccountingSession session) {
         return nowMillis - session.expiresAtMillis() >= guard.limits().silenceMillis();
     }
