@@ -37,6 +37,10 @@ final class Invariants implements Checker, SimulatedCluster.LeaseListener {
         /** The BNGs whose logins were given the lease. */
         final Set<Bng> bngs = new HashSet<>();
 
+        /** The login of the latest connection that used the lease. */
+        @Nullable
+        Login login;
+
         long endedMillis = Long.MAX_VALUE;
 
         Lease(String address, @Nullable AccessLine line, long beganMillis) {
@@ -101,6 +105,11 @@ final class Invariants implements Checker, SimulatedCluster.LeaseListener {
         if (before != null && !Objects.equals(before.line, lease.line)) {
             trace.reached(Scenario.ADDRESS_REUSED_BY_ANOTHER_LINE);
         }
+    }
+
+    @Override
+    public void leaseGranted(String address, long millis) {
+        refusals.leaseGranted(address, millis);
     }
 
     @Override
@@ -207,6 +216,7 @@ final class Invariants implements Checker, SimulatedCluster.LeaseListener {
                     line.disturb(); // the lease still lists the other line's login
                 }
                 leases.get(address).line = line;
+                leases.get(address).login = login;
                 leases.get(address).stopped = false;
             } else if (!address.startsWith(Isp.STATIC_OUTSIDE_POOLS)) {
                 trace.violated(Kind.LEASE_ENDED_IN_USE, line, address, line + " got " + address + " without a lease");
@@ -353,7 +363,10 @@ final class Invariants implements Checker, SimulatedCluster.LeaseListener {
         });
     }
 
-    /** True if the lease may seem to be at another BNG, or if the line got another lease that an earlier doubt left it. */
+    /**
+     * True if the lease may seem to be at another BNG, or if the line got another lease that an earlier doubt left it or whose
+     * session it seems to continue.
+     */
     private boolean mayGetAnotherAddress(AccessLine line, Login login, Lease lease, @Nullable String given) {
         Lease other = given == null ? null : leases.get(given);
         return isExtended
@@ -361,7 +374,9 @@ final class Invariants implements Checker, SimulatedCluster.LeaseListener {
                         || (other != null
                                 && other.isActive()
                                 && other.beganMillis < login.sentMillis()
-                                && line.equals(other.line)));
+                                && (line.equals(other.line)
+                                        || (other.login != null
+                                                && Lookalikes.seemsToReauthenticate(login, other.login)))));
     }
 
     private static boolean seemsAtAnotherBng(AccessLine line, Login login, Lease lease) {

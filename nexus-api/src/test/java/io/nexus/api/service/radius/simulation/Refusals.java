@@ -31,6 +31,9 @@ final class Refusals implements SimulatedCluster.LeaseListener {
         /** Until when a doubtful restart reserves the address for its line. */
         long reservedUntilMillis;
 
+        /** The longest lease time. Late reports stretch it, because they look like a longer interval. */
+        long longestMillis;
+
         Lease(String address, long beganMillis) {
             this.beganMillis = beganMillis;
             this.address = address;
@@ -65,6 +68,12 @@ final class Refusals implements SimulatedCluster.LeaseListener {
     }
 
     @Override
+    public void leaseGranted(String address, long millis) {
+        Lease lease = active.get(address);
+        lease.longestMillis = Math.max(lease.longestMillis, millis);
+    }
+
+    @Override
     public void leaseEnded(String address) {
         Lease lease = active.remove(address);
         lease.endedMillis = loop.now();
@@ -74,8 +83,8 @@ final class Refusals implements SimulatedCluster.LeaseListener {
                 && cause != null
                 && cause.line() == null
                 && !cause.attributes().containsKey("Acct-Delay-Time")) {
-            long interval =
-                    Math.max(cause.bng().longestIntervalMillis(), run.isp().longestLeaseMillis() / 3);
+            long leaseMillis = Math.max(lease.longestMillis, run.isp().longestLeaseMillis());
+            long interval = Math.max(cause.bng().longestIntervalMillis(), leaseMillis / 3);
             lease.reservedUntilMillis = loop.now() + interval * 3 / 2;
         }
     }

@@ -53,6 +53,9 @@ final class SimulatedCluster implements AutoCloseable {
     interface LeaseListener {
         void leaseBegan(String address);
 
+        /** The lease has begun or was extended, and lasts this long. */
+        default void leaseGranted(String address, long millis) {}
+
         void leaseEnded(String address);
     }
 
@@ -188,6 +191,10 @@ final class SimulatedCluster implements AutoCloseable {
                 }
                 if (after != null && !isSame) {
                     listener.leaseBegan(text(after.prefix()));
+                }
+                if (after != null) {
+                    AllocationRow row = AllocationRow.decode(update.after());
+                    listener.leaseGranted(text(after.prefix()), row.expiresAtMillis() - row.renewedAtMillis());
                 }
             }
         });

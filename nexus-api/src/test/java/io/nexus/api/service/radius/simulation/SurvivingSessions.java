@@ -5,6 +5,7 @@ import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.UnitRow;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -25,6 +26,12 @@ final class SurvivingSessions implements Checker {
     private final Map<String, AddressUse> current = new TreeMap<>();
     private final IdentityHashMap<Packet, Long> receivedMillis = new IdentityHashMap<>();
     private long repairedMillis;
+
+    /** A link of a bundle that looked like a second line, because it reported before the first link. */
+    private record EarlyLink(String address, Bng bng, String sessionId) {}
+
+    /** When a later report has tied each such link to its bundle. */
+    private final Map<EarlyLink, Long> joinedMillis = new HashMap<>();
 
     SurvivingSessions(Run run, SimulatedCluster cluster, LearningDeadline deadline, TrueHistory history) {
         this.history = history;
@@ -51,6 +58,12 @@ final class SurvivingSessions implements Checker {
      * @param accountingFromMillis when the reports of a BNG reach the cluster again
      */
     void forget(Set<Integer> segments, long sinceMillis, ToLongFunction<Bng> accountingFromMillis) {
+        joinedMillis.forEach((link, millis) -> {
+            PoolEntry pool = cluster.poolOf(link.address);
+            if (millis >= sinceMillis && pool != null && segments.contains(pool.segment())) {
+                history.dispute(link.address);
+            }
+        });
         for (AddressUse use : current.values()) {
             use.hasOutlivedLoss = true;
             if (segments.contains(use.pool.segment()) && use.knownMillis >= sinceMillis) {
@@ -129,12 +142,22 @@ final class SurvivingSessions implements Checker {
             answer.addresses().values().forEach(address -> granted(current.get(address), packet));
         } else if (!answer.isTransient()) {
             packet.addresses().values().forEach(address -> reported(current.get(address), packet));
+            packet.addresses().values().forEach(address -> followLink(address, packet, answer));
         } else if (packet.reliable() && receivedMillis.get(packet) > repairedMillis) {
             trace.violated(
                     Violation.Kind.RUNNING_SESSION_UNANSWERED,
                     packet.line(),
                     null,
                     packet.line() + " got " + answer.refusal());
+        }
+    }
+
+    private void followLink(String address, Packet report, Answer answer) {
+        EarlyLink link = new EarlyLink(address, report.bng(), report.sessionId());
+        if (answer.refusal() == null) {
+            joinedMillis.replace(link, AddressUse.NEVER, loop.now());
+        } else if (report.bng().profile.sessions() == BngProfile.Sessions.MULTILINK) {
+            joinedMillis.put(link, AddressUse.NEVER);
         }
     }
 
