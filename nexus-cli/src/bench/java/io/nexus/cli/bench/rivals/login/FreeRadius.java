@@ -42,6 +42,10 @@ public final class FreeRadius implements AutoCloseable {
               ipaddr = 127.0.0.1
               secret = %4$s
             }
+            client separate {
+              ipaddr = 127.0.0.2
+              secret = separate-%4$s
+            }
             modules {
               always ok {
                 rcode = ok

@@ -13,6 +13,9 @@ import java.util.stream.IntStream;
 
 /** Configures the nodes of a {@link NexusBackend} as RADIUS proxies in front of one server on loopback. */
 public final class ProxySettings {
+    /** If true, the nodes are the client {@code separate} of {@link FreeRadius}, and must convert each password. */
+    private static final boolean SEPARATE_SECRET = "1".equals(System.getenv("BENCH_SEPARATE_SECRET"));
+
     private final Path clientsFile;
     private final List<RadiusPorts> ports;
 
@@ -29,10 +32,12 @@ public final class ProxySettings {
         try {
             Path secret = Files.writeString(dir.resolve("bngs.secret"), FreeRadius.SECRET);
             Files.setPosixFilePermissions(secret, PosixFilePermissions.fromString("rw-------"));
+            Files.writeString(dir.resolve("aaa.secret"), (SEPARATE_SECRET ? "separate-" : "") + FreeRadius.SECRET);
             Files.writeString(clientsFile, """
                     - name: bngs
                       networks: [127.0.0.1/32]
                       secret_file: bngs.secret
+                      upstream_secret_file: aaa.secret
                       mode: proxy
                       upstreams: ["127.0.0.1:%s:%s"]
                       pools: ["{Called-Station-Id}"]
@@ -53,6 +58,7 @@ public final class ProxySettings {
         environment.put("NEXUS_RADIUS_AUTH_ADDR", "127.0.0.1:" + ports.get(node).authentication());
         environment.put("NEXUS_RADIUS_ACCT_ADDR", "127.0.0.1:" + ports.get(node).accounting());
         environment.put("NEXUS_RADIUS_CLIENTS_FILE", clientsFile.toString());
+        environment.put("NEXUS_RADIUS_SOURCE_ADDR", SEPARATE_SECRET ? "127.0.0.2" : "127.0.0.1");
         return environment;
     }
 }
