@@ -9,6 +9,7 @@ import io.nexus.cli.pki.NodeSpec;
 import io.nexus.cli.pki.RadiusFiles;
 import io.nexus.cli.profile.Profile;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -84,8 +85,13 @@ final class InitInstructions {
     }
 
     private void printSecret(String directory) {
-        out.println("The BNGs and AAA servers need the secret in "
-                + command.path(directory + "/" + RadiusFiles.SECRET_FILE) + ".");
+        String bngs = command.path(directory + "/" + RadiusFiles.SECRET_FILE);
+        String upstream = directory + "/" + RadiusFiles.UPSTREAM_SECRET_FILE;
+        out.println(
+                Files.exists(command.dir.resolve(upstream))
+                        ? "The BNGs need the secret in " + bngs + ", and the AAA servers the one in "
+                                + command.path(upstream) + "."
+                        : "The BNGs and AAA servers need the secret in " + bngs + ".");
     }
 
     private void printKeyAdvice() {

@@ -81,6 +81,27 @@ final class InitRadiusTest {
     }
 
     @Test
+    void everySecretFile_reachesLaterNodes() throws IOException {
+        Path secret = Files.writeString(parent.resolve("secret"), "of the server\n");
+        String output = cluster.run(
+                0, ONE_NODE + CLIENTS + "--radius-upstream 192.0.2.8 --radius-upstream-secret-file " + secret);
+        Files.writeString(
+                cluster.dir.resolve("n1/radius.yaml"),
+                "  secrets_file: table\n  disconnect_secret_file: coa\n",
+                StandardOpenOption.APPEND);
+        Files.writeString(cluster.dir.resolve("n1/table"), "203.0.113.1 one");
+        Files.writeString(cluster.dir.resolve("n1/coa"), "two");
+        cluster.run(0, "init --node n2=192.0.2.2");
+
+        assertThat(output).contains("n1/radius-upstream.secret").doesNotContain("of the server");
+        assertThat(clients("n2")).isEqualTo(clients("n1"));
+        assertThat(clients("n2").get(0).overrides().upstream().bytes())
+                .asString(UTF_8)
+                .isEqualTo("of the server");
+        assertThat(mode("n2/radius-upstream.secret")).isEqualTo("rw-------");
+    }
+
+    @Test
     void laterNodes_getTheFilesAsTheOperatorLeftThem() throws IOException {
         cluster.run(0, ONE_NODE + CLIENTS + "--radius-listen n1=192.0.2.1:1645");
         Files.writeString(
