@@ -188,5 +188,8 @@ radius:
   # UDP listen address for accounting. Empty: RADIUS is off. (host:port, or host for port 1813;
   # NEXUS_RADIUS_ACCT_ADDR)
   acct_addr: ""
+  # Source of packets to AAA servers of its address family. Empty: the route selects it. (IP
+  # address; NEXUS_RADIUS_SOURCE_ADDR)
+  source_addr: ""
   # The RADIUS clients file. (path of a file, relative to this file; NEXUS_RADIUS_CLIENTS_FILE)
   clients_file: ""
