@@ -93,6 +93,11 @@ final class RadiusClientsFileTest {
             secret: *hunter2hunter2        | not valid YAML: found undefined alias
             secret_file: hunter2hunter2    | :5:16 bngs.secret_file: no such file
             secret_file: .                 | expected a regular file
+            secret_file:                   | is required, unless the entry has a secrets_file
+            secrets_file: hunter2hunter2   | bngs.secrets_file: no such file
+            upstream_secret: hunter2hunter2| name that in upstream_secret_file
+            hidden: 4874.256               | expected VENDOR.NUMBER
+            nas_address: 10.1.0.1          | expected keep or source
             mode:                          | bngs.mode: is required
             interim_interval: 0            | expected auto, none, or seconds from 1 to 86400
             accounting_on: off             | expected apply or ignore

@@ -29,6 +29,7 @@ final class Radclient {
             "rfc6911",
             "3gpp",
             "alcatel.sr",
+            "aruba",
             "cisco",
             "erx",
             "microsoft",

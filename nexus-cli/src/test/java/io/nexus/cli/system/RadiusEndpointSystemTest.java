@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -42,11 +43,20 @@ class RadiusEndpointSystemTest extends RadiusSessionCases {
     private static final String BNG_WITHOUT_POOLS = "127.0.0.6";
     private static final String DUAL_STACK_BNG = "127.0.0.7";
     private static final String DISCONNECTING_BNG = "127.0.0.10";
+    private static final String NODE_SOURCE = "127.0.0.99";
     private static final int PENDING_LOGINS = 1_000;
     private static final String USERS = """
             hidden
             \tTunnel-Password:1 = "tunnel secret",
             \tERX-LI-Action = on
+            DEFAULT User-Name =~ "salted"
+            \tTunnel-Password:1 += "first",
+            \tTunnel-Password:2 += "the second, which has three blocks",
+            \tERX-LI-Action = on,
+            \tERX-Med-Ip-Address = 192.0.2.9,
+            \tAlc-LI-Destination = "mirror",
+            \tAruba-MPSK-Passphrase = 0x010203,
+            \tCallback-Id = "%{NAS-IP-Address} via %{Packet-Src-IP-Address}"
             squatter
             \tFramed-IP-Address = 10.7.0.2
             """;
@@ -69,7 +79,8 @@ class RadiusEndpointSystemTest extends RadiusSessionCases {
         certificate = SelfSignedCertificate.create(dir);
         aaa = new AaaServer(dir.resolve("aaa"), certificate, USERS);
         slowServer = new UdpRelay("127.0.0.1", "127.0.0.1", aaa.authPort(), PENDING_LOGINS);
-        nodes = new RadiusNodes(dir, 1, clients("shadow"));
+        Files.writeString(dir.resolve("secrets"), "127.0.0.20 north\n127.0.0.21 south\n");
+        nodes = new RadiusNodes(dir, 1, clients("shadow"), Map.of("NEXUS_RADIUS_SOURCE_ADDR", NODE_SOURCE));
         nodes.start();
         bng = nodes.client(0, BNG);
         dualStackBng = nodes.client(0, DUAL_STACK_BNG);
@@ -90,6 +101,16 @@ class RadiusEndpointSystemTest extends RadiusSessionCases {
                 - name: bngs
                   networks: [%3$s/32]
                   secret_file: secret
+                  mode: proxy
+                  upstreams: ["%1$s"]
+                  pools: ["{Called-Station-Id}"]
+                  unsigned: [upstreams]
+                - name: own-secrets
+                  networks: [127.0.0.20/31]
+                  secrets_file: secrets
+                  upstream_secret_file: secret
+                  hidden: [14823.44]
+                  nas_address: source
                   mode: proxy
                   upstreams: ["%1$s"]
                   pools: ["{Called-Station-Id}"]
@@ -209,7 +230,46 @@ class RadiusEndpointSystemTest extends RadiusSessionCases {
                 .endsWith("FAILURE\n");
     }
 
+    @ParameterizedTest
+    @CsvSource({"127.0.0.20, north, south", "127.0.0.21, south, north"})
+    void bngWithItsOwnSecret_getsEveryHiddenAttribute(String source, String secret, String otherSecret)
+            throws IOException {
+        Daemon.requireInstalled("eapol_test");
+        Pool pool = lab.pool();
+        RadiusLine line = pool.line(pool.user("salted"))
+                .with("NAS-IP-Address", "192.168.88.1")
+                .via(nodes.client(0, source, secret));
+
+        for (String password : List.of("User-Password", "CHAP-Password", "MS-CHAP-Password")) {
+            assertThat(line.with(password, "wrong").request().code()).isEqualTo("Access-Reject");
+            assertThat(line.with(password, Radclient.PASSWORD).request().attributes())
+                    .containsKey(ADDRESS)
+                    .contains(
+                            entry("Tunnel-Password:1", "first"),
+                            entry("Tunnel-Password:2", "the second, which has three blocks"),
+                            entry("ERX-LI-Action", "on"),
+                            entry("ERX-Med-Ip-Address", "192.0.2.9"),
+                            entry("Alc-LI-Destination", "mirror"),
+                            entry("Aruba-MPSK-Passphrase", "0x010203"),
+                            entry("Callback-Id", source + " via " + NODE_SOURCE));
+        }
+        RadiusLine msChap = line.with("MS-CHAP-Password", Radclient.PASSWORD);
+        String keys = msChap.via(aaa.client()).request().attributes().get("MS-CHAP-MPPE-Keys");
+        assertThat(msChap.request().attributes()).containsEntry("MS-CHAP-MPPE-Keys", keys);
+        String address = line.up().address();
+        assertThat(aaa.accountingOf(pool.user("salted"))).contains("Start " + address);
+        assertThat(peap(pool.user("bob"), lab.pool(), source, secret))
+                .contains("MPPE keys OK: 1  mismatch: 0")
+                .endsWith("SUCCESS\n");
+        assertThat(nodes.client(0, source, otherSecret).login(line.attributes(), 1))
+                .isEmpty();
+    }
+
     private String peap(String user, Pool pool) throws IOException {
+        return peap(user, pool, BNG, AaaServer.SECRET);
+    }
+
+    private String peap(String user, Pool pool, String source, String secret) throws IOException {
         Path network = Files.writeString(
                 dir.resolve("peap.conf"), """
                 network={
@@ -232,7 +292,9 @@ class RadiusEndpointSystemTest extends RadiusSessionCases {
                         "-p",
                         Integer.toString(nodes.ports(0).auth()),
                         "-s",
-                        AaaServer.SECRET,
+                        secret,
+                        "-A",
+                        source,
                         "-N",
                         calledStationId)
                 .awaitExit();

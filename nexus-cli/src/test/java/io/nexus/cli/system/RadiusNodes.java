@@ -86,11 +86,15 @@ final class RadiusNodes implements AutoCloseable {
 
     /** Returns a BNG that sends to a node from the given loopback address. */
     Radclient client(int node, String source) throws IOException {
+        return client(node, source, AaaServer.SECRET);
+    }
+
+    Radclient client(int node, String source, String secret) throws IOException {
         return new Radclient(
                 dir.resolve("client"),
                 ports(node).auth(),
                 ports(node).accounting(),
-                AaaServer.SECRET,
+                secret,
                 Map.of("Packet-Src-IP-Address", source));
     }
 

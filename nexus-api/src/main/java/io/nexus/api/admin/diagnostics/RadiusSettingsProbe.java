@@ -107,7 +107,7 @@ public final class RadiusSettingsProbe extends RadiusSecretServiceGrpc.RadiusSec
     }
 
     /** Chains the HMACs of all secrets. With only a {@code secret_file}, the proof equals that of earlier releases. */
-    private static byte[] proof(RadiusClient entry, byte[] nonce) {
+    static byte[] proof(RadiusClient entry, byte[] nonce) {
         SecretTable table = entry.overrides().bySource();
         byte[] proof = extend(nonce, "", entry.secret());
         proof = extend(proof, "sources", table == null ? null : table.digest());

@@ -3,6 +3,7 @@ package io.nexus.api.service.radius;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nexus.api.config.ClientsFiles;
 import io.nexus.api.config.RadiusClient;
 import io.nexus.api.config.RadiusClients;
 import io.nexus.api.config.SharedSecret;
@@ -31,7 +32,9 @@ import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.Role;
+import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -43,6 +46,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Checks which sessions a disconnect selects, and what it would send where. The sender is a list. */
 final class DisconnectTest {
@@ -258,6 +262,27 @@ final class DisconnectTest {
         assertThatThrownBy(() -> disconnect(only("jane").session().key(), caller))
                 .hasMessageContaining("revoked");
         assertThat(sent).isEmpty();
+    }
+
+    @Test
+    void request_hasTheSecretOfItsDestination_orTheDisconnectSecret(@TempDir Path dir) throws IOException {
+        report("Start", "jane", "s1", BNG, "10.0.0.7", "Packet-Src-IP-Address", OTHER_BNG);
+        String both = BNG + " one\n" + OTHER_BNG + " two";
+
+        assertRequest(dir, "keep", Map.of("secrets_file", both, "upstream_secret_file", "aaa"), BNG, "one");
+        assertRequest(dir, "keep", Map.of("secrets_file", both, "disconnect_secret_file", "coa"), BNG, "coa");
+        assertRequest(dir, "keep", Map.of("secrets_file", OTHER_BNG + " two"), OTHER_BNG, "two");
+        assertRequest(dir, "source", Map.of("secrets_file", both), OTHER_BNG, "two");
+    }
+
+    private void assertRequest(
+            Path dir, String nasAddress, Map<String, String> secrets, String destination, String secret)
+            throws IOException {
+        String keys = "networks: 127.0.0.0/8, mode: shadow, disconnect_port: 3799, nas_address: " + nasAddress;
+        clients.set(0, ClientsFiles.oneEntry(dir, keys, secrets).all().get(0));
+        DisconnectPlan.Request request = request(only("jane"));
+        assertThat(request.destination()).isEqualTo(new InetSocketAddress(destination, 3799));
+        assertThat(request.secret().bytes()).asString().isEqualTo(secret);
     }
 
     private void client(String network, int port, String credential, String subscriberId) {

@@ -10,6 +10,7 @@ import static io.nexus.api.transport.radius.codec.RadiusMessage.STATUS_SERVER;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.api.config.ClientsFiles;
 import io.nexus.api.config.RadiusClient;
 import io.nexus.api.config.RadiusClients;
 import io.nexus.api.config.SharedSecret;
@@ -21,8 +22,10 @@ import io.nexus.api.transport.radius.codec.PacketSigner;
 import io.nexus.api.transport.radius.codec.RadiusMessage;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Reason;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
@@ -30,8 +33,10 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -128,6 +133,69 @@ final class RequestDispatcherTest {
         assertThat(signer.verifyResponse(response.message(), request.authenticator()))
                 .isEqualTo(PacketSigner.Verdict.SIGNED);
         assertThat(afterSignature(response)).containsExactly(unknown, state, ADDRESS);
+    }
+
+    @Test
+    void changedSecrets_disturbNoOtherBng_andNoPendingRequest(@TempDir Path dir) throws IOException {
+        InetSocketAddress other = new InetSocketAddress("192.0.2.2", 5_000);
+        clients = ownSecrets(dir, "192.0.2.1 old\n192.0.2.2 other", "a secret");
+        for (int i = 0; i < 200; i++) {
+            auth.deliver(BNG, signer("old").signRequest(login(i, i)));
+            auth.deliver(other, signer("other").signRequest(login(i, i)));
+        }
+        List<Datagram> pending = network.take();
+        clients = ownSecrets(dir, "192.0.2.1 new\n192.0.2.2 other", "new upstream");
+
+        assertThat(pending).hasSize(400);
+        auth.deliver(other, signer("other").signRequest(login(0, 0)));
+        assertThat(only(network.take()).bytes()).isEqualTo(pending.get(1).bytes());
+        for (int i = 0; i < pending.size(); i++) {
+            answer(pending.get(i), ACCESS_ACCEPT);
+            Datagram response = only(decide(i));
+            assertThat(signer(response.to().equals(BNG) ? "old" : "other")
+                            .verifyResponse(
+                                    response.message(), pending.get(i).message().authenticator()))
+                    .isEqualTo(PacketSigner.Verdict.SIGNED);
+        }
+        auth.deliver(BNG, signer("new").signRequest(login(200, 200)));
+        auth.deliver(other, signer("other").signRequest(login(200, 200)));
+        assertThat(network.take())
+                .extracting(sent -> signer("new upstream").verifyRequest(sent.message()))
+                .containsExactly(PacketSigner.Verdict.SIGNED, PacketSigner.Verdict.SIGNED);
+        assertThat(drops).isEmpty();
+
+        for (String wrong : List.of("old", "other", "new upstream")) {
+            auth.deliver(BNG, signer(wrong).signRequest(login(201, 201)));
+        }
+        auth.deliver(new InetSocketAddress("192.0.2.3", 5_000), signer("new").signRequest(login(1, 1)));
+        assertThat(network.take()).isEmpty();
+        assertThat(drops)
+                .containsExactly(
+                        DropCause.WRONG_SECRET,
+                        DropCause.WRONG_SECRET,
+                        DropCause.WRONG_SECRET,
+                        DropCause.UNKNOWN_SOURCE);
+    }
+
+    @Test
+    void hiddenAttributeOfAnImpossibleLength_dropsItsPacket(@TempDir Path dir) throws IOException {
+        clients = ownSecrets(dir, "192.0.2.1 own", "a secret");
+        auth.deliver(BNG, signer("own").signRequest(login(1, 1, Attribute.text(Attribute.USER_PASSWORD, "short"))));
+        auth.deliver(BNG, signer("own").signRequest(login(2, 2)));
+
+        assertThat(answer(only(network.take()), ACCESS_ACCEPT, Attribute.text(69, "short")))
+                .isEmpty();
+        assertThat(decisions).isEmpty();
+        assertThat(drops).containsExactly(DropCause.MALFORMED, DropCause.UPSTREAM_INVALID);
+    }
+
+    @Test
+    void statusProbe_hasTheUpstreamSecret(@TempDir Path dir) throws IOException {
+        clients = ownSecrets(dir, "192.0.2.1 own", "a secret");
+        auth.deliver(BNG, signer("own").signRequest(login(1, 1)));
+        pass(5);
+
+        assertThat(signer.verifyRequest(only(network.probes).message())).isEqualTo(PacketSigner.Verdict.SIGNED);
     }
 
     @Test
@@ -686,6 +754,17 @@ final class RequestDispatcherTest {
                 dispatcher.receive(socket, code, packet, gate.signers(packet));
             }
         });
+    }
+
+    private static PacketSigner signer(String secret) {
+        return new PacketSigner(secret.getBytes(UTF_8));
+    }
+
+    private static RadiusClients ownSecrets(Path dir, String table, String upstream) throws IOException {
+        return ClientsFiles.oneEntry(
+                dir,
+                "networks: 192.0.2.0/24, mode: proxy, upstreams: 198.51.100.1",
+                Map.of("secrets_file", table, "upstream_secret_file", upstream));
     }
 
     private static RadiusClients clients(RadiusClient.Mode mode, boolean isUnsigned) {
