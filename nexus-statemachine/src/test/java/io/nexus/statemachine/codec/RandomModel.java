@@ -175,7 +175,9 @@ public final class RandomModel {
                 prefix(),
                 random.nextInt(2),
                 random.nextBoolean() ? PoolExtent.of(cidr) : new PoolExtent(prefix(), maybe(this::prefix)));
-        return random.nextInt(4) == 0 ? spec.withOptions(spec.options().withBlockLength(count())) : spec;
+        return random.nextInt(4) == 0
+                ? spec.withOptions(spec.options().withBlockLength(count()).withSharedRange(maybe(this::range)))
+                : spec;
     }
 
     private PoolTerms poolTerms() {

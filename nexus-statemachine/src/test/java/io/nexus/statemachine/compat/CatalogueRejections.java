@@ -99,7 +99,9 @@ final class CatalogueRejections {
                         terms,
                         cidr,
                         1)
-                .withOptions(new PoolOptions(RadiusAttribute.FRAMED_IPV6_ADDRESS, true).withBlockLength(126))
+                .withOptions(new PoolOptions(RadiusAttribute.FRAMED_IPV6_ADDRESS, true)
+                        .withBlockLength(126)
+                        .withSharedRange(range))
                 .withRange(PoolRange.of(range, cidr));
     }
 

@@ -49,7 +49,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "share",
         description = {
-            "Divide a pool between Nexus and the allocator that it replaces.",
+            "Divide a pool between Nexus and another allocator.",
             "Nexus records the sessions in the old allocator's share, but gives no login an address of it. A larger share"
                     + " applies at once. For a smaller one, change the old allocator first, and then repeat the command with --take."
         },
