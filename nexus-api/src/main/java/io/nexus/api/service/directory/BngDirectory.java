@@ -57,6 +57,12 @@ final class BngDirectory {
         byPool.remove(instance);
     }
 
+    /** Returns whether the row with this key belongs to sessions whose reports an AAA server copies. */
+    boolean isCopied(byte[] key) {
+        BngRow row = byPool.getOrDefault(RowKeys.instance(key), Map.of()).get(ByteBuffer.wrap(key));
+        return row != null && row.paths().isCopied();
+    }
+
     List<BngRow> ofPool(int instance) {
         return List.copyOf(byPool.getOrDefault(instance, Map.of()).values());
     }

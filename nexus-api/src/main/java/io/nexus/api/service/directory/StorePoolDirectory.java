@@ -11,6 +11,8 @@ import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Restoration;
+import io.nexus.statemachine.model.SessionTiming;
+import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.BlockSummaryRow;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.CountersRow;
@@ -19,6 +21,7 @@ import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.PoolRow;
 import io.nexus.statemachine.rows.RestorationRow;
 import io.nexus.statemachine.rows.RowKeys;
+import io.nexus.statemachine.rows.UnitRow;
 import io.nexus.statemachine.storage.NodeStore;
 import io.nexus.statemachine.storage.SegmentStore;
 import java.nio.ByteBuffer;
@@ -268,6 +271,34 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
             }
         }
         allocationRates.countEnds(changeSet);
+        if (changeSet.changes().stream()
+                .anyMatch(change -> RowKeys.kind(change.key()) == RowKeys.BNG && bngs.isCopied(change.key()))) {
+            changeSet.changes().stream()
+                    .filter(StorePoolDirectory::isLearnt)
+                    .forEach(change -> restartForecast(RowKeys.instance(change.key())));
+        }
+    }
+
+    /** Returns whether the row is the lease of a running session that Nexus has just met in an Interim-Update. */
+    private static boolean isLearnt(RowChange change) {
+        byte[] value = change.value();
+        if (RowKeys.kind(change.key()) != RowKeys.ALLOCATION
+                || value == null
+                || !(UnitRow.decode(value) instanceof AllocationRow lease)
+                || lease.usage().sessions().size() != 1) {
+            return false;
+        }
+        SessionTiming timing = lease.usage().sessions().get(0).timing();
+        return timing.hasUpdated() && timing.loginAtMillis() == 0 && timing.intervalMillis() == 0;
+    }
+
+    /** Subtracting the learnt leases would not suffice: until all are known, each Start counts but not each Stop. */
+    private void restartForecast(int instance) {
+        fillRates.forget(instance);
+        CountersRow row = counters.get(instance);
+        if (row != null) {
+            fillRates.observe(instance, row.allocated() - row.leaving(), System.nanoTime());
+        }
     }
 
     /** Replaces the segment's entries with those in the store. Blocks on disk, but reads only pool-level rows. */
