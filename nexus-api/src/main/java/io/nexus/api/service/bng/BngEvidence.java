@@ -19,10 +19,18 @@ import java.util.TreeMap;
  * @param unmeasured an estimate of the sessions of which no Interim-Update has come on time yet
  * @param disprovedAtMillis when a session last reported after Nexus had taken it for ended; 0 if none has
  * @param isRecentlyDisproved that happened within the last hour
+ * @param copied an estimate of the sessions whose latest report an AAA server has copied to Nexus
+ * @param direct an estimate of the other sessions
  */
-public record BngEvidence(List<Path> paths, long unmeasured, long disprovedAtMillis, boolean isRecentlyDisproved) {
+public record BngEvidence(
+        List<Path> paths,
+        long unmeasured,
+        long disprovedAtMillis,
+        boolean isRecentlyDisproved,
+        long copied,
+        long direct) {
     /** The evidence below feature level 3. */
-    public static final BngEvidence NONE = new BngEvidence(List.of(), 0, 0, false);
+    public static final BngEvidence NONE = new BngEvidence(List.of(), 0, 0, false, 0, 0);
 
     private static final long RECENT_MILLIS = Duration.ofHours(1).toMillis();
 
@@ -55,7 +63,22 @@ public record BngEvidence(List<Path> paths, long unmeasured, long disprovedAtMil
                 .map(BngEvidence::path)
                 .sorted(Comparator.comparing(path -> !path.isSilent))
                 .toList();
-        return new BngEvidence(paths, Collections.max(unmeasured.values()), disprovedAt, isRecent);
+        return new BngEvidence(
+                paths,
+                Collections.max(unmeasured.values()),
+                disprovedAt,
+                isRecent,
+                sessions(rows, true),
+                sessions(rows, false));
+    }
+
+    private static long sessions(List<BngSurvey.Row> rows, boolean areCopied) {
+        Map<RadiusAttribute, Long> leases = new HashMap<>();
+        rows.forEach(row -> leases.merge(
+                RadiusAttribute.of(row.pool().spec()),
+                row.isCopied() == areCopied ? row.value().leases() : 0,
+                Long::sum));
+        return Collections.max(leases.values());
     }
 
     /** As in the expiry of leases, a report in another pool counts only for a pool that accepts relayed heartbeats. */

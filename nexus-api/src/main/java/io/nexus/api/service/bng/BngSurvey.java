@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 /**
  * Groups the {@link BngRow}s of many pools into BNGs, and judges each BNG's state. Rows belong to one BNG if they have the
  * same identity, or if a chain of aliases connects their identities. A shared name or address is not enough, because
- * factory settings repeat both.
+ * factory settings repeat both. The source of a copied report is the AAA server, so such rows join the BNG with equal NAS attributes.
  */
 public final class BngSurvey {
     private static final int INTERVALS_WITHOUT_INTERIM_UPDATE = 3;
@@ -32,7 +32,11 @@ public final class BngSurvey {
      * @param poolRank the position of the pool in the order of ids
      * @param asOfMillis the replica has every report up to this time
      */
-    record Row(PoolEntry pool, int poolRank, BngRow value, long asOfMillis) {}
+    record Row(PoolEntry pool, int poolRank, BngRow value, long asOfMillis) {
+        boolean isCopied() {
+            return value.paths().isCopied();
+        }
+    }
 
     private BngSurvey() {}
 
@@ -67,6 +71,7 @@ public final class BngSurvey {
                 survey.add(new Row(pool, rank, row, asOfMillis));
             }
         }
+        survey.joinCopies();
         return survey.rowsByIdentity.keySet().stream().collect(Collectors.groupingBy(survey::root)).values().stream()
                 .filter(identities -> identities.stream().anyMatch(filter))
                 .map(survey::status)
@@ -80,12 +85,41 @@ public final class BngSurvey {
         Bng alias = row.value.alias();
         if (alias != null) {
             rowsByIdentity.putIfAbsent(alias, new ArrayList<>());
-            Bng ownRoot = root(row.value.bng());
-            Bng aliasRoot = root(alias);
-            if (!ownRoot.equals(aliasRoot)) {
-                parents.put(ownRoot, aliasRoot);
-            }
+            join(row.value.bng(), alias);
         }
+    }
+
+    private void join(Bng one, Bng other) {
+        Bng oneRoot = root(one);
+        Bng otherRoot = root(other);
+        if (!oneRoot.equals(otherRoot)) {
+            parents.put(oneRoot, otherRoot);
+        }
+    }
+
+    /** If several BNGs have a copy's NAS attributes, only the one that sends from its NAS address can claim the copy. */
+    private void joinCopies() {
+        List<Bng> copied = new ArrayList<>();
+        Map<Bng, List<Bng>> direct = new HashMap<>();
+        rowsByIdentity.forEach((identity, rows) -> {
+            if (rows.stream().anyMatch(Row::isCopied)) {
+                copied.add(identity);
+            } else if (!rows.isEmpty() && !identity.isAnonymous()) {
+                direct.computeIfAbsent(withoutSource(identity), absent -> new ArrayList<>())
+                        .add(identity);
+            }
+        });
+        for (Bng copy : copied) {
+            List<Bng> senders = direct.getOrDefault(withoutSource(copy), List.of());
+            boolean isOneBng = senders.stream().map(this::root).distinct().count() == 1;
+            senders.stream()
+                    .filter(sender -> isOneBng || sender.isSentFromNasAddress())
+                    .forEach(sender -> join(copy, sender));
+        }
+    }
+
+    private static Bng withoutSource(Bng bng) {
+        return new Bng(bng.name(), bng.ipv4(), bng.ipv6(), "");
     }
 
     private List<Row> rowsOf(Bng identity) {
@@ -143,9 +177,10 @@ public final class BngSurvey {
         if (rows.stream().anyMatch(row -> withReport(row.value, reportedAt).isSilent(row.asOfMillis))) {
             return State.SILENT;
         }
+        boolean hasDirect = !rows.stream().allMatch(Row::isCopied); // a copy that has stopped is then a silent path
         return rows.stream()
                         .anyMatch(row -> row.asOfMillis
-                                        - (row.value.acceptsRelays()
+                                        - (row.value.acceptsRelays() || (hasDirect && row.isCopied())
                                                 ? heardUntil
                                                 : row.value.heard().untilMillis())
                                 > INTERVALS_WITHOUT_INTERIM_UPDATE * row.value.expectedMillis())
