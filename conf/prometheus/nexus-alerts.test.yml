@@ -483,6 +483,22 @@ tests:
               summary: BNG edge (192.0.2.1) no longer reports through one of its nodes or RADIUS servers.
               runbook_url: docs/operations/runbook.md#nexusbngpathsilent
 
+  - name: NexusTwoAllocators
+    interval: 1m
+    input_series:
+      - series: nexus_pool_two_allocators{job="nexus", instance="n1", pool="homes"}
+        values: _ _ 1x3 stale
+    alert_rule_test:
+      - {alertname: NexusTwoAllocators, eval_time: 1m, exp_alerts: []}
+      - {alertname: NexusTwoAllocators, eval_time: 7m, exp_alerts: []}
+      - alertname: NexusTwoAllocators
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {job: nexus, pool: homes, severity: critical}
+            exp_annotations:
+              summary: Two allocators draw from the same addresses of pool homes.
+              runbook_url: docs/operations/runbook.md#nexustwoallocators
+
   - name: NexusBngInferenceDisproved
     interval: 1m
     input_series:

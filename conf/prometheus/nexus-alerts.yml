@@ -219,6 +219,14 @@ groups:
           summary: Two sessions use one address of pool {{ $labels.pool }}.
           runbook_url: docs/operations/runbook.md#nexusaddressconflict
 
+      - alert: NexusTwoAllocators
+        expr: max by (job, pool) (nexus_pool_two_allocators) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: Two allocators draw from the same addresses of pool {{ $labels.pool }}.
+          runbook_url: docs/operations/runbook.md#nexustwoallocators
+
       - alert: NexusBngSilent
         expr: max by (job, bng, address, source) (nexus_bng_silent) == 1
         for: 5m

@@ -32,6 +32,8 @@ public final class MetricNames {
     public static final String STAGE_LATENCY = "nexus_consensus_stage_seconds";
     public static final String RECORD_WRITE_LATENCY = "nexus_records_write_seconds";
     public static final String CAPACITY_UTILIZATION = "nexus_capacity_utilization";
+    public static final String RADIUS_WITHOUT_ADDRESS = "nexus_radius_logins_without_address_total";
+    public static final String POOL_TWO_ALLOCATORS = "nexus_pool_two_allocators";
     public static final String CAPACITY_RESERVED = "nexus_capacity_reserved";
     public static final String ADDRESS_COLLISIONS = "nexus_address_collisions";
     public static final String POOL_UTILIZATION = "nexus_pool_utilization";
@@ -136,6 +138,11 @@ public final class MetricNames {
                     "RADIUS requests refused as UNAUTHENTICATED, PERMISSION_DENIED or RATE_LIMITED",
                     "request",
                     "reason"),
+            counter(RADIUS_WITHOUT_ADDRESS, "Logins that Nexus passed without an address, because no pool applies"),
+            gauge(
+                    POOL_TWO_ALLOCATORS,
+                    "1 while Nexus and a shadowed BNG's allocator draw from the same addresses; otherwise absent",
+                    "pool"),
             histogram(COMMIT_DURATION, "Time on the leader from proposing a batch until it is committed and applied"),
             histogram(FSYNC_DURATION, "Raft log fsync latency, for all segments"),
             summary(BATCH_LATENCY, "Batch latency from proposal to response"),

@@ -291,6 +291,7 @@ final class Services implements AutoCloseable {
                         () -> gate.cluster().plan().nodes(),
                         readiness::warnings,
                         () -> gate.groups().diskStalled()));
+        radiusCounters.allocators().register(base.meters(), sources.conflicts());
         return new AlertService(sources, clock, keyspaceThreads);
     }
 

@@ -2905,7 +2905,7 @@ components:
       type: object
       required: [kind, severity, subject, summary, advice, commands]
       properties:
-        kind: {type: string, description: 'SEGMENT_NO_QUORUM, ADDRESS_COLLISION, POOL_COLLISIONS, ADDRESS_CONFLICT, POOL_CONFLICTS, DISK_STALLED, POOL_LEARNING, GROUP_FULL, POOL_FULL, BNG_SILENT, BNG_PATH_SILENT, BNG_INFERENCE_DISPROVED, GROUP_NEARLY_FULL, POOL_NEARLY_FULL, CLOCK_UNCONFIRMED, LOG_AHEAD, CREDENTIAL_EXPIRY, CERTIFICATE_EXPIRY, BACKUP_OVERDUE, BNG_NO_INTERIM_UPDATES or BNG_SLOW_REPORTS. Releases may add kinds.'}
+        kind: {type: string, description: 'SEGMENT_NO_QUORUM, ADDRESS_COLLISION, POOL_COLLISIONS, ADDRESS_CONFLICT, POOL_CONFLICTS, POOL_TWO_ALLOCATORS, DISK_STALLED, POOL_LEARNING, GROUP_FULL, POOL_FULL, BNG_SILENT, BNG_PATH_SILENT, BNG_INFERENCE_DISPROVED, GROUP_NEARLY_FULL, POOL_NEARLY_FULL, CLOCK_UNCONFIRMED, LOG_AHEAD, CREDENTIAL_EXPIRY, CERTIFICATE_EXPIRY, BACKUP_OVERDUE, BNG_NO_INTERIM_UPDATES or BNG_SLOW_REPORTS. Releases may add kinds.'}
         severity: {type: string, description: 'CRITICAL if subscribers are affected or about to be, else WARNING.'}
         subject: {type: string, description: 'The address, the segment number, or the name of the pool, group, BNG, node or credential.'}
         summary: {type: string, description: A headline. The wording may change.}
@@ -2978,7 +2978,7 @@ components:
 
     RadiusReport:
       type: object
-      required: [safe_to_cut_over, obstacles, since_seconds, nodes, bngs, senders, uncovered, pool_commands, conflicts]
+      required: [safe_to_cut_over, obstacles, since_seconds, nodes, bngs, senders, uncovered, pool_commands, conflicts, steps, blind_spots]
       properties:
         safe_to_cut_over: {type: boolean, description: 'Nexus knows every session, so it can replace the old allocator.'}
         obstacles: {type: array, items: {$ref: '#/components/schemas/RadiusObstacle'}, description: 'Why it is not safe; empty if it is.'}
@@ -2989,6 +2989,8 @@ components:
         uncovered: {type: array, items: {$ref: '#/components/schemas/RadiusUncoveredRange'}}
         pool_commands: {type: array, items: {type: string}, description: 'POSIX shell commands that create pools for the uncovered ranges.'}
         conflicts: {type: array, items: {$ref: '#/components/schemas/RadiusConflict'}, description: 'Lasting ones first.'}
+        steps: {type: array, items: {$ref: '#/components/schemas/RadiusBngStep'}, description: Empty below feature level 3.}
+        blind_spots: {type: array, items: {type: string}, description: What copied accounting cannot show.}
 
     ListEventsResponse:
       type: object
@@ -3045,10 +3047,23 @@ components:
 
     RadiusObstacle:
       type: object
-      required: [reason, message]
+      required: [reason, message, commands]
       properties:
-        reason: {type: string, description: 'NODE_UNREACHABLE, NODE_RESTARTED, TABLE_OVERFLOWED, REPLICA_STALE, NO_ACCOUNTING, BNG_NOT_REPORTING, BNG_WITHOUT_LEASES, PERIOD_TOO_SHORT, UNKNOWN_SESSIONS, UNRECORDED_REPORTS, UNCOVERED_ADDRESSES, UNLEASED_ADDRESSES, PATH_SILENT, UNMEASURED_SESSIONS, CONFLICTS or DROPS.'}
+        reason: {type: string, description: 'NODE_UNREACHABLE, NODE_RESTARTED, TABLE_OVERFLOWED, REPLICA_STALE, NO_ACCOUNTING, BNG_NOT_REPORTING, BNG_WITHOUT_LEASES, PERIOD_TOO_SHORT, UNKNOWN_SESSIONS, UNRECORDED_REPORTS, UNCOVERED_ADDRESSES, UNLEASED_ADDRESSES, PATH_SILENT, UNMEASURED_SESSIONS, CONFLICTS, DROPS, NO_POOL, LOGINS_WITHOUT_ADDRESS, TWO_ALLOCATORS, COPY_NEEDED or NODES_NEEDED.'}
         message: {type: string}
+        commands: {type: array, items: {type: string}, description: POSIX shell commands that show or remove the cause.}
+
+    RadiusBngStep:
+      type: object
+      required: [bng, step, copied_sessions, direct_sessions, blocked_by, next, commands]
+      properties:
+        bng: {type: string}
+        step: {type: string, description: 'SHADOW, MOVING, MOVED or MOVING_BACK.'}
+        copied_sessions: {type: integer, description: An estimate of those whose latest report was a copy.}
+        direct_sessions: {type: integer, description: An estimate of the others.}
+        blocked_by: {type: array, items: {type: string}, description: The reasons of the obstacles to its next step.}
+        next: {type: string, description: What to do next.}
+        commands: {type: array, items: {type: string}, description: POSIX shell commands that help with it.}
 
     RadiusNodeStatus:
       type: object

@@ -11,6 +11,7 @@ enum AlertKind {
     ADDRESS_CONFLICT,
     /** Replaces a pool's {@link #ADDRESS_CONFLICT} alerts for a caller that may not read allocations. */
     POOL_CONFLICTS,
+    POOL_TWO_ALLOCATORS,
     DISK_STALLED,
     POOL_LEARNING,
     GROUP_FULL,

@@ -93,6 +93,7 @@ public final class AlertService {
                 caller.mayRead
                         ? ConflictAlerts.byAddress(conflicts, context.scope())
                         : ConflictAlerts.byPool(conflicts));
+        alerts.addAll(TwoAllocatorAlerts.of(survey.overlaps(), context.directory(), isUnlimited && caller.mayRead));
         alerts.addAll(LearningAlerts.of(context, clock.millis()));
         alerts.addAll(CredentialAlerts.of(
                 sources.credentials, credential -> isUnlimited || caller.owns(credential), clock.instant()));

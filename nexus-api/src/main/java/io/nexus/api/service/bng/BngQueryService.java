@@ -82,6 +82,11 @@ public final class BngQueryService {
                 .thenApplyAsync(caughtUp -> listing(nameOrAddress, limit, caughtUp.positions(), context), executor));
     }
 
+    /** Returns whether the feature level records which sessions depend on copied accounting. */
+    public boolean showsCopies() {
+        return featureLevel.getAsInt() >= FeatureLevel.LEVEL_3;
+    }
+
     private Set<Integer> segments(CallContext context) {
         return Stream.concat(
                         Stream.of(ClusterPlan.META_SEGMENT),

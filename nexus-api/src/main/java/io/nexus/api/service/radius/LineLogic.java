@@ -115,7 +115,7 @@ final class LineLogic implements SessionLogic {
                         .atLevel(level)
                         .via(
                                 AttributeText.abbreviate(packet.text(RadiusPacket.PATH), ReportTiming.PATH_BYTES_MAX),
-                                packet.text(RadiusPacket.MODE).equals("shadow"));
+                                packet.isCopy());
         String nameProblem = Ids.subscriberProblem(packet.subscriber());
         boolean isNamed = nameProblem == null;
         if (nameProblem != null

@@ -75,6 +75,10 @@ public final class RadiusAccess {
         this.selector = new LeaseSourceSelector(pools, catalogue, leases);
     }
 
+    public LoginObserver observer() {
+        return levels.observer();
+    }
+
     /** Returns the queue to which this service adds the logins that it refuses. */
     public RefusalQueue refusals() {
         return refusals;
@@ -149,6 +153,7 @@ public final class RadiusAccess {
                 return login(attempt, sources, options, isp, fitsPacket, context);
             }
             if (options.acceptsUnmanaged()) {
+                observer().passedWithoutPool(packet);
                 return CompletableFuture.completedFuture(Map.of());
             }
             if (!packet.realm().isEmpty() && !context.scope().isUnlimited()) {
@@ -274,6 +279,7 @@ public final class RadiusAccess {
                         && !leases.isEmpty()
                         && failed.stream().allMatch(result -> result.isUnavailable(login)))) {
             if (fits.test(leases)) {
+                observer().granted(attempt.packet, leases);
                 failed.forEach(result -> attempt.record(
                         result.source.id(),
                         Objects.requireNonNull(result.problem),

@@ -20,6 +20,7 @@ public final class RadiusLevels {
     private final SessionLogic lines;
     private final UncommittedReports uncommitted;
     private final ReplicaFreshness replicas;
+    private final LoginObserver observer;
 
     public RadiusLevels(
             AllocationService allocations,
@@ -31,6 +32,7 @@ public final class RadiusLevels {
             RadiusCounters counters) {
         this.leases = allocations.lineLeases();
         this.replicas = pools.replicaFreshness();
+        this.observer = new LoginObserver(counters.allocators());
         this.uncommitted = new UncommittedReports(leases, pools);
         this.baseLevel = new BaseLevelLogic(allocations, lookups, pools, bngReleases, records, clock);
         this.lines = new LineLogic(leases, lookups, pools, records, clock, counters);
@@ -48,5 +50,9 @@ public final class RadiusLevels {
 
     ReplicaFreshness replicas() {
         return replicas;
+    }
+
+    LoginObserver observer() {
+        return observer;
     }
 }

@@ -194,8 +194,7 @@ final class ReportDelivery {
         reported.conflicts().forEach(conflict -> leases.reportConflict(poolId, conflict));
         PoolEntry pool = context.directory().byId(poolId);
         if (pool != null) {
-            observer.applied(
-                    pool.spec(), named.byPool().getOrDefault(poolId, List.of()), plan.isOutdated(pool), reported);
+            observer.applied(pool, named.byPool().getOrDefault(poolId, List.of()), plan.isOutdated(pool), reported);
             Heartbeat heartbeat = reported.heartbeat();
             if (heartbeat != null) {
                 records.heartbeats()

@@ -1,10 +1,12 @@
 package io.nexus.api.transport.radius;
 
+import com.google.common.net.InetAddresses;
 import io.nexus.api.access.AccessControl;
 import io.nexus.api.access.AccessControl.Admission;
 import io.nexus.api.access.AuditEvent;
 import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.config.RadiusClient;
+import io.nexus.api.config.RadiusClients;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
 import io.nexus.api.error.StatusTable;
@@ -30,6 +32,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -37,6 +40,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,6 +71,7 @@ public final class ClusterDecisions implements RadiusDecisions {
     private final RadiusAccounting reports;
     private final AccessControl access;
     private final LoginRefusals refusals;
+    private final Supplier<RadiusClients> clients;
     private final String path;
     private final Duration timeout;
     private final Meters meters;
@@ -74,9 +80,21 @@ public final class ClusterDecisions implements RadiusDecisions {
     private final AtomicLong nextRefusalLogNanos = new AtomicLong(System.nanoTime());
     private final AtomicLong nextSkipLogNanos = new AtomicLong(System.nanoTime());
 
-    /** @param timeout the time that the cluster has for one login or report */
+    /** Creates decisions that know only the entry of each packet. */
     public ClusterDecisions(
             RadiusServices services, AccessControl access, Duration timeout, Meters meters, String nodeName) {
+        this(services, access, timeout, meters, nodeName, () -> new RadiusClients(List.of()));
+    }
+
+    /** @param timeout the time that the cluster has for one login or report */
+    public ClusterDecisions(
+            RadiusServices services,
+            AccessControl access,
+            Duration timeout,
+            Meters meters,
+            String nodeName,
+            Supplier<RadiusClients> clients) {
+        this.clients = clients;
         this.path = "node " + nodeName;
         this.logins = services.access();
         this.reports = services.accounting();
@@ -96,10 +114,17 @@ public final class ClusterDecisions implements RadiusDecisions {
         String user = authenticatedName(first(attributes, USER_NAME), upstream.all(USER_NAME));
         attributes.put(USER_NAME, List.of(user));
         List<String> services = upstream.all("Service-Type");
-        boolean mayGetAddresses = (!client.pools().isEmpty() || user.contains("@"))
-                && !SERVICES_WITHOUT_ADDRESS.contains(
-                        services.isEmpty() ? first(attributes, "Service-Type") : services.get(0));
-        if (upstream.isTunnelled() || !(mayGetAddresses || upstream.claimsAddresses())) {
+        boolean isStaticOnly = SERVICES_WITHOUT_ADDRESS.contains(
+                services.isEmpty() ? first(attributes, "Service-Type") : services.get(0));
+        boolean mayGetAddresses = !isStaticOnly && (!client.pools().isEmpty() || user.contains("@"));
+        if (upstream.isTunnelled()) {
+            return CompletableFuture.completedFuture(accept);
+        }
+        if (!mayGetAddresses && !upstream.claimsAddresses()) {
+            if (!isStaticOnly) {
+                attributes.putAll(upstream.replyAttributes());
+                logins.observer().passedWithoutPool(new RadiusPacket(attributes, "", "", 0));
+            }
             return CompletableFuture.completedFuture(accept);
         }
         Admission admission = admit(LOGIN_OPERATION, request);
@@ -212,11 +237,12 @@ public final class ClusterDecisions implements RadiusDecisions {
         RadiusPacket packet = reportOf(request);
         Admission admission = admit(REPORT_OPERATION, request);
         return Futures.either(
-                call(
-                        admission,
-                        reportMeters,
-                        client,
-                        context -> reports.report(packet, client.space(), client.ignoresAccountingOn(), context)),
+                call(admission, reportMeters, client, context -> {
+                    if (packet.isCopy()) {
+                        logins.observer().copied(packet, futurePools(client, packet), client.space(), context);
+                    }
+                    return reports.report(packet, client.space(), client.ignoresAccountingOn(), context);
+                }),
                 done -> CompletableFuture.completedFuture(Optional.empty()),
                 problem -> {
                     if (!isFinal(problem) || REPORT_DENIALS.contains(problem.reason())) {
@@ -240,6 +266,19 @@ public final class ClusterDecisions implements RadiusDecisions {
     @Override
     public void onInterimUpdateDropped() {
         reports.dropped().record();
+    }
+
+    /** Returns the pools of the proxy entry for a copy's NAS address, or else those of the shadow entry. */
+    private List<String> futurePools(RadiusClient shadow, RadiusPacket copy) {
+        RadiusClient future = Stream.of(copy.nasIpv4(), copy.nasIpv6())
+                .filter(address -> !address.isEmpty())
+                .map(address -> clients.get().find(InetAddresses.forString(address)))
+                .filter(entry -> entry != null && entry.mode() == RadiusClient.Mode.PROXY)
+                .findFirst()
+                .orElse(shadow);
+        return future.pools().stream()
+                .map(pool -> Objects.requireNonNullElse(AttributeTemplate.expand(pool, copy.attributes()), pool))
+                .toList();
     }
 
     RadiusPacket reportOf(ClientPacket request) {

@@ -15,7 +15,10 @@ import { bngLink, chip, command, commandLine, findLink, heading, link, note, poo
  *
  * @typedef {object} Report
  * @property {boolean} safe_to_cut_over
- * @property {{message: string}[]} obstacles
+ * @property {{message: string, commands: string[]}[]} obstacles
+ * @property {{bng: string, step: string, copied_sessions: number, direct_sessions: number, blocked_by: string[], next: string,
+ *   commands: string[]}[]} steps
+ * @property {string[]} blind_spots
  * @property {number} since_seconds
  * @property {{node_id: string, name: string, failure: string}[]} nodes
  * @property {{bng: string, reports: number, interim_updates: number, first_seen_in_interim: number, unrecorded: number,
@@ -47,10 +50,20 @@ export function shadowView({ identity, params, signal }) {
 /** @param {Report} report */
 function reportContent(report) {
   const part = (/** @type {string} */ title, /** @type {import("./ui.js").Content} */ content) => el("section", {}, el("h3", {}, title), content);
+  const lines = (/** @type {string[]} */ commands) => commands.map((line) => el("div", {}, commandLine(line)));
   return [
     el("h3", {}, report.safe_to_cut_over ? "It is safe to cut over" : "It is not safe to cut over",
       chip(`last ${span(report.since_seconds)}`, report.safe_to_cut_over ? "good" : "warn")),
-    report.obstacles.map((obstacle) => el("p", { class: "warn" }, obstacle.message)),
+    report.obstacles.map((obstacle) => [el("p", { class: "warn" }, obstacle.message), lines(obstacle.commands)]),
+    report.steps.length > 0 && part("Steps", firstRows(report.steps, [
+      ["BNG", (row) => row.bng && bngLink(row.bng)],
+      ["Step", (row) => chip(row.step.toLowerCase().replace("_", " "), row.blocked_by.length > 0 ? "warn" : "good")],
+      ["Copied sessions", (row) => whole(row.copied_sessions), "number"],
+      ["Direct sessions", (row) => whole(row.direct_sessions), "number"],
+      ["Blocked by", (row) => row.blocked_by.join(", ")],
+      ["Next", (row) => [row.next, lines(row.commands)]],
+    ], "")),
+    report.blind_spots.length > 0 && part("What shadow mode cannot see", el("ul", {}, report.blind_spots.map((text) => el("li", {}, text)))),
     part("Accounting", firstRows(report.bngs, [
       ["BNG", (row) => row.bng && bngLink(row.bng)],
       ["Reports", (row) => whole(row.reports), "number"],
@@ -69,7 +82,7 @@ function reportContent(report) {
         ["BNG", (row) => row.bng && bngLink(row.bng)],
       ], "None."),
       report.pool_commands.length > 0 && note("These commands create pools for them. Check each range against your address plan."),
-      report.pool_commands.slice(0, ROWS_MAX).map((line) => el("div", {}, commandLine(line))),
+      lines(report.pool_commands.slice(0, ROWS_MAX)),
     ]),
     part("Dropped packets", dropTable(report.senders)),
   ];

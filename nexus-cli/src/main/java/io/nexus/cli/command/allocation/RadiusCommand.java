@@ -4,6 +4,7 @@ import static io.nexus.cli.command.option.Texts.orDash;
 
 import io.nexus.api.common.ShellWords;
 import io.nexus.api.v1.GetRadiusReportRequest;
+import io.nexus.api.v1.RadiusBngStep;
 import io.nexus.api.v1.RadiusConflict;
 import io.nexus.api.v1.RadiusConflictParty;
 import io.nexus.api.v1.RadiusReport;
@@ -17,6 +18,7 @@ import io.nexus.cli.common.TerminalText;
 import io.nexus.cli.output.Table;
 import java.util.List;
 import java.util.Locale;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -35,7 +37,7 @@ public final class RadiusCommand {
     @Command(
             name = "report",
             description = {
-                "Show whether it is safe to cut over from shadow mode, and why not.",
+                "Show each BNG's step in a cut-over, and what blocks the next one.",
                 "The report merges the counters of all nodes: packets, drops, addresses outside every pool, conflicts,"
                         + " and sessions first seen in an Interim-Update. The exit code does not depend on the verdict."
             },
@@ -67,6 +69,7 @@ public final class RadiusCommand {
                 printTraffic(report);
                 printUncovered(report);
                 printConflicts(report);
+                printSteps(report);
                 printVerdict(report);
             }
             return ExitCode.OK.code();
@@ -126,10 +129,8 @@ public final class RadiusCommand {
                 server.print(
                         "These commands create pools for them. Nexus may allocate every address of a pool, so check"
                                 + " the sizes, and add --gateway and --exclude. --ttl must be at least three interim intervals.");
-                String connection = ShellWords.join(server.connectionArguments());
-                printLines(report.getPoolCommandsList().stream()
-                        .map(command -> "  " + (command + " " + connection).strip())
-                        .toList());
+                printCommands("  ", report.getPoolCommandsList());
+                server.print("");
             }
         }
 
@@ -147,14 +148,60 @@ public final class RadiusCommand {
                             Texts.time(conflict.getFirstMs() / 1_000)));
         }
 
+        private void printSteps(RadiusReport report) {
+            section(
+                    "Steps:",
+                    new Table("BNG", "STEP", "COPIED", "DIRECT", "BLOCKED BY"),
+                    report.getStepsList(),
+                    bng -> List.of(
+                            orDash(bng.getBng()),
+                            step(bng),
+                            bng.getCopiedSessions(),
+                            bng.getDirectSessions(),
+                            orDash(String.join(",", bng.getBlockedByList()))));
+            report.getStepsList().stream()
+                    .limit(ROWS_MAX)
+                    .collect(Collectors.groupingBy(Report::step, TreeMap::new, Collectors.toList()))
+                    .forEach((step, bngs) -> {
+                        server.print(
+                                TerminalText.escape(step + ": " + bngs.get(0).getNext()));
+                        printCommands(
+                                "  ",
+                                bngs.stream()
+                                        .flatMap(bng -> bng.getCommandsList().stream())
+                                        .distinct()
+                                        .toList());
+                        server.print("");
+                    });
+            if (report.getBlindSpotsCount() > 0) {
+                server.print("Shadow mode cannot see these, so check them yourself:");
+                printLines(report.getBlindSpotsList().stream()
+                        .map(text -> "  - " + text)
+                        .toList());
+            }
+        }
+
+        private static String step(RadiusBngStep bng) {
+            return bng.getStep().toLowerCase(Locale.ROOT).replace('_', ' ');
+        }
+
+        /** Adds the options with which this command has reached the cluster. */
+        private void printCommands(String indent, List<String> commands) {
+            String connection = ShellWords.join(server.connectionArguments());
+            commands.forEach(
+                    command -> server.print(indent + TerminalText.escape((command + " " + connection).strip())));
+        }
+
         private void printVerdict(RadiusReport report) {
             if (report.getSafeToCutOver()) {
                 server.print("Safe to cut over: Nexus knew every session that reported in the last "
-                        + report.getSinceSeconds() + " s. Check that every BNG is listed above.");
+                        + report.getSinceSeconds() + " s. Check that every BNG is listed above, and follow its step.");
             } else {
                 server.print("Not safe to cut over:");
-                report.getObstaclesList()
-                        .forEach(obstacle -> server.print("  - " + TerminalText.escape(obstacle.getMessage())));
+                report.getObstaclesList().forEach(obstacle -> {
+                    server.print("  - " + TerminalText.escape(obstacle.getMessage()));
+                    printCommands("      ", obstacle.getCommandsList());
+                });
             }
         }
 

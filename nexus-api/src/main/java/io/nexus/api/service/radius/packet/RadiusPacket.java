@@ -136,6 +136,11 @@ public record RadiusPacket(
         return new ReportTiming(inServerMillis + delayMillis, eventMillis, isInterimUpdate());
     }
 
+    /** Returns whether an AAA server has copied this report to a node in shadow mode. */
+    public boolean isCopy() {
+        return text(MODE).equals("shadow");
+    }
+
     public boolean isInterimUpdate() {
         return UPDATE_TYPES.contains(text("Acct-Status-Type"));
     }

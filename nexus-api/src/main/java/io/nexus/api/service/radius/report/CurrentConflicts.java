@@ -46,8 +46,10 @@ public final class CurrentConflicts {
      *
      * @param conflicts one for each address; lasting and recent ones first
      * @param unreachableNodes the names of the nodes whose conflicts are missing
+     * @param overlaps the pools in which conflicts are to be expected
      */
-    public record Survey(List<Conflict> conflicts, List<String> unreachableNodes) {}
+    public record Survey(
+            List<Conflict> conflicts, List<String> unreachableNodes, List<TwoAllocators.Overlap> overlaps) {}
 
     /** Takes the directory of all pools, the lease clock, and an executor that may read the store. */
     public CurrentConflicts(
@@ -95,6 +97,7 @@ public final class CurrentConflicts {
                 .filter(node -> !node.getFailure().isEmpty())
                 .map(CutOverCheck::name)
                 .toList();
-        return new Survey(List.copyOf(conflicts), unreachable);
+        return new Survey(
+                List.copyOf(conflicts), unreachable, TwoAllocators.find(nodes, store, directory, clock.millis()));
     }
 }

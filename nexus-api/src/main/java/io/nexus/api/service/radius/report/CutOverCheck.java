@@ -10,6 +10,7 @@ import io.nexus.api.v1.RadiusReport;
 import io.nexus.api.v1.RadiusUncoveredRange;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,18 @@ import java.util.stream.Stream;
  */
 final class CutOverCheck {
     private static final int NAMES_MAX = 5;
+    private static final String POOL_ADVICE = " Set `pools` in the clients file, or create an ISP for the realm.";
+
+    /** What the operator must check, because accounting shows neither Access-Requests nor the replies to them. */
+    static final List<String> BLIND_SPOTS = List.of(
+            "Static addresses and routed blocks of users who are offline. Import, reserve or exclude them.",
+            "Pools that replies name, as in Framed-Pool. Nexus serves only the names of its own pools and groups.",
+            "Netmasks and routes in replies. A routed block must lie outside the dynamic addresses.",
+            "Logins of administrators, health checks and service downloads. Try each kind through a node.",
+            "Each BNG's secret, and whether the BNGs and the AAA server send Message-Authenticator. See `unsigned`.",
+            "Whether the AAA server accepts the nodes as clients, and whether its replies change User-Name.",
+            "Who assigns IPv6 to dual-stack users. If the old allocator does, `pools` must name IPv6 pools too.",
+            "BNGs and sessions that send no accounting.");
 
     private final List<RadiusObstacle> obstacles = new ArrayList<>();
 
@@ -53,7 +66,12 @@ final class CutOverCheck {
                 "Some addresses got no lease, because their pool did not exist yet, is smaller than the prefix,"
                         + " or is outside the scope of the sender's credential"),
         CONFLICTS("Two subscribers use one address"),
-        DROPS("Dropped packets may have reported sessions");
+        DROPS("Dropped packets may have reported sessions"),
+        NO_POOL("Some users would get no address at their next login, because no pool applies", POOL_ADVICE),
+        LOGINS_WITHOUT_ADDRESS("Nexus passed logins without an address, because no pool applies", POOL_ADVICE),
+        TWO_ALLOCATORS("Nexus and the old allocator draw from the same addresses", " Divide these pools."),
+        COPY_NEEDED("Some sessions of moved BNGs still depend on the copied accounting", " Keep copying it."),
+        NODES_NEEDED("Some sessions of BNGs that went back still report to the nodes", " Keep their proxy entries.");
 
         final String message;
         final String advice;
@@ -73,20 +91,71 @@ final class CutOverCheck {
      *
      * @param unmeasured see {@link UnmeasuredSessions}
      * @param staleness why the replicas may be stale; empty if they are current
+     * @param showsCopies the feature level records which sessions depend on copied accounting
      */
-    record Leases(List<BngStatus> bngs, List<String> unmeasured, String staleness) {}
+    record Leases(List<BngStatus> bngs, List<String> unmeasured, String staleness, boolean showsCopies) {}
 
     private CutOverCheck() {}
 
     static List<RadiusObstacle> obstacles(
-            RadiusReport report, Leases leases, Set<String> lateOrForeignPools, long nowMillis) {
+            RadiusReport report,
+            Leases leases,
+            Set<String> lateOrForeignPools,
+            List<BngProgress> bngs,
+            List<TwoAllocators.Overlap> overlaps,
+            long nowMillis) {
         CutOverCheck check = new CutOverCheck();
         check.nodes(report.getNodesList());
         check.add(Obstacle.REPLICA_STALE, Stream.of(leases.staleness).filter(text -> !text.isEmpty()));
         check.coverage(report, leases.bngs, nowMillis);
         check.add(Obstacle.UNMEASURED_SESSIONS, leases.unmeasured.stream());
         check.findings(report, lateOrForeignPools);
+        check.add(
+                Obstacle.TWO_ALLOCATORS,
+                overlaps.stream().map(overlap -> overlap.pool().spec().id()));
+        for (Obstacle obstacle : EnumSet.of(Obstacle.NO_POOL, Obstacle.LOGINS_WITHOUT_ADDRESS)) {
+            check.add(
+                    obstacle,
+                    bngs.stream()
+                            .filter(bng -> count(obstacle, bng) > 0)
+                            .map(bng -> "for example " + bng.logins().getUser() + " at " + bng.name()));
+        }
+        if (leases.showsCopies) {
+            for (Obstacle obstacle : EnumSet.of(Obstacle.COPY_NEEDED, Obstacle.NODES_NEEDED)) {
+                check.add(
+                        obstacle,
+                        bngs.stream()
+                                .filter(bng -> count(obstacle, bng) > 0)
+                                .map(bng -> count(obstacle, bng) + " at " + bng.name()));
+            }
+        }
         return check.obstacles;
+    }
+
+    /** Returns whether an obstacle of the report blocks the BNG's next step. */
+    static boolean blocks(String reason, BngProgress bng) {
+        return count(Obstacle.valueOf(reason), bng) > 0;
+    }
+
+    private static long count(Obstacle obstacle, BngProgress bng) {
+        return switch (obstacle) {
+            case NO_POOL -> bng.logins().getWithoutPool();
+            case LOGINS_WITHOUT_ADDRESS -> bng.logins().getWithoutAddress();
+            case COPY_NEEDED -> bng.step() == BngProgress.Step.MOVING ? bng.copiedSessions() : 0;
+            case NODES_NEEDED -> bng.step() == BngProgress.Step.MOVING_BACK ? bng.directSessions() : 0;
+            default -> 1; // BNGs share pools, so a session that Nexus may have missed endangers all of them
+        };
+    }
+
+    private static List<String> commands(Obstacle obstacle) {
+        return switch (obstacle) {
+            case NODE_UNREACHABLE, REPLICA_STALE -> List.of("nexus status");
+            case NO_ACCOUNTING, DROPS -> List.of("nexus doctor");
+            case BNG_NOT_REPORTING, PATH_SILENT, PERIOD_TOO_SHORT, UNMEASURED_SESSIONS -> List.of("nexus bng list");
+            case NO_POOL, LOGINS_WITHOUT_ADDRESS, UNLEASED_ADDRESSES -> List.of("nexus pool list");
+            case CONFLICTS, TWO_ALLOCATORS -> List.of("nexus alerts");
+            default -> List.of();
+        };
     }
 
     private void nodes(List<RadiusNodeStatus> nodes) {
@@ -148,12 +217,14 @@ final class CutOverCheck {
         add(Obstacle.PERIOD_TOO_SHORT, early.stream());
     }
 
-    /** A lease may know more attributes of a BNG than one packet has, so one of them suffices. */
+    /** A lease may know more attributes of a BNG than one packet has, so the counters may use any of these names. */
+    static Stream<String> names(BngStatus status) {
+        return status.identities().stream()
+                .flatMap(bng -> Stream.of(RadiusCounters.name(bng), bng.name(), bng.ipv4(), bng.ipv6()));
+    }
+
     private static Stream<String> withoutLeases(RadiusReport report, List<BngStatus> withLeases) {
-        Set<String> known = withLeases.stream()
-                .flatMap(bng -> bng.identities().stream())
-                .flatMap(bng -> Stream.of(RadiusCounters.name(bng), bng.name(), bng.ipv4(), bng.ipv6()))
-                .collect(Collectors.toSet());
+        Set<String> known = withLeases.stream().flatMap(CutOverCheck::names).collect(Collectors.toSet());
         return report.getBngsList().stream().map(RadiusBngCounts::getBng).filter(name -> !known.contains(name));
     }
 
@@ -199,6 +270,7 @@ final class CutOverCheck {
         obstacles.add(RadiusObstacle.newBuilder()
                 .setReason(obstacle.name())
                 .setMessage(message)
+                .addAllCommands(commands(obstacle))
                 .build());
     }
 

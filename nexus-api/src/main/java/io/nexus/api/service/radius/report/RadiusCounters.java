@@ -30,6 +30,7 @@ public final class RadiusCounters {
     private static final int FAILURE_CHARS_MAX = 200;
 
     private final InstantSource clock;
+    private final AllocatorCounters allocators;
     private final long startedNanos;
     private final LongSupplier nanos;
     private final BoundedTable<String, BngRow> bngs = new BoundedTable<>(BngRow::new);
@@ -76,6 +77,11 @@ public final class RadiusCounters {
         this.clock = clock;
         this.nanos = nanos;
         startedNanos = nanos.getAsLong();
+        allocators = new AllocatorCounters(clock);
+    }
+
+    public AllocatorCounters allocators() {
+        return allocators;
     }
 
     /** Sets the only listener, which gets the pool id of each reported conflict. It must not block. */
@@ -192,6 +198,7 @@ public final class RadiusCounters {
                         .setReporter(party(row.key.conflict.reporter()))
                         .setFirstMs(row.firstMillis)
                         .setLastMs(row.lastMillis)));
+        allocators.read(since, result);
         return result.build();
     }
 

@@ -2,6 +2,7 @@ package io.nexus.api.service.radius.report;
 
 import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problem;
+import io.nexus.api.peer.v1.BngLogins;
 import io.nexus.api.peer.v1.NodeCounters;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.access.CallContext;
@@ -81,7 +82,7 @@ public final class RadiusReportService {
             BngQueryService.Listing listing, String staleness, CallContext context) {
         return unmeasured
                 .overdue(context.directory())
-                .thenApply(overdue -> new CutOverCheck.Leases(listing.bngs(), overdue, staleness));
+                .thenApply(overdue -> new CutOverCheck.Leases(listing.bngs(), overdue, staleness, bngs.showsCopies()));
     }
 
     private RadiusReport merge(
@@ -98,10 +99,26 @@ public final class RadiusReportService {
                 .addAllConflicts(
                         new ConflictClassifier(new UnitReader(store, directory), directory, now).classify(nodes))
                 .build();
-        List<RadiusObstacle> obstacles = CutOverCheck.obstacles(whole, leases, uncovered.lateOrForeignPools(), now);
+        Map<String, BngLogins> logins = TrafficTotals.logins(nodes);
+        List<BngProgress> progress = BngProgress.of(leases.bngs(), logins);
+        List<RadiusObstacle> obstacles = CutOverCheck.obstacles(
+                whole,
+                leases,
+                uncovered.lateOrForeignPools(),
+                progress,
+                TwoAllocators.find(nodes, store, directory, now),
+                now);
         return RadiusReport.newBuilder()
                 .setSafeToCutOver(obstacles.isEmpty())
                 .addAllObstacles(obstacles)
+                .addAllSteps(
+                        leases.showsCopies()
+                                ? first(progress).stream()
+                                        .map(bng -> bng.describe(obstacles))
+                                        .toList()
+                                : List.of())
+                .addAllBlindSpots(
+                        logins.values().stream().anyMatch(BngLogins::getCopied) ? CutOverCheck.BLIND_SPOTS : List.of())
                 .setSinceSeconds(period.toSeconds())
                 .addAllNodes(whole.getNodesList())
                 .addAllBngs(first(whole.getBngsList()))

@@ -7,10 +7,12 @@ import io.nexus.api.service.radius.packet.ReportedAddresses;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.LeaseMatch;
+import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /** Tells the {@link RadiusCounters} what became of one Start, Interim-Update or Stop. Thread-safe; never blocks. */
 public final class ReportObserver {
@@ -19,6 +21,7 @@ public final class ReportObserver {
     private final boolean isStop;
     private final boolean isInterimUpdate;
     private final boolean isService;
+    private final RadiusPacket packet;
 
     /** Counts the report. */
     public ReportObserver(RadiusCounters counters, RadiusPacket packet, Bng bng, boolean isStop) {
@@ -27,7 +30,9 @@ public final class ReportObserver {
         this.isStop = isStop;
         isInterimUpdate = packet.isInterimUpdate();
         isService = packet.isServiceSession();
+        this.packet = packet;
         counters.reported(bng, isInterimUpdate);
+        counters.allocators().reported(bng, packet.isCopy(), !isStop && !isInterimUpdate && !isService);
     }
 
     /** Notes an address that none of the caller's pools contains. */
@@ -53,10 +58,17 @@ public final class ReportObserver {
      * @param named the packet's addresses that the pool contains
      * @param isOutdated the packet is older than a lease time, so it gets no new lease
      */
-    public void applied(PoolSpec pool, List<Prefix> named, boolean isOutdated, Outcome.Reported outcome) {
+    public void applied(PoolEntry entry, List<Prefix> named, boolean isOutdated, Outcome.Reported outcome) {
+        PoolSpec pool = entry.spec();
         outcome.conflicts().forEach(conflict -> counters.conflict(pool.id(), conflict));
         if (isStop || (outcome.isLate() && outcome.matches().isEmpty())) {
             return;
+        }
+        if (showsOldAllocator(pool, outcome.matches())) {
+            // The session of an Interim-Update began at an unknown time, which must precede every login.
+            long ageMillis =
+                    isInterimUpdate ? Long.MAX_VALUE : TimeUnit.SECONDS.toMillis(packet.integer("Acct-Delay-Time"));
+            named.forEach(address -> counters.allocators().drawnByOldAllocator(bng, entry, address, ageMillis));
         }
         long units = named.stream()
                 .filter(prefix -> prefix.length() == pool.unitLength())
@@ -65,6 +77,14 @@ public final class ReportObserver {
         if (isOutdated && outcome.matches().size() < units) {
             counters.unrecorded(bng, "The Acct-Delay-Time exceeds the ttl of pool " + pool.id() + ".");
         }
+    }
+
+    /** A running session may be older than the division of its pool, so it counts only in an undivided pool. */
+    private boolean showsOldAllocator(PoolSpec pool, List<LeaseMatch> matches) {
+        return packet.isCopy()
+                && !isService
+                && (!isInterimUpdate || pool.options().sharedRange() == null)
+                && matches.stream().allMatch(match -> match.isFirstReport() && match.login() == 0);
     }
 
     /** Notes the outcomes in all pools. A session that only adds a second address family was known before. */

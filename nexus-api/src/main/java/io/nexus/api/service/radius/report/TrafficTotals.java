@@ -1,5 +1,6 @@
 package io.nexus.api.service.radius.report;
 
+import io.nexus.api.peer.v1.BngLogins;
 import io.nexus.api.peer.v1.NodeCounters;
 import io.nexus.api.v1.RadiusBngCounts;
 import io.nexus.api.v1.RadiusDrops;
@@ -31,6 +32,23 @@ final class TrafficTotals {
                 .sorted(Comparator.comparing((RadiusSender sender) -> sender.getPackets() == 0)
                         .thenComparing(RadiusSender::getAddress))
                 .toList();
+    }
+
+    static Map<String, BngLogins> logins(List<NodeCounters> nodes) {
+        return nodes.stream()
+                .flatMap(node -> node.getLoginsList().stream())
+                .collect(Collectors.toMap(BngLogins::getBng, bng -> bng, TrafficTotals::sum));
+    }
+
+    static BngLogins sum(BngLogins a, BngLogins b) {
+        return (a.getWithoutPool() + a.getWithoutAddress() > 0 ? a : b)
+                .toBuilder()
+                        .setDirectMs(Math.max(a.getDirectMs(), b.getDirectMs()))
+                        .setCopiedMs(Math.max(a.getCopiedMs(), b.getCopiedMs()))
+                        .setCopied(a.getCopied() || b.getCopied())
+                        .setWithoutPool(a.getWithoutPool() + b.getWithoutPool())
+                        .setWithoutAddress(a.getWithoutAddress() + b.getWithoutAddress())
+                        .build();
     }
 
     private static RadiusBngCounts sum(RadiusBngCounts a, RadiusBngCounts b) {

@@ -108,7 +108,12 @@ final class RadiusCountersTest {
                 .build();
 
         assertThat(CutOverCheck.obstacles(
-                        report, new CutOverCheck.Leases(List.of(), List.of(), ""), Set.of(), nowMillis))
+                        report,
+                        new CutOverCheck.Leases(List.of(), List.of(), "", true),
+                        Set.of(),
+                        List.of(),
+                        List.of(),
+                        nowMillis))
                 .map(RadiusObstacle::getMessage)
                 .containsExactly(
                         "The counts lack the nodes that did not answer: n2 (no longer a member).",

@@ -1,0 +1,120 @@
+package io.nexus.api.service.radius;
+
+import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.radius.packet.AttributeText;
+import io.nexus.api.service.radius.packet.PacketIdentity;
+import io.nexus.api.service.radius.packet.RadiusPacket;
+import io.nexus.api.service.radius.report.AllocatorCounters;
+import io.nexus.api.service.radius.session.GrantedLease;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.GroupEntry;
+import io.nexus.statemachine.model.Ids;
+import io.nexus.statemachine.model.IspEntry;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.RadiusAttribute;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Tells the RADIUS report which logins get addresses from Nexus, and which get none or would get none. Thread-safe; never blocks. */
+public final class LoginObserver {
+    private static final Logger LOG = LoggerFactory.getLogger(LoginObserver.class);
+    private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** RFC 2865, section 5.8: this Framed-IP-Address asks for an address from a pool. */
+    private static final String ANY_ADDRESS = "255.255.255.254";
+
+    private final AllocatorCounters counters;
+    private final AtomicLong nextLogNanos = new AtomicLong(System.nanoTime());
+
+    LoginObserver(AllocatorCounters counters) {
+        this.counters = counters;
+    }
+
+    void granted(RadiusPacket login, List<GrantedLease> leases) {
+        Bng bng = bngOf(login);
+        for (GrantedLease lease : leases) {
+            PoolEntry pool = lease.view().pool();
+            if (pool != null && lease.source().requested() == null) {
+                counters.drawnByNexus(bng, pool);
+            }
+        }
+    }
+
+    /** Notes a subscriber's login to which no pool applies, unless the reply has an address or names a pool of the BNG. */
+    public void passedWithoutPool(RadiusPacket login) {
+        if (Stream.of(RadiusAttribute.values())
+                .flatMap(kind -> Stream.of(kind.text(), AddressAttributes.poolAttribute(kind)))
+                .flatMap(name -> login.values("reply:" + name).stream())
+                .anyMatch(value -> !value.equals(ANY_ADDRESS))) {
+            return;
+        }
+        Bng bng = bngOf(login);
+        counters.loginWithoutAddress(bng, login.subscriber());
+        long now = System.nanoTime();
+        long next = nextLogNanos.get();
+        if (now - next >= 0 && nextLogNanos.compareAndSet(next, now + LOG_INTERVAL_NANOS)) {
+            LOG.atWarn()
+                    .addKeyValue("bng", AttributeText.identifier(bng.describe()))
+                    .addKeyValue("user", AttributeText.identifier(login.subscriber()))
+                    .log(
+                            "Passed a RADIUS login without an address, because no pool applies. Set `pools` in the clients file, or create an ISP for the realm.");
+        }
+    }
+
+    /**
+     * Checks that the user of a copied report would get an address at a login. A dual-stack user needs only the IPv4 pool, because
+     * many BNGs assign IPv6 themselves.
+     *
+     * @param poolIds those that the login would name; empty for those of the realm's ISP
+     */
+    public void copied(RadiusPacket report, List<String> poolIds, String space, CallContext context) {
+        Set<RadiusAttribute> used = EnumSet.noneOf(RadiusAttribute.class);
+        for (Prefix address : report.addresses()) {
+            PoolEntry pool = context.directory().containing(space.isEmpty() ? PoolSpec.DEFAULT_SPACE : space, address);
+            if (pool != null) {
+                used.add(RadiusAttribute.of(pool.spec()));
+            }
+        }
+        if (used.isEmpty() || report.isServiceSession()) {
+            return;
+        }
+        if (used.contains(RadiusAttribute.FRAMED_IP_ADDRESS)) {
+            used.retainAll(Set.of(RadiusAttribute.FRAMED_IP_ADDRESS));
+        }
+        IspEntry isp = context.resolver().ispPools().catalogue().ispOfRealm(report.realm());
+        if (!serves(poolIds.isEmpty() && isp != null ? isp.spec().pools() : poolIds, used, context)) {
+            counters.copyWithoutPool(bngOf(report), report.subscriber());
+        }
+    }
+
+    private static boolean serves(List<String> poolIds, Set<RadiusAttribute> kinds, CallContext context) {
+        boolean isServed = false;
+        for (String id : poolIds) {
+            GroupEntry group = context.resolver().localGroup(id);
+            PoolEntry pool = context.directory()
+                    .byId(
+                            group == null || group.pools().isEmpty()
+                                    ? id
+                                    : group.pools().get(0));
+            if (pool == null) {
+                return false; // one missing pool fails the whole login
+            }
+            isServed |= kinds.contains(RadiusAttribute.of(pool.spec()));
+        }
+        return isServed;
+    }
+
+    /** Nothing may have validated the packet's {@code gateway_id} yet, and counting must not fail a login. */
+    private static Bng bngOf(RadiusPacket packet) {
+        boolean isValid = Ids.attachmentProblem(packet.bngId(), Bng.COMPONENT_BYTES_MAX) == null;
+        return PacketIdentity.bngOf(isValid ? packet : new RadiusPacket(packet.attributes(), "", "", 0));
+    }
+}
