@@ -37,6 +37,7 @@ public record RadiusClient(
         int disconnectPort,
         InterimInterval interimInterval,
         boolean ignoresAccountingOn,
+        ReplyRules replyRules,
         SecretOverrides overrides,
         Forwarding forwarding) {
 
@@ -75,6 +76,7 @@ public record RadiusClient(
                 disconnectPort,
                 InterimInterval.AUTO,
                 false,
+                ReplyRules.DEFAULT,
                 SecretOverrides.NONE,
                 Forwarding.DEFAULT);
     }
@@ -96,6 +98,7 @@ public record RadiusClient(
                 disconnectPort,
                 interimInterval,
                 ignoresAccountingOn,
+                replyRules,
                 overrides,
                 forwarding);
     }

@@ -40,6 +40,7 @@ public final class RadiusClientsFile {
     private static final int UPSTREAMS_MAX = 8;
     private static final int POOLS_MAX = 16;
     private static final int HIDDEN_MAX = 64;
+    private static final int EXEMPTIONS_MAX = 256;
     private static final int TEXT_MAX = 253;
     private static final int UNRESOLVED_SHOWN_MAX = 100;
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{([^{}]*)}");
@@ -62,7 +63,10 @@ public final class RadiusClientsFile {
             "unsigned",
             "disconnect_port",
             "interim_interval",
-            "accounting_on"));
+            "accounting_on",
+            "netmask",
+            "no_address",
+            "ignore"));
 
     private final YamlDocument yaml;
     private final List<String> attributes;
@@ -198,6 +202,10 @@ public final class RadiusClientsFile {
             int disconnectPort = optional("disconnect_port", RadiusClientsFile::port, 0);
             InterimInterval interval = optional("interim_interval", RadiusClientsFile::interval, InterimInterval.AUTO);
             String accountingOn = optional("accounting_on", text -> choice(text, "apply", "ignore"), "apply");
+            ReplyRules replyRules = new ReplyRules(
+                    optional("netmask", RadiusClientsFile::netmask, NetmaskMeaning.AUTO),
+                    list("no_address", EXEMPTIONS_MAX, RadiusClientsFile.this::exemption),
+                    list("ignore", EXEMPTIONS_MAX, RadiusClientsFile.this::exemption));
             return name == null || mode == null
                     ? null
                     : new RadiusClient(
@@ -215,6 +223,7 @@ public final class RadiusClientsFile {
                             disconnectPort,
                             interval,
                             accountingOn.equals("ignore"),
+                            replyRules,
                             overrides,
                             forwarding);
         }
@@ -346,10 +355,7 @@ public final class RadiusClientsFile {
         while (placeholder.find()) {
             String name = placeholder.group(1);
             if (!name.equals("Packet-Src-IP-Address") && attributes.stream().noneMatch(name::equalsIgnoreCase)) {
-                String suggestion = SpellingSuggester.suggest(name, attributes);
-                return Parsed.bad(
-                        "Nexus knows no attribute %s; %s",
-                        name, suggestion == null ? "use one like NAS-Identifier" : "did you mean " + suggestion + "?");
+                return unknownAttribute(name);
             }
         }
         return Parsed.ok(text);
@@ -377,5 +383,32 @@ public final class RadiusClientsFile {
         return InterimInterval.parse(text)
                 .map(Parsed::ok)
                 .orElseGet(() -> ValueKind.expected("auto, none, or seconds from 1 to 86400", text));
+    }
+
+    private static Parsed<NetmaskMeaning> netmask(String text) {
+        return NetmaskMeaning.parse(text)
+                .map(Parsed::ok)
+                .orElseGet(() -> ValueKind.expected("auto, subnet or route", text));
+    }
+
+    private Parsed<LoginExemption> exemption(String text) {
+        int equals = text.indexOf('=');
+        String name = equals < 0 ? "User-Name" : text.substring(0, equals).strip();
+        String value = text.substring(equals + 1).strip();
+        if (!value.matches("[^*]+|.*\\*")) {
+            return ValueKind.expected("a user name or ATTRIBUTE=VALUE, with * only at the end", text);
+        }
+        return attributes.stream()
+                .filter(name::equalsIgnoreCase)
+                .findFirst()
+                .map(known -> Parsed.ok(new LoginExemption(known, value)))
+                .orElseGet(() -> unknownAttribute(name));
+    }
+
+    private <T> Parsed<T> unknownAttribute(String name) {
+        String suggestion = SpellingSuggester.suggest(name, attributes);
+        return Parsed.bad(
+                "Nexus knows no attribute %s; %s",
+                name, suggestion == null ? "use one like NAS-Identifier" : "did you mean " + suggestion + "?");
     }
 }

@@ -1541,6 +1541,14 @@ paths:
           in: query
           schema: {type: boolean}
           description: Add a Class attribute to the reply. Defaults to true.
+        - name: addresses
+          in: query
+          schema: {type: string, enum: [all, static]}
+          description: With `static`, the login gets no address from a pool. Defaults to `all`.
+        - name: netmask
+          in: query
+          schema: {type: string, enum: [auto, subnet, route]}
+          description: Whether Framed-IP-Netmask routes a block. With `auto`, the default, only a mask longer than /24 does.
         - name: interim_interval
           in: query
           schema: {type: string}

@@ -54,11 +54,17 @@ final class RadiusClientsFileTest {
                   disconnect_port: 3799
                   interim_interval: 300
                   accounting_on: ignore
+                  netmask: route
+                  no_address: [nagios, "nas-identifier = lab*"]
+                  ignore: NAS-Identifier=a=b
                 - {name: lab, networks: 10.1.0.7, secret_file: bngs.secret, mode: Shadow, unsigned: clients}
                 """);
 
         assertThat(SharedSettings.of(clients.all().get(0)))
-                .hasSize(13)
+                .hasSize(16)
+                .containsEntry("netmask", "route")
+                .containsEntry("no_address", "User-Name=nagios,NAS-Identifier=lab*")
+                .containsEntry("ignore", "NAS-Identifier=a=b")
                 .containsEntry("interim_interval", "300")
                 .containsEntry("accounting_on", "ignore")
                 .containsAllEntriesOf(Map.of(
@@ -101,6 +107,9 @@ final class RadiusClientsFileTest {
             mode:                          | bngs.mode: is required
             interim_interval: 0            | expected auto, none, or seconds from 1 to 86400
             accounting_on: off             | expected apply or ignore
+            netmask: 24                    | expected auto, subnet or route
+            no_address: NAS-Identifer=a    | did you mean NAS-Identifier?
+            ignore: User-Name=*@vpn        | with * only at the end
             mode: relay                    | expected shadow or proxy, got "relay"
             networks: []                   | bngs.networks: is required
             networks: 10.1.0.1/24          | did you mean 10.1.0.0/24?

@@ -51,7 +51,7 @@ public final class TenantIds {
                                         && limits.spaces().contains(pool.spec().space()))
                         .map(limits -> Scope.of(limits, directory, catalogue))
                         .anyMatch(scope -> !(isp != null && scope.allowsIsp(isp.id()))
-                                && !loginPools.stream().allMatch(scope::allowsTarget))
+                                && (loginPools.isEmpty() || !loginPools.stream().allMatch(scope::allowsTarget)))
                 && credentials.get().stream()
                         .noneMatch(credential -> !credential.isRevoked()
                                 && credential.limits().pools().contains(id));

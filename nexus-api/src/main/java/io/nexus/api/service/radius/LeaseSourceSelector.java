@@ -7,6 +7,7 @@ import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.allocation.LineLeaseService;
 import io.nexus.api.service.pool.CatalogueServices;
 import io.nexus.api.service.pool.PoolService;
+import io.nexus.api.service.radius.packet.AttributeForms;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.service.radius.session.LeaseSource;
 import io.nexus.api.service.radius.session.RadiusLease;
@@ -27,9 +28,6 @@ import org.jspecify.annotations.Nullable;
  * reply names, then the first of the login's pools that serves the attribute. Thread-safe, never blocks.
  */
 final class LeaseSourceSelector {
-    /** RFC 2865, section 5.8: this Framed-IP-Address asks for an address from a pool. */
-    private static final String ANY_ADDRESS = "255.255.255.254";
-
     private final PoolService pools;
     private final CatalogueServices catalogue;
     private final LineLeaseService leases;
@@ -44,12 +42,17 @@ final class LeaseSourceSelector {
         this.routes = new RoutedBlocks(statics);
     }
 
-    /** @param poolIds empty for a user whom Nexus does not serve: only static addresses in its pools are registered then */
+    /** @param poolIds empty if only the reply's static addresses and named pools count */
     CompletableFuture<List<LeaseSource>> select(
-            RadiusPacket packet, List<String> poolIds, @Nullable IspSpec isp, String space, CallContext context) {
+            RadiusPacket packet,
+            List<String> poolIds,
+            @Nullable IspSpec isp,
+            LoginOptions options,
+            CallContext context) {
+        String space = options.space();
         List<RadiusAttribute> named = new ArrayList<>();
         for (RadiusAttribute attribute : RadiusAttribute.values()) {
-            if (!poolIds.isEmpty() && !namedPool(packet, attribute).isEmpty()) {
+            if (!options.isStaticOnly() && !namedPool(packet, attribute).isEmpty()) {
                 named.add(attribute);
             }
         }
@@ -71,11 +74,11 @@ final class LeaseSourceSelector {
                     first.putIfAbsent(source.attribute(), source);
                 }
             }
-            return withStatics(
-                    packet,
-                    first,
-                    space.isEmpty() && !sources.isEmpty() ? sources.get(0).space() : space,
-                    context);
+            String staticSpace =
+                    space.isEmpty() && !sources.isEmpty() ? sources.get(0).space() : space;
+            List<LeaseSource> selected =
+                    withStatics(packet, options.isStaticOnly() ? Map.of() : first, staticSpace, context);
+            return routes.addTo(selected, packet, options.netmask(), staticSpace, context);
         });
     }
 
@@ -93,16 +96,18 @@ final class LeaseSourceSelector {
             RadiusPacket packet, Map<RadiusAttribute, LeaseSource> dynamic, String space, CallContext context) {
         List<LeaseSource> selected = new ArrayList<>();
         for (RadiusAttribute attribute : RadiusAttribute.values()) {
-            List<String> staticValues = new ArrayList<>(packet.values("reply:" + attribute.text()));
-            staticValues.removeIf(ANY_ADDRESS::equals);
+            List<String> staticValues =
+                    AttributeForms.ofAddress(attribute).valuesIn(name -> packet.values("reply:" + name));
+            staticValues.removeIf(AttributeForms::asksForAddress);
             LeaseSource source = dynamic.get(attribute);
             if (staticValues.isEmpty() && source != null) {
                 selected.add(source);
             }
-            staticValues.forEach(
-                    text -> statics.source(attribute, text, space, context).ifPresent(selected::add));
+            staticValues.forEach(text -> statics.source(attribute, text, space, context)
+                    .filter(found -> !selected.contains(found))
+                    .ifPresent(selected::add));
         }
-        return routes.addTo(selected, packet, space, context);
+        return selected;
     }
 
     private static String namedPool(RadiusPacket packet, RadiusAttribute attribute) {

@@ -13,6 +13,7 @@ import io.nexus.api.service.radius.packet.Subscriber;
 import io.nexus.api.service.radius.plan.IdentityOrder;
 import io.nexus.api.service.radius.plan.LoginNumbers;
 import io.nexus.api.service.radius.plan.LoginPlan;
+import io.nexus.api.service.radius.plan.UnstartedLogins;
 import io.nexus.api.service.radius.session.GrantedLease;
 import io.nexus.api.service.radius.session.LeaseSource;
 import io.nexus.api.service.radius.session.LoginTransaction;
@@ -149,5 +150,15 @@ record LineLogin(LineLeaseService leases, RadiusSessions sessions, LoginPlan.Req
                 .thenApply(recorded -> granted.isEmpty()
                         ? ""
                         : ClassAttribute.of(plan.login(), allocations).value());
+    }
+
+    @Override
+    public boolean hasUnstartedLogins() {
+        return new UnstartedLogins(request).areGathering();
+    }
+
+    @Override
+    public boolean isHealthCheck() {
+        return new UnstartedLogins(request).isHealthCheck();
     }
 }

@@ -1,6 +1,7 @@
 package io.nexus.api.service.radius;
 
 import io.nexus.api.config.InterimInterval;
+import io.nexus.api.config.NetmaskMeaning;
 import io.nexus.statemachine.model.IspSpec;
 import io.nexus.statemachine.model.LoginPolicy;
 import java.util.List;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param acceptsUnmanaged a user without pools is admitted untouched instead of refused
  * @param rejectsSecondLine null for the ISP's policy
  * @param admitsPartial null for the ISP's policy
+ * @param isStaticOnly the login gets no address from a pool, but its static addresses and routes are checked
  */
 public record LoginOptions(
         List<String> poolIds,
@@ -23,12 +25,14 @@ public record LoginOptions(
         boolean sendsClass,
         @Nullable Boolean rejectsSecondLine,
         @Nullable Boolean admitsPartial,
-        InterimInterval interval) {
+        InterimInterval interval,
+        NetmaskMeaning netmask,
+        boolean isStaticOnly) {
     public LoginOptions {
         poolIds = List.copyOf(poolIds);
     }
 
-    /** Creates options with the automatic interval. */
+    /** Creates options with the automatic interval and netmask. */
     public LoginOptions(
             List<String> poolIds,
             String space,
@@ -36,7 +40,16 @@ public record LoginOptions(
             boolean sendsClass,
             @Nullable Boolean rejectsSecondLine,
             @Nullable Boolean admitsPartial) {
-        this(poolIds, space, acceptsUnmanaged, sendsClass, rejectsSecondLine, admitsPartial, InterimInterval.AUTO);
+        this(
+                poolIds,
+                space,
+                acceptsUnmanaged,
+                sendsClass,
+                rejectsSecondLine,
+                admitsPartial,
+                InterimInterval.AUTO,
+                NetmaskMeaning.AUTO,
+                false);
     }
 
     LoginPolicy policy(@Nullable IspSpec isp) {

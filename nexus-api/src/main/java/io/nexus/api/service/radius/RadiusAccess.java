@@ -26,6 +26,7 @@ import io.nexus.statemachine.model.IspSpec;
 import io.nexus.statemachine.model.LoginPolicy;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,12 +35,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Gives an authenticated user one lease for each address attribute, all of them or none. Thread-safe, never blocks; futures
  * fail with {@link io.nexus.api.error.ProblemException}.
  */
 public final class RadiusAccess {
+    private static final Logger LOG = LoggerFactory.getLogger(RadiusAccess.class);
+
+    /** It is not empty, because FreeRADIUS would then remember that the whole realm needs no node. */
+    private static final Map<String, List<String>> HEALTH_CHECK_REPLY =
+            Map.of("Reply-Message", List.of("No address was assigned: equal logins have had no Start"));
+
     /** No Stop follows a rejection, so a rollback continues after the request's deadline. */
     private static final long ROLLBACK_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -53,6 +62,7 @@ public final class RadiusAccess {
     private final RefusalQueue refusals;
 
     private final Scheduler scheduler;
+    private final LogLimiter unstartedLog = new LogLimiter(Duration.ofMinutes(10));
 
     public RadiusAccess(
             AllocationService allocations, PoolService pools, CatalogueServices catalogue, RadiusLevels levels) {
@@ -148,12 +158,14 @@ public final class RadiusAccess {
             }
         }
         List<String> poolIds = options.poolIds().isEmpty() && isp != null ? isp.pools() : options.poolIds();
-        return selector.select(packet, poolIds, isp, options.space(), context).thenCompose(sources -> {
+        return selector.select(packet, poolIds, isp, options, context).thenCompose(sources -> {
             if (!isUnmanaged || !sources.isEmpty()) {
                 return login(attempt, sources, options, isp, fitsPacket, context);
             }
             if (options.acceptsUnmanaged()) {
-                observer().passedWithoutPool(packet);
+                if (!options.isStaticOnly()) {
+                    observer().passedWithoutPool(packet);
+                }
                 return CompletableFuture.completedFuture(Map.of());
             }
             if (!packet.realm().isEmpty() && !context.scope().isUnlimited()) {
@@ -185,16 +197,33 @@ public final class RadiusAccess {
                 RadiusReply.attributes(packet, sources, leases, isp, "", options.interval(), Long.MAX_VALUE));
         return levels.current(context)
                 .begin(packet, linePolicy, context)
-                .thenCompose(login -> allocateAll(attempt, login, sources, policy.admitPartial(), fits, context)
-                        .thenCompose(leases -> login.commit(leases, context)
-                                .thenApply(classValue -> RadiusReply.attributes(
-                                        packet,
-                                        sources,
-                                        leases,
-                                        isp,
-                                        options.sendsClass() ? classValue : "",
-                                        options.interval(),
-                                        shownSeconds(packet, sources, context)))));
+                .thenCompose(login -> checkUnstartedLogins(packet, login)
+                        ? CompletableFuture.completedFuture(HEALTH_CHECK_REPLY)
+                        : allocateAll(attempt, login, sources, policy.admitPartial(), fits, context)
+                                .thenCompose(leases -> login.commit(leases, context)
+                                        .thenApply(classValue -> RadiusReply.attributes(
+                                                packet,
+                                                sources,
+                                                leases,
+                                                isp,
+                                                options.sendsClass() ? classValue : "",
+                                                options.interval(),
+                                                shownSeconds(packet, sources, context)))));
+    }
+
+    /** Warns of a name that gathers leases without a Start, and returns whether this login needs no address. */
+    private boolean checkUnstartedLogins(RadiusPacket packet, LoginTransaction login) {
+        if (!login.hasUnstartedLogins()) {
+            return false;
+        }
+        if (unstartedLog.tryAcquire()) {
+            LOG.atWarn()
+                    .addKeyValue("subscriber", packet.subscriber())
+                    .addKeyValue("bng", packet.bngId())
+                    .log("A user name gathers leases without a Start. Add a no_address rule if it is a health check,"
+                            + " or else repair the BNG's accounting.");
+        }
+        return login.isHealthCheck();
     }
 
     /** Returns the shortest report interval that the BNG has shown in the login's pools, or else {@link Long#MAX_VALUE}. */

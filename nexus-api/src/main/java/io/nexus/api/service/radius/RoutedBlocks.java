@@ -1,8 +1,10 @@
 package io.nexus.api.service.radius;
 
+import io.nexus.api.config.NetmaskMeaning;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.radius.packet.RadiusPacket;
+import io.nexus.api.service.radius.packet.RouteAttributes;
 import io.nexus.api.service.radius.session.LeaseSource;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Parsed;
@@ -14,18 +16,39 @@ import io.nexus.statemachine.model.Reason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the blocks that a reply routes to a subscriber from other lines. Such a block counts as a static prefix: the login
  * leases it, or fails with NOT_ALLOCATABLE. Thread-safe, never blocks.
  */
-record RoutedBlocks(StaticAddresses statics) {
+final class RoutedBlocks {
+    private static final Logger LOG = LoggerFactory.getLogger(RoutedBlocks.class);
+
+    private final StaticAddresses statics;
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
+
+    RoutedBlocks(StaticAddresses statics) {
+        this.statics = statics;
+    }
+
     /** Returns the login's sources followed by those that its routes need. */
-    List<LeaseSource> addTo(List<LeaseSource> sources, RadiusPacket packet, String space, CallContext context) {
-        List<Prefix> blocks = new ArrayList<>(ReplyRoutes.destinations(packet));
-        ReplyRoutes.netmaskLength(packet).ifPresent(length -> {
-            netmaskBlock(packet, length, space, context).ifPresent(blocks::add);
-            sources.forEach(source -> requireNoBlockAroundDynamicAddress(source, length, context));
+    List<LeaseSource> addTo(
+            List<LeaseSource> sources, RadiusPacket packet, NetmaskMeaning netmask, String space, CallContext context) {
+        List<Prefix> blocks = new ArrayList<>(RouteAttributes.destinations(packet, "reply:"));
+        RouteAttributes.netmaskLength(packet).ifPresent(length -> {
+            if (netmask.routes(length)) {
+                netmaskBlock(packet, length, space, context).ifPresent(blocks::add);
+                sources.forEach(source -> requireNoBlockAroundDynamicAddress(source, length, context));
+            } else if (netmask == NetmaskMeaning.AUTO && !sources.isEmpty() && !hasWarned.getAndSet(true)) {
+                LOG.atWarn()
+                        .addKeyValue("prefix_length", length)
+                        .log(
+                                "An Access-Accept has a Framed-IP-Netmask of /24 or shorter, and Nexus leases only the address."
+                                        + " Set netmask to route if the BNG routes the whole block, or else to subnet.");
+            }
         });
         List<LeaseSource> all = new ArrayList<>(sources);
         for (Prefix block : blocks) {
@@ -62,7 +85,7 @@ record RoutedBlocks(StaticAddresses statics) {
         if (!address.isOk()) {
             return Optional.empty();
         }
-        Prefix block = ReplyRoutes.block(address.get(), length);
+        Prefix block = RouteAttributes.block(address.get(), length);
         String spaceName = space.isEmpty() ? PoolSpec.DEFAULT_SPACE : space;
         boolean isPartOfPool = context.directory().all().stream()
                 .map(PoolEntry::spec)

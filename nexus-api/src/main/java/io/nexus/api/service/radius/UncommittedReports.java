@@ -74,9 +74,9 @@ public final class UncommittedReports {
     private CompletableFuture<Boolean> check(RadiusPacket packet, String space, CallContext context) {
         PacketIdentity identity = PacketIdentity.of(packet, leases.featureLevel());
         ClassAttribute tags = ClassAttribute.in(packet);
-        List<ReportedAddresses.Entry> addresses =
-                filter(ReportedAddresses.of(packet).entries(), entry -> !entry.isLinkLocal());
-        List<Unit> named = addresses.stream()
+        ReportedAddresses reported = ReportedAddresses.of(packet);
+        List<ReportedAddresses.Entry> addresses = filter(reported.entries(), entry -> !entry.isLinkLocal());
+        List<Unit> named = Stream.concat(addresses.stream(), reported.routes().stream())
                 .flatMap(entry -> unitsOf(entry, space, context))
                 .toList();
         String parentId = PacketIdentity.sessionId(packet.parentSessionId());
@@ -87,7 +87,7 @@ public final class UncommittedReports {
                 return hasNoLease && named.isEmpty() && !addresses.isEmpty();
             }
             List<StoredUnit> own = filter(found, lease -> showsSession(lease, identity, parentId));
-            return addresses.isEmpty()
+            return (addresses.isEmpty() && named.isEmpty())
                     ? hasNoLease || !own.isEmpty()
                     : all(named, unit -> any(own, lease -> lease.prefix().overlaps(unit.prefix())));
         });

@@ -5,6 +5,7 @@ import io.nexus.api.access.AccessControl;
 import io.nexus.api.access.AccessControl.Admission;
 import io.nexus.api.access.AuditEvent;
 import io.nexus.api.common.concurrent.Futures;
+import io.nexus.api.config.LoginExemption;
 import io.nexus.api.config.RadiusClient;
 import io.nexus.api.config.RadiusClients;
 import io.nexus.api.error.Problem;
@@ -13,6 +14,7 @@ import io.nexus.api.error.StatusTable;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.RadiusMeters;
 import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.radius.LogLimiter;
 import io.nexus.api.service.radius.LoginOptions;
 import io.nexus.api.service.radius.RadiusAccess;
 import io.nexus.api.service.radius.RadiusAccounting;
@@ -37,8 +39,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -51,7 +51,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClusterDecisions implements RadiusDecisions {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterDecisions.class);
-    private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
     /** Both transports have the same access rules. */
     private static final String LOGIN_OPERATION = "POST /api/v1/radius/access";
@@ -59,8 +59,6 @@ public final class ClusterDecisions implements RadiusDecisions {
     private static final String REPORT_OPERATION = "POST /api/v1/radius/accounting";
 
     private static final String USER_NAME = "User-Name";
-    private static final Set<String> SERVICES_WITHOUT_ADDRESS =
-            Set.of("Login-User", "Administrative-User", "NAS-Prompt-User");
     /** These refusals concern the entry's credential. If Nexus acknowledged the report, a live session's lease would expire. */
     private static final Set<Reason> REPORT_DENIALS = Set.of(Reason.PERMISSION_DENIED, Reason.UPGRADE_REQUIRED);
 
@@ -77,8 +75,8 @@ public final class ClusterDecisions implements RadiusDecisions {
     private final Meters meters;
     private final RadiusMeters loginMeters;
     private final RadiusMeters reportMeters;
-    private final AtomicLong nextRefusalLogNanos = new AtomicLong(System.nanoTime());
-    private final AtomicLong nextSkipLogNanos = new AtomicLong(System.nanoTime());
+    private final LogLimiter refusalLog = new LogLimiter(LOG_INTERVAL);
+    private final LogLimiter skipLog = new LogLimiter(LOG_INTERVAL);
 
     /** Creates decisions that know only the entry of each packet. */
     public ClusterDecisions(
@@ -113,11 +111,16 @@ public final class ClusterDecisions implements RadiusDecisions {
         Map<String, List<String>> attributes = attributesOf(request);
         String user = authenticatedName(first(attributes, USER_NAME), upstream.all(USER_NAME));
         attributes.put(USER_NAME, List.of(user));
-        List<String> services = upstream.all("Service-Type");
-        boolean isStaticOnly = SERVICES_WITHOUT_ADDRESS.contains(
-                services.isEmpty() ? first(attributes, "Service-Type") : services.get(0));
-        boolean mayGetAddresses = !isStaticOnly && (!client.pools().isEmpty() || user.contains("@"));
-        if (upstream.isTunnelled()) {
+        // The reply overrides what the request asks for. The user name is the authenticated one already.
+        Function<String, List<String>> values =
+                name -> name.equals(USER_NAME) || upstream.all(name).isEmpty()
+                        ? attributes.getOrDefault(name, List.of())
+                        : upstream.all(name);
+        boolean isStaticOnly = upstream.startsNoSession(attributes)
+                || isExempt(client.replyRules().noAddress(), values);
+        boolean mayGetAddresses =
+                !isStaticOnly && (!client.pools().isEmpty() || user.contains("@") || upstream.namesPool());
+        if (upstream.isTunnelled() || isExempt(client.replyRules().ignored(), values)) {
             return CompletableFuture.completedFuture(accept);
         }
         if (!mayGetAddresses && !upstream.claimsAddresses()) {
@@ -137,7 +140,8 @@ public final class ClusterDecisions implements RadiusDecisions {
                         admission,
                         loginMeters,
                         client,
-                        context -> allocate(request, attributes, upstream, !accept.has(Attribute.CLASS), context)),
+                        context -> allocate(
+                                request, attributes, upstream, !accept.has(Attribute.CLASS), isStaticOnly, context)),
                 CompletableFuture::completedFuture,
                 problem -> denial == null && isFinal(problem)
                         ? CompletableFuture.completedFuture(reject(request, problem))
@@ -159,6 +163,7 @@ public final class ClusterDecisions implements RadiusDecisions {
             Map<String, List<String>> attributes,
             UpstreamAccept upstream,
             boolean sendsClass,
+            boolean isStaticOnly,
             CallContext context) {
         RadiusClient client = request.client();
         List<String> pools = client.pools().stream()
@@ -168,7 +173,16 @@ public final class ClusterDecisions implements RadiusDecisions {
         attributes.putAll(upstream.replyAttributes());
         return logins.accept(
                         new RadiusPacket(attributes, subscriber, "", 0),
-                        new LoginOptions(pools, client.space(), true, sendsClass, null, null, client.interimInterval()),
+                        new LoginOptions(
+                                pools,
+                                client.space(),
+                                true,
+                                sendsClass,
+                                null,
+                                null,
+                                client.interimInterval(),
+                                client.replyRules().netmask(),
+                                isStaticOnly),
                         additions -> fits(upstream.mergedWith(withoutClass(additions), this::logSkipped)),
                         context)
                 .thenApply(additions -> {
@@ -235,6 +249,9 @@ public final class ClusterDecisions implements RadiusDecisions {
     public CompletableFuture<Optional<Problem>> account(ClientPacket request) {
         RadiusClient client = request.client();
         RadiusPacket packet = reportOf(request);
+        if (client.replyRules().ignored().stream().anyMatch(rule -> rule.matches(packet::values))) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
         Admission admission = admit(REPORT_OPERATION, request);
         return Futures.either(
                 call(admission, reportMeters, client, context -> {
@@ -354,7 +371,7 @@ public final class ClusterDecisions implements RadiusDecisions {
     }
 
     private void logRefusal(String kind, ClientPacket request, Problem problem) {
-        if (isDue(nextRefusalLogNanos)) {
+        if (refusalLog.tryAcquire()) {
             LOG.atWarn()
                     .addKeyValue("client", request.client().name())
                     .addKeyValue("source", request.source().getAddress().getHostAddress())
@@ -365,7 +382,7 @@ public final class ClusterDecisions implements RadiusDecisions {
     }
 
     private void logSkipped(String attribute, String cause) {
-        if (isDue(nextSkipLogNanos)) {
+        if (skipLog.tryAcquire()) {
             LOG.atWarn()
                     .addKeyValue("attribute", attribute)
                     .addKeyValue("cause", cause)
@@ -373,9 +390,10 @@ public final class ClusterDecisions implements RadiusDecisions {
         }
     }
 
-    private static boolean isDue(AtomicLong nextNanos) {
-        long now = System.nanoTime();
-        long next = nextNanos.get();
-        return now - next >= 0 && nextNanos.compareAndSet(next, now + LOG_INTERVAL_NANOS);
+    private static boolean isExempt(List<LoginExemption> rules, Function<String, List<String>> undecoded) {
+        return rules.stream()
+                .anyMatch(rule -> rule.matches(name -> undecoded.apply(name).stream()
+                        .map(AttributeText::decode)
+                        .toList()));
     }
 }

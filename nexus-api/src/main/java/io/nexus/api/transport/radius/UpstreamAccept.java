@@ -1,11 +1,15 @@
 package io.nexus.api.transport.radius;
 
+import static io.nexus.api.service.radius.packet.AttributeForms.CISCO_IPV4_ADDRESS;
+import static io.nexus.api.service.radius.packet.AttributeForms.FURTHER_COMMANDS;
+import static io.nexus.api.service.radius.packet.AttributeForms.PEER_DEFAULT;
 import static io.nexus.statemachine.model.RadiusAttribute.DELEGATED_IPV6_PREFIX;
 import static io.nexus.statemachine.model.RadiusAttribute.FRAMED_IPV6_ADDRESS;
 import static io.nexus.statemachine.model.RadiusAttribute.FRAMED_IPV6_PREFIX;
 import static io.nexus.statemachine.model.RadiusAttribute.FRAMED_IP_ADDRESS;
 
 import io.nexus.api.service.radius.MergeRule;
+import io.nexus.api.service.radius.packet.AttributeForms;
 import io.nexus.api.service.radius.packet.AttributeText;
 import io.nexus.api.transport.radius.codec.Attribute;
 import io.nexus.api.transport.radius.codec.AttributeDictionary;
@@ -21,31 +25,40 @@ import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the AAA server's Access-Accept in each vendor's form, and merges Nexus' attributes into it. FreeRADIUS applies the
  * same rules in conf/freeradius/mods-config/nexus/vendors. Immutable.
  */
 final class UpstreamAccept {
-    private static final String CISCO_PAIR = "Cisco-AVPair";
-    private static final String ANY_ADDRESS = "255.255.255.254";
 
     /** For each kind of address, the attributes that name its pool. The standard one is first. */
-    private static final Map<RadiusAttribute, Forms> POOLS = Map.of(
+    private static final Map<RadiusAttribute, AttributeForms> POOLS = Map.of(
             FRAMED_IP_ADDRESS,
-            new Forms(
-                    "(?:ip:|ipv4:)?addr-pool=(.+)",
+            AttributeForms.of(
+                    "(?:(?:ip:|ipv4:)?addr-pool[=*]|" + PEER_DEFAULT + "ip address (?:pool |dhcp-pool |(?=dhcp)))(.+?)"
+                            + FURTHER_COMMANDS,
                     "Framed-Pool",
                     "ERX-Address-Pool-Name",
                     "Huawei-Framed-Pool",
-                    "Ip-Address-Pool-Name"),
+                    "Ip-Address-Pool-Name",
+                    "Huawei-Framed-Pool-Group",
+                    "Juniper-Ip-Pool-Name",
+                    "ASA-Address-Pools",
+                    "Ascend-Assign-IP-Global-Pool"),
             FRAMED_IPV6_ADDRESS,
-            new Forms(null, "Stateful-IPv6-Address-Pool"),
+            AttributeForms.of(
+                    "(?:ipv6:)?stateful-ipv6-address-pool[=*](.+)",
+                    "Stateful-IPv6-Address-Pool",
+                    "ASA-IPv6-Address-Pools"),
             FRAMED_IPV6_PREFIX,
-            new Forms(null, "Framed-IPv6-Pool", "ERX-IPv6-NdRa-Pool-Name", "Alc-SLAAC-IPv6-Pool"),
+            AttributeForms.of(
+                    PEER_DEFAULT + "ipv6 pool (.+?)" + FURTHER_COMMANDS,
+                    "Framed-IPv6-Pool",
+                    "ERX-IPv6-NdRa-Pool-Name",
+                    "Alc-SLAAC-IPv6-Pool"),
             DELEGATED_IPV6_PREFIX,
-            new Forms(
+            AttributeForms.of(
                     "(?:ipv6:)?delegated-ipv6-pool=(.+)",
                     "Delegated-IPv6-Prefix-Pool",
                     "ERX-IPv6-Delegated-Pool-Name",
@@ -53,8 +66,8 @@ final class UpstreamAccept {
                     "Huawei-Delegated-IPv6-Prefix-Pool",
                     "Mikrotik-Delegated-IPv6-Pool"));
 
-    private static final List<Forms> DNS_SERVERS = List.of(
-            new Forms(
+    private static final List<AttributeForms> DNS_SERVERS = List.of(
+            AttributeForms.of(
                     "(?:ip:|ipv4:)?(dns-servers|primary-dns)[=*].*",
                     "MS-Primary-DNS-Server",
                     "MS-Secondary-DNS-Server",
@@ -66,7 +79,7 @@ final class UpstreamAccept {
                     "Ascend-Client-Primary-DNS",
                     "H3C-Client-Primary-DNS",
                     "ZTE-Client-DNS-Pri"),
-            new Forms(
+            AttributeForms.of(
                     "(?:ipv6:)?(ipv6-dns-servers-addr)[=*].*",
                     "DNS-Server-IPv6-Address",
                     "ERX-Ipv6-Primary-Dns",
@@ -75,8 +88,7 @@ final class UpstreamAccept {
                     "RB-IPV6-DNS",
                     "3GPP-IPv6-DNS-Servers"));
 
-    private static final Forms CISCO_ADDRESSES = new Forms("(?:ip:|ipv4:)?addr[=*]([0-9]+(?:\\.[0-9]+){3})");
-    private static final Forms ROUTES = new Forms(
+    private static final AttributeForms ROUTES = AttributeForms.of(
             "(?i)(?:ip:|ipv4:|ipv6:)?route(?:#[0-9]+)?[=*] *(?:vrf +[^ ]+ +)?([0-9a-f:].*)",
             "Framed-Route",
             "Framed-IPv6-Route");
@@ -84,7 +96,7 @@ final class UpstreamAccept {
     private static final Pattern ROUTE_START = Pattern.compile("[0-9a-fA-F:./ ]+");
 
     private static final Set<String> PPP_TUNNEL_TYPES = Set.of("L2TP", "PPTP", "L2F");
-    private static final Forms TUNNELS = new Forms(
+    private static final AttributeForms TUNNELS = AttributeForms.of(
             "vpdn:(tunnel-type|ip-addresses|vpdn-group)[=*].*",
             "Tunnel-Server-Endpoint",
             "ERX-Tunnel-Group",
@@ -93,29 +105,40 @@ final class UpstreamAccept {
             "Huawei-Tunnel-Group-Name",
             "Tunnel-Profile");
 
+    /** The console logins of RFC 2865, section 5.6, Authenticate-Only (8), and Framed-Management (18) of RFC 5607. */
+    private static final Set<String> SERVICES_WITHOUT_ADDRESS =
+            Set.of("Login-User", "3", "Administrative-User", "NAS-Prompt-User", "8", "9", "11", "18");
+
+    private static final String SERVICE_TYPE = "Service-Type";
+    private static final String OUTBOUND = "5";
+    private static final String AUTHENTICATE_ONLY = "8";
+    private static final AttributeForms SERVICE_PROFILES =
+            AttributeForms.of("(?:ip:)?(traffic-class|pool-def)[#=*].*", "Cisco-Service-Info");
+    private static final AttributeForms ADMINISTRATOR_RIGHTS = AttributeForms.of(
+            "shell:(.*)",
+            "Management-Privilege-Level",
+            "HP-Privilege-Level",
+            "Dlink-User-Level",
+            "Brocade-Auth-Role",
+            "Extreme-CLI-Authorization",
+            "Foundry-Privilege-Level",
+            "Huawei-Exec-Privilege",
+            "TTY-Level-Max",
+            "TTY-Level-Start",
+            "Juniper-Local-User-Name",
+            "F5-LTM-User-Role",
+            "ZTE-SW-Privilege",
+            "ERX-Cli-Initial-Access-Level",
+            "Timetra-Access",
+            "Timetra-Profile",
+            "Fortinet-Access-Profile",
+            "Aruba-Admin-Role",
+            "PaloAlto-Admin-Role",
+            "H3C-Exec-Privilege",
+            "Arista-User-Priv-Level");
+
     private final RadiusMessage message;
     private final Map<String, List<String>> values;
-
-    /**
-     * The ways in which vendors say one thing.
-     *
-     * @param ciscoPair matches a Cisco-AVPair, and captures the value
-     */
-    private record Forms(@Nullable Pattern ciscoPair, List<String> names) {
-        Forms(@Nullable String ciscoPair, String... names) {
-            this(ciscoPair == null ? null : Pattern.compile(ciscoPair, Pattern.DOTALL), List.of(names));
-        }
-
-        @Nullable
-        String ciscoValue(String pair) {
-            Matcher matcher = ciscoPair == null ? null : ciscoPair.matcher(pair.replaceFirst("\0+$", ""));
-            return matcher != null && matcher.matches() ? matcher.group(1) : null;
-        }
-
-        boolean matches(String name, String value) {
-            return names.contains(name) || (name.equals(CISCO_PAIR) && ciscoValue(value) != null);
-        }
-    }
 
     UpstreamAccept(RadiusMessage message) {
         this.message = message;
@@ -126,21 +149,8 @@ final class UpstreamAccept {
         return values.getOrDefault(name, List.of());
     }
 
-    private List<String> all(Forms forms) {
-        List<String> found = new ArrayList<>();
-        for (String name : forms.names) {
-            List<String> ofName = values.get(name);
-            if (ofName != null) {
-                found.addAll(ofName);
-            }
-        }
-        for (String pair : all(CISCO_PAIR)) {
-            String value = forms.ciscoValue(pair);
-            if (value != null) {
-                found.add(value);
-            }
-        }
-        return found;
+    private List<String> all(AttributeForms forms) {
+        return forms.valuesIn(this::all);
     }
 
     /** Returns whether the BNG must forward the PPP session to a tunnel server, which asks for the address itself. */
@@ -149,17 +159,42 @@ final class UpstreamAccept {
         return types.isEmpty() ? !all(TUNNELS).isEmpty() : types.stream().anyMatch(PPP_TUNNEL_TYPES::contains);
     }
 
+    /**
+     * Returns whether the login is an administrator's, only checks a password, or downloads a service profile. One account may
+     * serve for the console and for PPPoE, so an administrator's rights count only if neither packet names a service.
+     */
+    boolean startsNoSession(Map<String, List<String>> request) {
+        List<String> requested = request.getOrDefault(SERVICE_TYPE, List.of());
+        List<String> services = values.getOrDefault(SERVICE_TYPE, requested);
+        if (services.isEmpty()) {
+            return !request.containsKey("Framed-Protocol")
+                    && !all(ADMINISTRATOR_RIGHTS).isEmpty();
+        }
+        if (services.contains(AUTHENTICATE_ONLY)
+                && request.getOrDefault("NAS-Port-Type", List.of()).contains("Async")) {
+            return false; // ocserv starts its VPN sessions this way
+        }
+        return SERVICES_WITHOUT_ADDRESS.contains(services.get(0))
+                || (requested.contains(OUTBOUND)
+                        && services.contains(OUTBOUND)
+                        && !all(SERVICE_PROFILES).isEmpty());
+    }
+
+    boolean namesPool() {
+        return POOLS.values().stream().anyMatch(forms -> !all(forms).isEmpty());
+    }
+
     /** Returns whether the reply has a static address or a route, which may lie in a pool. */
     boolean claimsAddresses() {
         return !all(ROUTES).isEmpty()
                 || Stream.of(RadiusAttribute.values())
                         .flatMap(kind -> addresses(kind).stream())
-                        .anyMatch(address -> !address.equals(ANY_ADDRESS));
+                        .anyMatch(address -> !AttributeForms.asksForAddress(address));
     }
 
     private List<String> addresses(RadiusAttribute kind) {
-        List<String> cisco = kind == FRAMED_IP_ADDRESS ? all(CISCO_ADDRESSES) : List.of();
-        return cisco.isEmpty() ? all(kind.text()) : cisco;
+        List<String> cisco = kind == FRAMED_IP_ADDRESS ? all(CISCO_IPV4_ADDRESS) : List.of();
+        return cisco.isEmpty() ? all(AttributeForms.ofAddress(kind)) : cisco;
     }
 
     /** Returns what a login needs to know of the reply, under the standard names with the prefix {@code reply:}. */
@@ -167,9 +202,9 @@ final class UpstreamAccept {
         Map<String, List<String>> reply = new HashMap<>();
         POOLS.forEach((kind, pools) -> {
             reply.put("reply:" + kind.text(), addresses(kind));
-            reply.put("reply:" + pools.names.get(0), all(pools));
+            reply.put("reply:" + pools.names().get(0), all(pools));
         });
-        DNS_SERVERS.forEach(family -> reply.put("reply:" + family.names.get(0), all(family)));
+        DNS_SERVERS.forEach(family -> reply.put("reply:" + family.names().get(0), all(family)));
         reply.put("reply:Framed-IP-Netmask", all("Framed-IP-Netmask"));
         reply.put(
                 "reply:Framed-Route",
@@ -188,14 +223,14 @@ final class UpstreamAccept {
      */
     RadiusMessage mergedWith(Map<String, List<String>> additions, BiConsumer<String, String> onSkipped) {
         List<Attribute> merged = new ArrayList<>(message.attributes());
-        List<String> ciscoAddresses = all(CISCO_ADDRESSES);
+        List<String> ciscoAddresses = all(CISCO_IPV4_ADDRESS);
         if (!ciscoAddresses.isEmpty()) { // another Framed-IP-Address has not been checked
             merged = merge(merged, FRAMED_IP_ADDRESS.text(), ciscoAddresses.subList(0, 1));
         }
         for (RadiusAttribute kind : RadiusAttribute.values()) {
             List<String> served = additions.getOrDefault(kind.text(), List.of());
             if (!served.isEmpty() && !served.get(0).startsWith("255.255.255.")) {
-                merged = AttributeDictionary.without(merged, Objects.requireNonNull(POOLS.get(kind))::matches);
+                merged = AttributeDictionary.without(merged, Objects.requireNonNull(POOLS.get(kind))::matchesWhole);
             }
         }
         for (Map.Entry<String, List<String>> addition : additions.entrySet()) {

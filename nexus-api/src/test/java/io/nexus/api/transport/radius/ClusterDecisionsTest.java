@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexus.api.access.AccessControl;
 import io.nexus.api.config.InterimInterval;
+import io.nexus.api.config.LoginExemption;
+import io.nexus.api.config.NetmaskMeaning;
 import io.nexus.api.config.RadiusClient;
+import io.nexus.api.config.ReplyRules;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
 import io.nexus.api.local.LocalCluster;
@@ -29,6 +32,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -80,6 +84,13 @@ class ClusterDecisionsTest {
                 "Service-Type=Administrative-User",
                 "reply:Service-Type=NAS-Prompt-User",
                 "reply:Service-Type=Login-User",
+                "Service-Type=3",
+                "Service-Type=8",
+                "reply:Service-Type=9",
+                "reply:Service-Type=11",
+                "reply:Juniper-Local-User-Name=ops",
+                "reply:Timetra-Access=3",
+                "reply:Cisco-AVPair=shell:priv-lvl=15",
                 "reply:Tunnel-Type:1=L2TP",
                 "reply:Tunnel-Server-Endpoint:2=192.0.2.7",
                 "reply:Alc-Tunnel-Group=g",
@@ -113,6 +124,7 @@ class ClusterDecisionsTest {
         for (String claim : List.of(
                 "Framed-IP-Address=%s",
                 "Cisco-AVPair=ip:addr=%s",
+                "Cisco-AVPair=lcp:interface-config=peer default ip address %s",
                 "Framed-Route= %s/32 0.0.0.0 1",
                 "Cisco-AVPair=ip:route#1=vrf red %s 255.255.255.255")) {
             assertThat(reply("User-Name=joe", "reply:" + claim.formatted(taken)))
@@ -122,6 +134,185 @@ class ClusterDecisionsTest {
         assertThat(address("User-Name=joe", "reply:Framed-IP-Address=" + taken, "reply:Cisco-AVPair=addr=10.0.0.9"))
                 .isEqualTo("10.0.0.9");
         assertThat(leases("joe")).isOne();
+    }
+
+    @Test
+    void serviceDownload_getsNoAddress_butSessionsThatResembleItOrAnAdministratorDo() {
+        assertThat(reply("User-Name=gold", "Service-Type=5", "reply:Service-Type=5", "reply:Cisco-Service-Info=QU;1"))
+                .containsOnlyKeys("Service-Type", "Cisco-Service-Info");
+
+        address("User-Name=openvpn", "Service-Type=5", "reply:Juniper-Local-User-Name=ops");
+        address("User-Name=pppoe", "Framed-Protocol=PPP", "reply:Juniper-Local-User-Name=ops");
+        address("User-Name=isg", "Service-Type=Framed-User", "reply:Cisco-Service-Info=QU;1");
+        address("User-Name=ocserv", "Service-Type=8", "NAS-Port-Type=Async");
+        address("User-Name=vpn", "Service-Type=8", "reply:Service-Type=Framed-User");
+    }
+
+    @Test
+    void reportedRoute_keepsItsAddressesUntilTheStop() {
+        String route = "Framed-Route=10.0.0.4/30 0.0.0.0 1";
+        report("Acct-Status-Type=Start", "User-Name=jane", "Acct-Session-Id=J", ADDRESS + "=10.0.0.9", route)
+                .join();
+
+        assertThat(leases("jane")).isEqualTo(5);
+        for (int i = 0; i < 8; i++) {
+            assertThat(address("User-Name=new" + i)).doesNotMatch("10\\.0\\.0\\.[45679]");
+        }
+        report("Acct-Status-Type=Stop", "User-Name=jane", "Acct-Session-Id=J", ADDRESS + "=10.0.0.9")
+                .join();
+        assertThat(leases("jane")).isZero();
+    }
+
+    @Test
+    void vendorsIpv6Address_isLeasedFromAReportAndFromAReply() {
+        cluster.pools
+                .create(
+                        new Requests.NewPool("v6", "2001:db8::/56", 64, "", List.of(), List.of(), "", 3_600, Map.of()),
+                        "",
+                        Idempotency.NONE,
+                        LocalCluster.deadline())
+                .join();
+        int subnet = 1;
+        for (String form : List.of(
+                "Alc-Ipv6-Address=%s1",
+                "Huawei-Framed-IPv6-Address=%s1",
+                "NetElastic-Framed-IPv6-Address=%s1",
+                "Cisco-AVPair=addrv6=%s1",
+                "ERX-IPv6-NdRa-Prefix=%s/64",
+                "Cisco-AVPair=ipv6:delegated-prefix=%s/64")) {
+            String reported = "2001:db8:0:" + ++subnet + "::";
+            String assigned = "2001:db8:0:" + ++subnet + "::";
+            report("Acct-Status-Type=Start", "User-Name=a" + subnet, form.formatted(reported))
+                    .join();
+            address("User-Name=b" + subnet, "reply:" + form.formatted(assigned));
+
+            for (String taken : List.of(reported, assigned)) {
+                assertThat(reply("User-Name=joe", "reply:Framed-IPv6-Address=" + taken + "1"))
+                        .as(form)
+                        .containsEntry("Reply-Message", List.of("No address was assigned: ADDRESS_TAKEN"));
+            }
+        }
+    }
+
+    @Test
+    void netmask_routesABlockIfItIsLongerThan24_orAsTheEntrySays() {
+        pool("wide", "10.8.0.0/22", "");
+        client = UdpCaller.client(List.of("wide"), "", "", "");
+        String habit = "reply:Framed-IP-Netmask=255.255.255.0";
+        String block = "reply:Framed-IP-Netmask=255.255.255.248";
+
+        assertThat(reply("User-Name=a", "reply:" + ADDRESS + "=10.8.1.9", habit))
+                .containsKey("Framed-IP-Netmask");
+        assertThat(leases("a")).isOne();
+        address("User-Name=b", habit);
+        assertThat(reply("User-Name=c", "reply:" + ADDRESS + "=10.8.2.9", block))
+                .containsOnlyKeys("Reply-Message");
+
+        useRules(new ReplyRules(NetmaskMeaning.SUBNET, List.of(), List.of()));
+        address("User-Name=c", "reply:" + ADDRESS + "=10.8.2.9", block);
+        useRules(new ReplyRules(NetmaskMeaning.ROUTE, List.of(), List.of()));
+        assertThat(reply("User-Name=d", habit)).containsOnlyKeys("Reply-Message");
+    }
+
+    @Test
+    void namedPool_servesAZeroAddress_andAUserWithoutOtherPools() {
+        assertThat(address("User-Name=a", "reply:Framed-Pool=homes-north", "reply:" + ADDRESS + "=0.0.0.0"))
+                .matches("10\\.2\\.0\\.\\d+");
+
+        client = UdpCaller.client(List.of(), "", "", "");
+        assertThat(reply("User-Name=b", "reply:Framed-Pool=homes"))
+                .containsKey(ADDRESS)
+                .doesNotContainKey("Framed-Pool");
+        assertThat(reply("User-Name=c", "reply:Framed-Pool=local")).containsOnlyKeys("Framed-Pool");
+
+        cluster.access.key("tenant", Role.PROVISIONER, new Credential.Limits(List.of(), List.of("red"), List.of()));
+        pool("local", "10.9.0.0/28", "red");
+        assertThat(reply("User-Name=c", "reply:Framed-Pool=local"))
+                .as("a tenant's pool")
+                .containsOnlyKeys("Framed-Pool");
+    }
+
+    @Test
+    void poolInCiscoInterfaceCommands_countsAsNamed_andTheOtherCommandsStay() {
+        String pair = "reply:Cisco-AVPair=lcp:interface-config=";
+
+        assertThat(reply("User-Name=a", pair + "peer default ip address pool unpaid"))
+                .containsOnlyKeys("Cisco-AVPair");
+        assertThat(reply("User-Name=a", pair + "peer default ip address dhcp")).containsOnlyKeys("Cisco-AVPair");
+        assertThat(reply("User-Name=b", pair + "peer default ip address pool homes"))
+                .containsKey(ADDRESS)
+                .doesNotContainKey("Cisco-AVPair");
+        Map<String, List<String>> several =
+                reply("User-Name=c", pair + "mtu 1492\npeer default ip address pool homes-north\\nkeepalive 5");
+        assertThat(several).containsKey("Cisco-AVPair");
+        assertThat(several.get(ADDRESS)).singleElement().asString().startsWith("10.2.0.");
+    }
+
+    @Test
+    void exemptLogins_needNoQuorum_andOnlyIgnoredOnesMayRepeatAnAddress() {
+        String taken = ADDRESS + "=" + address("User-Name=jane");
+        String vrf = "Cisco-AVPair=ip:vrf-id=red";
+        useRules(new ReplyRules(
+                NetmaskMeaning.AUTO,
+                List.of(new LoginExemption("User-Name", "nagios"), new LoginExemption("Mikrotik-Group", "vpn")),
+                List.of(new LoginExemption("Cisco-AVPair", "ip:vrf-id=*"))));
+
+        address("User-Name=nagios2", "reply:Mikrotik-Group=gold");
+        assertThat(reply("User-Name=joe", "reply:Mikrotik-Group=vpn", "reply:" + taken))
+                .containsOnlyKeys("Reply-Message");
+        assertThat(reply("User-Name=nagios", "reply:Framed-Route=192.0.2.0/29")).containsOnlyKeys("Framed-Route");
+
+        LocalCluster.segments().forEach(segment -> cluster.router.leaderless(segment, true));
+        assertThat(reply("User-Name=nagios")).isEmpty();
+        assertThat(reply("User-Name=joe", "reply:Mikrotik-Group=vpn")).containsOnlyKeys("Mikrotik-Group");
+        assertThat(reply("User-Name=joe", "reply:" + vrf, "reply:" + taken)).containsOnlyKeys("Cisco-AVPair", ADDRESS);
+        assertThat(report("Acct-Status-Type=Start", "User-Name=joe", vrf, taken))
+                .isCompleted();
+    }
+
+    @Test
+    void equalLoginsWithoutAStart_holdFewAddresses_andNoneIsGivenTwice() {
+        List<String> given = repeatLogin(30, "User-Name=nagios", "NAS-Port=0");
+
+        assertThat(given).hasSize(5).doesNotHaveDuplicates();
+        assertThat(leases("nagios")).isEqualTo(5);
+        LocalCluster.segments().forEach(segment -> cluster.router.leaderless(segment, true));
+        assertThat(repeatLogin(1, "User-Name=nagios", "NAS-Port=0")).isEmpty();
+    }
+
+    @Test
+    void equalLoginsWhoseAccountingIsLost_allGetAddresses() {
+        assertThat(repeatLogin(8, "User-Name=ppp", "Framed-Protocol=PPP"))
+                .hasSize(8)
+                .doesNotHaveDuplicates();
+
+        client = UdpCaller.client(List.of("homes-north"), "", "", "");
+        report("Acct-Status-Type=Start", "User-Name=jane", "NAS-Identifier=vpn", ADDRESS + "=10.1.0.9")
+                .join();
+        assertThat(repeatLogin(8, "User-Name=guest", "NAS-Identifier=vpn"))
+                .hasSize(8)
+                .doesNotHaveDuplicates();
+    }
+
+    /** Logs in every 15 seconds without a session id, and returns the addresses of the Access-Accepts. */
+    private List<String> repeatLogin(int times, String... pairs) {
+        List<String> given = new ArrayList<>();
+        for (int i = 0; i < times; i++) {
+            Map<String, List<String>> attributes = attributes(pairs);
+            attributes.remove("Acct-Session-Id");
+            attributes.put(UdpCaller.VECTOR, List.of("0x" + HexFormat.of().toHexDigits(sessions)));
+            RadiusMessage response = decisions
+                    .login(UdpCaller.request(client, attributes, 0), UdpCaller.accept(attributes))
+                    .join();
+            assertThat(response.code()).isEqualTo(RadiusMessage.ACCESS_ACCEPT);
+            given.addAll(AttributeDictionary.decode(response.attributes()).getOrDefault(ADDRESS, List.of()));
+            cluster.passSeconds(15);
+        }
+        return given;
+    }
+
+    private void useRules(ReplyRules rules) {
+        client = entryThatIgnoresAccountingOn(InterimInterval.AUTO, rules);
     }
 
     @Test
@@ -341,9 +532,9 @@ class ClusterDecisionsTest {
 
     @Test
     void entry_fixesOrOmitsTheInterval_andIgnoresAccountingOn() {
-        client = entryThatIgnoresAccountingOn(InterimInterval.NONE);
+        client = entryThatIgnoresAccountingOn(InterimInterval.NONE, ReplyRules.DEFAULT);
         assertThat(reply("User-Name=joe")).containsKey(ADDRESS).doesNotContainKey("Acct-Interim-Interval");
-        client = entryThatIgnoresAccountingOn(new InterimInterval(7_200));
+        client = entryThatIgnoresAccountingOn(new InterimInterval(7_200), ReplyRules.DEFAULT);
         assertThat(reply("User-Name=jane", "NAS-Identifier=a")).containsEntry("Acct-Interim-Interval", List.of("7200"));
 
         cluster.passSeconds(60);
@@ -352,7 +543,7 @@ class ClusterDecisionsTest {
         assertThat(leases("jane")).isOne();
     }
 
-    private RadiusClient entryThatIgnoresAccountingOn(InterimInterval interval) {
+    private RadiusClient entryThatIgnoresAccountingOn(InterimInterval interval, ReplyRules rules) {
         return new RadiusClient(
                 "bngs",
                 List.of(),
@@ -368,6 +559,7 @@ class ClusterDecisionsTest {
                 0,
                 interval,
                 true,
+                rules,
                 client.overrides(),
                 client.forwarding());
     }

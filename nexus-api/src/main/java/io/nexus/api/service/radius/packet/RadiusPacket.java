@@ -224,7 +224,7 @@ public record RadiusPacket(
     public List<Prefix> addresses() {
         List<Prefix> all = new ArrayList<>();
         for (RadiusAttribute attribute : RadiusAttribute.values()) {
-            for (String text : values(attribute.text())) {
+            for (String text : AttributeForms.ofAddress(attribute).valuesIn(this::values)) {
                 Parsed<Prefix> parsed = AddressText.parseAddressOrPrefix(text);
                 if (parsed.isOk()) {
                     all.add(parsed.get());

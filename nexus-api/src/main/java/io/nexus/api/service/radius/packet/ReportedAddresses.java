@@ -9,8 +9,13 @@ import io.nexus.statemachine.model.RadiusAttribute;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The addresses and prefixes that an accounting packet names, without the values that mean "none yet". */
-public record ReportedAddresses(List<Entry> entries) {
+/**
+ * The addresses and prefixes that an accounting packet names, without the values that mean "none yet".
+ *
+ * @param routes the blocks that are routed to the subscriber. They are in use too, but need no pool, and do not replace the
+ *     session's own address.
+ */
+public record ReportedAddresses(List<Entry> entries, List<Entry> routes) {
     /** Further addresses of one packet are ignored. */
     private static final int ENTRIES_MAX = 32;
 
@@ -36,17 +41,28 @@ public record ReportedAddresses(List<Entry> entries) {
     public static ReportedAddresses of(RadiusPacket packet) {
         List<Entry> entries = new ArrayList<>();
         for (RadiusAttribute attribute : RadiusAttribute.values()) {
-            for (String text : packet.values(attribute.text())) {
+            for (String text : AttributeForms.ofAddress(attribute).valuesIn(packet::values)) {
                 Parsed<Prefix> parsed = AddressText.parseAddressOrPrefix(text);
                 if (parsed.isOk() && !UNASSIGNED.contains(text) && entries.size() < ENTRIES_MAX) {
                     Prefix prefix = parsed.get();
-                    if (prefix.hi() != 0 || prefix.lo() != 0) {
-                        entries.add(new Entry(attribute, prefix));
+                    Entry entry = new Entry(attribute, prefix);
+                    if ((prefix.hi() != 0 || prefix.lo() != 0) && !entries.contains(entry)) {
+                        entries.add(entry);
                     }
                 }
             }
         }
-        return new ReportedAddresses(entries);
+        List<Entry> routes = new ArrayList<>();
+        for (Prefix block : RouteAttributes.destinations(packet, "")) {
+            if (routes.size() < ENTRIES_MAX && entries.stream().noneMatch(entry -> entry.prefix.contains(block))) {
+                routes.add(new Entry(
+                        block.family() == Family.IPV4
+                                ? RadiusAttribute.FRAMED_IP_ADDRESS
+                                : RadiusAttribute.DELEGATED_IPV6_PREFIX,
+                        block));
+            }
+        }
+        return new ReportedAddresses(entries, routes);
     }
 
     public boolean isOnlyIpv6() {

@@ -26,6 +26,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -78,7 +79,7 @@ public final class NamedLeases {
 
     /** Looks for new pools of the addresses that had none, and returns those that still have none. */
     public List<ReportedAddresses.Entry> locateAgain() {
-        return filter(uncovered, entry -> !addToPools(entry, null));
+        return filter(uncovered, entry -> !addToPools(entry, null, space));
     }
 
     /** Counts the lease as tagged, unless another of its kind is. */
@@ -122,20 +123,28 @@ public final class NamedLeases {
         units.forEach(
                 unit -> known.putIfAbsent(unit.prefix(), unit.pool().spec().id()));
         for (ReportedAddresses.Entry entry : packet.addresses().entries()) {
-            if (!addToPools(entry, known.get(entry.prefix())) && !entry.isLinkLocal()) {
+            if (!addToPools(entry, known.get(entry.prefix()), space) && !entry.isLinkLocal()) {
                 uncovered.add(entry);
             }
         }
+        // A route lies in the address space of the session's own address.
+        String routedSpace = namedByPool.keySet().stream()
+                .map(context.directory()::byId)
+                .filter(Objects::nonNull)
+                .map(pool -> pool.spec().space())
+                .findFirst()
+                .orElse(space);
+        packet.addresses().routes().forEach(route -> addToPools(route, known.get(route.prefix()), routedSpace));
         return classPoolIds;
     }
 
     /** Names the address in its pools, and returns false if it has none. */
-    private boolean addToPools(ReportedAddresses.Entry entry, @Nullable String knownPoolId) {
+    private boolean addToPools(ReportedAddresses.Entry entry, @Nullable String knownPoolId, String inSpace) {
         List<PoolEntry> overlapped = Optional.ofNullable(knownPoolId)
                 .map(id -> context.directory().byId(id))
-                .or(() -> pools.containing(space, entry.prefix(), context))
+                .or(() -> pools.containing(inSpace, entry.prefix(), context))
                 .map(List::of)
-                .orElseGet(() -> pools.overlapping(space, entry.prefix(), context));
+                .orElseGet(() -> pools.overlapping(inSpace, entry.prefix(), context));
         for (PoolEntry pool : overlapped) {
             if (!entry.isSubnetOf(pool.spec())) {
                 name(pool.spec(), entry.prefix());

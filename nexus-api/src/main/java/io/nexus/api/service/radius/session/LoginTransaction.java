@@ -26,4 +26,14 @@ public interface LoginTransaction {
     default CompletableFuture<?> abort(CallContext context) {
         return CompletableFuture.completedFuture(null);
     }
+
+    /** True if the user name has several leases whose logins no Start has followed. */
+    default boolean hasUnstartedLogins() {
+        return false;
+    }
+
+    /** True if the login only repeats those, so that it needs no address. */
+    default boolean isHealthCheck() {
+        return false;
+    }
 }

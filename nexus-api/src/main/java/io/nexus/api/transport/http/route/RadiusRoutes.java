@@ -3,6 +3,7 @@ package io.nexus.api.transport.http.route;
 import com.google.common.net.InetAddresses;
 import io.nexus.api.common.concurrent.Scheduler;
 import io.nexus.api.config.InterimInterval;
+import io.nexus.api.config.NetmaskMeaning;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.radius.LoginOptions;
@@ -64,7 +65,9 @@ public final class RadiusRoutes {
                 !Boolean.FALSE.equals(choice(exchange, "class", "true", "false")),
                 choice(exchange, "second_line", "reject", "allow"),
                 choice(exchange, "partial_login", "admit", "reject"),
-                interval(exchange));
+                interval(exchange),
+                netmask(exchange),
+                Boolean.TRUE.equals(choice(exchange, "addresses", "static", "all")));
         boolean isFreeRadius = !exchange.requestHeaders(SECTION_HEADER).isEmpty();
         exchange.respond(access.accept(packet(exchange, 0, ""), options, exchange.context()), attributes -> {
             if (attributes.isEmpty() && options.acceptsUnmanaged()) {
@@ -82,6 +85,15 @@ public final class RadiusRoutes {
                 : InterimInterval.parse(text)
                         .orElseThrow(() -> Problem.field(
                                         "interim_interval", "must be auto, none, or seconds from 1 to 86400")
+                                .exception());
+    }
+
+    private static NetmaskMeaning netmask(Exchange exchange) {
+        String text = exchange.query("netmask");
+        return text == null
+                ? NetmaskMeaning.AUTO
+                : NetmaskMeaning.parse(text)
+                        .orElseThrow(() -> Problem.field("netmask", "must be auto, subnet or route")
                                 .exception());
     }
 

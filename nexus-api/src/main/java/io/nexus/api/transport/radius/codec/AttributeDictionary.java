@@ -46,6 +46,7 @@ public final class AttributeDictionary {
             0 52 Acct-Input-Gigawords INTEGER
             0 53 Acct-Output-Gigawords INTEGER
             0 55 Event-Timestamp INTEGER
+            0 61 NAS-Port-Type INTEGER Async=0 Virtual=5 Ethernet=15
             0 62 Port-Limit INTEGER
             0 64 Tunnel-Type TAGGED_INTEGER PPTP=1 L2F=2 L2TP=3
             0 66 Tunnel-Client-Endpoint TAGGED_TEXT
@@ -58,6 +59,7 @@ public final class AttributeDictionary {
             0 99 Framed-IPv6-Route TEXT
             0 100 Framed-IPv6-Pool TEXT
             0 123 Delegated-IPv6-Prefix IPV6_PREFIX
+            0 136 Management-Privilege-Level INTEGER
             0 168 Framed-IPv6-Address IPV6
             0 169 DNS-Server-IPv6-Address IPV6
             0 171 Delegated-IPv6-Prefix-Pool TEXT
@@ -65,9 +67,16 @@ public final class AttributeDictionary {
             9 1 Cisco-AVPair TEXT
             9 52 Cisco-Parent-Session-Id TEXT
             9 251 Cisco-Service-Info TEXT
+            11 1 HP-Privilege-Level INTEGER
+            171 1 Dlink-User-Level INTEGER
             311 28 MS-Primary-DNS-Server IPV4
             311 29 MS-Secondary-DNS-Server IPV4
             529 135 Ascend-Client-Primary-DNS IPV4
+            529 146 Ascend-Assign-IP-Global-Pool TEXT
+            1588 1 Brocade-Auth-Role TEXT
+            1916 201 Extreme-CLI-Authorization INTEGER
+            1991 1 Foundry-Privilege-Level INTEGER
+            2011 29 Huawei-Exec-Privilege INTEGER
             2011 88 Huawei-Framed-Pool TEXT
             2011 94 Huawei-VPN-Instance TEXT
             2011 96 Huawei-Tunnel-Group-Name TEXT
@@ -75,22 +84,35 @@ public final class AttributeDictionary {
             2011 138 Huawei-Domain-Name TEXT
             2011 153 Huawei-User-Mac TEXT
             2011 154 Huawei-DNS-Server-IPv6-address IPV6
+            2011 157 Huawei-Framed-Pool-Group TEXT
+            2011 158 Huawei-Framed-IPv6-Address IPV6
             2011 185 Huawei-Service-Info TEXT
             2011 191 Huawei-Delegated-IPv6-Prefix-Pool TEXT
             2352 1 Client-DNS-Pri IPV4
+            2352 4 Context-Name TEXT
             2352 36 Ip-Address-Pool-Name TEXT
+            2352 72 TTY-Level-Max INTEGER
+            2352 73 TTY-Level-Start INTEGER
             2352 75 Tunnel-Profile TEXT
             2352 96 Agent-Remote-Id OCTETS
             2352 97 Agent-Circuit-Id OCTETS
             2352 145 Mac-Addr TEXT
             2352 207 RB-IPV6-DNS TEXT
+            2636 1 Juniper-Local-User-Name TEXT
             2636 31 Juniper-Primary-Dns IPV4
+            2636 36 Juniper-Ip-Pool-Name TEXT
+            3076 217 ASA-Address-Pools TEXT
+            3076 218 ASA-IPv6-Address-Pools TEXT
+            3375 1 F5-LTM-User-Role INTEGER
             3561 1 ADSL-Agent-Circuit-Id OCTETS
             3561 2 ADSL-Agent-Remote-Id OCTETS
             3902 1 ZTE-Client-DNS-Pri TEXT
+            3902 4 ZTE-Context-Name TEXT
+            3902 104 ZTE-SW-Privilege INTEGER
             4874 1 ERX-Virtual-Router-Name TEXT
             4874 2 ERX-Address-Pool-Name TEXT
             4874 4 ERX-Primary-Dns IPV4
+            4874 18 ERX-Cli-Initial-Access-Level TEXT
             4874 24 ERX-Pppoe-Description TEXT
             4874 47 ERX-Ipv6-Primary-Dns IPV6
             4874 56 ERX-Dhcp-Mac-Addr TEXT
@@ -98,14 +120,20 @@ public final class AttributeDictionary {
             4874 65 ERX-Service-Activate TAGGED_TEXT
             4874 83 ERX-Service-Session TEXT
             4874 91 ERX-Tunnel-Switch-Profile TEXT
+            4874 129 ERX-IPv6-NdRa-Prefix IPV6_PREFIX
             4874 157 ERX-IPv6-NdRa-Pool-Name TEXT
             4874 161 ERX-IPv6-Delegated-Pool-Name TEXT
             4874 182 ERX-Acc-Loop-Remote-Id TEXT
+            6527 1 Timetra-Access INTEGER
+            6527 4 Timetra-Profile TEXT
             6527 9 Alc-Primary-Dns IPV4
             6527 12 Alc-Subsc-Prof-Str TEXT
             6527 13 Alc-SLA-Prof-Str TEXT
+            6527 17 Alc-Retail-Serv-Id INTEGER
             6527 27 Alc-Client-Hardware-Addr TEXT
+            6527 31 Alc-MSAP-Serv-Id INTEGER
             6527 46 Alc-Tunnel-Group TEXT
+            6527 99 Alc-Ipv6-Address IPV6
             6527 105 Alc-Ipv6-Primary-Dns IPV6
             6527 131 Alc-Delegated-IPv6-Pool TEXT
             6527 151 Attr-26.6527.151 OCTETS
@@ -113,10 +141,18 @@ public final class AttributeDictionary {
             10415 1 3GPP-IMSI TEXT
             10415 10 3GPP-NSAPI TEXT
             10415 17 3GPP-IPv6-DNS-Servers OCTETS
+            12356 6 Fortinet-Access-Profile TEXT
+            14823 4 Aruba-Admin-Role TEXT
+            14988 3 Mikrotik-Group TEXT
             14988 8 Mikrotik-Rate-Limit TEXT
             14988 19 Mikrotik-Address-List TEXT
             14988 22 Mikrotik-Delegated-IPv6-Pool TEXT
+            25461 1 PaloAlto-Admin-Role TEXT
+            25506 29 H3C-Exec-Privilege INTEGER
+            25506 104 H3C-VPN-Instance TEXT
             25506 135 H3C-Client-Primary-DNS IPV4
+            30065 2 Arista-User-Priv-Level INTEGER
+            54268 158 NetElastic-Framed-IPv6-Address IPV6
             """;
 
     /** A name with an optional tag (RFC 2868, section 3), as in {@code ERX-Service-Activate:1}. */

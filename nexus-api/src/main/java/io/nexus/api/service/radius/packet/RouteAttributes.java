@@ -1,6 +1,5 @@
-package io.nexus.api.service.radius;
+package io.nexus.api.service.radius.packet;
 
-import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.Parsed;
@@ -10,22 +9,24 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Reads the blocks of addresses that a pending Access-Accept routes to the subscriber. Stateless. */
-final class ReplyRoutes {
-    private static final List<String> ATTRIBUTES = List.of("reply:Framed-Route", "reply:Framed-IPv6-Route");
+/** Reads the blocks of addresses that an Access-Accept or a report routes to the subscriber. Stateless. */
+public final class RouteAttributes {
+    private static final List<String> ATTRIBUTES = List.of("Framed-Route", "Framed-IPv6-Route");
     private static final Pattern LENGTH = Pattern.compile("[0-9]{1,3}");
 
-    private ReplyRoutes() {}
+    private RouteAttributes() {}
 
     /**
      * Returns the destinations of the routes (RFC 2865, section 5.22; RFC 3162, section 2.5). One value may hold several
      * routes, separated by commas. A default route claims no addresses, and a BNG cannot install an unreadable route, so
      * both are left out.
+     *
+     * @param list {@code reply:} for the Access-Accept, or empty for the request
      */
-    static List<Prefix> destinations(RadiusPacket packet) {
+    public static List<Prefix> destinations(RadiusPacket packet, String list) {
         List<Prefix> destinations = new ArrayList<>();
         for (String attribute : ATTRIBUTES) {
-            for (String value : packet.values(attribute)) {
+            for (String value : packet.values(list + attribute)) {
                 for (String route : value.split(",", -1)) {
                     destination(route).filter(prefix -> prefix.length() > 0).ifPresent(destinations::add);
                 }
@@ -35,7 +36,7 @@ final class ReplyRoutes {
     }
 
     /** Returns the prefix length of Framed-IP-Netmask; empty if it is absent, invalid or the mask of one host. */
-    static Optional<Integer> netmaskLength(RadiusPacket packet) {
+    public static Optional<Integer> netmaskLength(RadiusPacket packet) {
         return maskLength(packet.text("reply:Framed-IP-Netmask")).filter(length -> length < Family.IPV4.bits());
     }
 
@@ -82,7 +83,7 @@ final class ReplyRoutes {
     }
 
     /** Returns the prefix of the given length that contains the address. */
-    static Prefix block(Prefix address, int length) {
+    public static Prefix block(Prefix address, int length) {
         return Prefix.masked(address.family(), address.hi(), address.lo(), length);
     }
 }

@@ -3,6 +3,7 @@ package io.nexus.api.service.radius;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.service.radius.packet.RadiusPacket;
+import io.nexus.api.service.radius.packet.RouteAttributes;
 import io.nexus.statemachine.model.Prefix;
 import java.util.List;
 import java.util.Map;
@@ -10,7 +11,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class ReplyRoutesTest {
+final class RouteAttributesTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             192.0.2.8/29 0.0.0.0 1              | 192.0.2.8/29
@@ -28,7 +29,7 @@ final class ReplyRoutesTest {
     void destinations(String routes, String expected) {
         RadiusPacket packet = new RadiusPacket(Map.of("reply:Framed-Route", List.of(routes)), "", "", 0);
 
-        assertThat(ReplyRoutes.destinations(packet).stream()
+        assertThat(RouteAttributes.destinations(packet, "reply:").stream()
                         .map(Prefix::toString)
                         .collect(Collectors.joining(" ")))
                 .isEqualTo(expected);
