@@ -74,6 +74,18 @@ class RadiusReplySystemTest {
             unseen | Framed-IP-Address = 203.0.113.11
             inside | Framed-IP-Address = 10.5.0.201
             ciscoStatic | Cisco-AVPair = "ip:addr=10.5.0.202"
+            nokia | Alc-Ipv6-Address = 2001:db8:5:e000::1
+            twice | Huawei-Framed-IPv6-Address = 2001:db8:5:e100::1, Framed-IPv6-Address = 2001:db8:5:e100::1
+            ndra | ERX-IPv6-NdRa-Prefix = 2001:db8:5:e200::/64
+            ciscoPrefix | Cisco-AVPair = "ipv6:delegated-prefix=2001:db8:5:e300::/56"
+            habit | Framed-IP-Address = 10.8.1.9, Framed-IP-Netmask = 255.255.255.0
+            zero | Framed-Pool = wide, Framed-IP-Address = 0.0.0.0
+            commands | Cisco-AVPair = "lcp:interface-config=mtu 1492\\npeer default ip address pool wide"
+            unpaid@bare.example | Cisco-AVPair = "lcp:interface-config=peer default ip address pool unpaid"
+            junos@bare.example | Juniper-Local-User-Name = ops
+            service@bare.example | Service-Type = Outbound-User, Cisco-Service-Info = QU
+            profile@bare.example | Mikrotik-Group = vpn, Framed-Route = "192.0.2.0/29"
+            vrf@bare.example | ERX-Virtual-Router-Name = "default:vpn-red", Framed-IP-Address = 10.5.0.203
             """.replace(" | ", "\n\t");
 
     private Path dir;
@@ -213,6 +225,71 @@ class RadiusReplySystemTest {
         assertThat(lab.leasesOf("ciscoStatic")).hasSize(1);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"nokia", "twice", "ndra", "ciscoPrefix"})
+    void staticIpv6AddressInAVendorsForm_isLeased(String user) {
+        lab.line(user).login();
+
+        assertThat(lab.leasesOf(user)).hasSize(1);
+    }
+
+    @Test
+    void reportedRouteAndVendorAddress_areLeased() {
+        lab.line("learned")
+                .with("Alc-Ipv6-Address", "2001:db8:5:e400::1")
+                .with("Framed-Route", "10.5.0.240/30")
+                .start();
+
+        assertThat(lab.leasesOf("learned")).hasSize(5);
+    }
+
+    @Test
+    void repliesOfBillingSystems_getTheAddressThatTheyMean() {
+        lab.create(PoolSpec.newBuilder().setId("wide").setCidr("10.8.0.0/22"));
+
+        for (String user : List.of("habit", "zero", "commands")) {
+            assertThat(lab.line(user).login().address()).as(user).startsWith("10.8.");
+        }
+        assertThat(reply(lab.server(), "unpaid@bare.example")).doesNotContainKey(ADDRESS);
+        assertThat(lab.line("junos@bare.example")
+                        .with("Framed-Protocol", "PPP")
+                        .login()
+                        .address())
+                .startsWith("10.5.0.");
+        assertThat(lab.line("ocserv@bare.example")
+                        .with("Service-Type", "Authenticate-Only")
+                        .with("NAS-Port-Type", "Async")
+                        .login()
+                        .address())
+                .startsWith("10.5.0.");
+        assertThat(lab.line("openvpn@bare.example")
+                        .with("Service-Type", "Outbound-User")
+                        .login()
+                        .address())
+                .startsWith("10.5.0.");
+    }
+
+    @Test
+    void exampleExemptions_leaseNothing() throws IOException {
+        try (RadiusServer server = new RadiusServer(
+                dir.resolve("exemptions"),
+                RadiusServer.SHIPPED,
+                lab.httpAddresses(),
+                USERS,
+                Map.of(),
+                text -> text.contains("nexus_ignore_rules {") ? text.replace("\n#\t", "\n\t") : text,
+                Map.of())) {
+            assertThat(reply(server, "ordinary@bare.example")).containsKey(ADDRESS);
+            assertThat(reply(server, "profile@bare.example")).doesNotContainKey(ADDRESS);
+            lab.line("vrf@bare.example")
+                    .via(server)
+                    .login()
+                    .with("ERX-Virtual-Router-Name", "default:vpn-red")
+                    .start();
+            assertThat(lab.leasesOf("vrf@bare.example")).isEmpty();
+        }
+    }
+
     @Test
     void routeToOneAddressOfAPool_isLeasedUntilTheStop() {
         String pool = lab.create(PoolSpec.newBuilder().setId("single").setCidr("10.6.0.0/30"));
@@ -253,6 +330,9 @@ class RadiusReplySystemTest {
         cluster.nodes().forEach(NodeProcess::kill);
 
         unmanaged.forEach(user -> lab.line(user).login());
+        lab.line("junos@bare.example").login();
+        lab.line("service@bare.example").with("Service-Type", "Outbound-User").login();
+        lab.line("check@bare.example").with("Service-Type", "Authenticate-Only").login();
         lab.line("newcomer@wholesale.example").login();
         lab.line("l2tp@acme.example").with(RadiusLine.NAS_NAME, "lac").login();
         lab.server().assertIgnoresLogin(live.attributes());

@@ -458,6 +458,7 @@ class RadiusSystemTest extends RadiusSessionCases {
     @Test
     @Order(Integer.MAX_VALUE)
     void withoutAnyNode_administratorsLogIn_andSubscribersGetNoAnswer() throws IOException {
+        assertAcceptedWith("local", Map.of("Framed-Pool", "on-the-bng")); // FreeRADIUS remembers the answer
         cluster.nodes().forEach(NodeProcess::kill);
 
         assertAcceptedWith("operator", Map.of());
