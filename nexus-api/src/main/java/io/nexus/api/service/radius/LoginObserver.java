@@ -1,6 +1,7 @@
 package io.nexus.api.service.radius;
 
 import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.radius.packet.AttributeForms;
 import io.nexus.api.service.radius.packet.AttributeText;
 import io.nexus.api.service.radius.packet.PacketIdentity;
 import io.nexus.api.service.radius.packet.RadiusPacket;
@@ -14,11 +15,10 @@ import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.RadiusAttribute;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,13 +26,9 @@ import org.slf4j.LoggerFactory;
 /** Tells the RADIUS report which logins get addresses from Nexus, and which get none or would get none. Thread-safe; never blocks. */
 public final class LoginObserver {
     private static final Logger LOG = LoggerFactory.getLogger(LoginObserver.class);
-    private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
-
-    /** RFC 2865, section 5.8: this Framed-IP-Address asks for an address from a pool. */
-    private static final String ANY_ADDRESS = "255.255.255.254";
 
     private final AllocatorCounters counters;
-    private final AtomicLong nextLogNanos = new AtomicLong(System.nanoTime());
+    private final LogLimiter log = new LogLimiter(Duration.ofSeconds(10));
 
     LoginObserver(AllocatorCounters counters) {
         this.counters = counters;
@@ -53,14 +49,12 @@ public final class LoginObserver {
         if (Stream.of(RadiusAttribute.values())
                 .flatMap(kind -> Stream.of(kind.text(), AddressAttributes.poolAttribute(kind)))
                 .flatMap(name -> login.values("reply:" + name).stream())
-                .anyMatch(value -> !value.equals(ANY_ADDRESS))) {
+                .anyMatch(value -> !AttributeForms.asksForAddress(value))) {
             return;
         }
         Bng bng = bngOf(login);
         counters.loginWithoutAddress(bng, login.subscriber());
-        long now = System.nanoTime();
-        long next = nextLogNanos.get();
-        if (now - next >= 0 && nextLogNanos.compareAndSet(next, now + LOG_INTERVAL_NANOS)) {
+        if (log.tryAcquire()) {
             LOG.atWarn()
                     .addKeyValue("bng", AttributeText.identifier(bng.describe()))
                     .addKeyValue("user", AttributeText.identifier(login.subscriber()))
