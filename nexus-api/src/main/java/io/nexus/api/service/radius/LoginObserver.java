@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +29,7 @@ public final class LoginObserver {
     private static final Logger LOG = LoggerFactory.getLogger(LoginObserver.class);
 
     private final AllocatorCounters counters;
-    private final LogLimiter log = new LogLimiter(Duration.ofSeconds(10));
+    private final LogLimiter logLimiter = new LogLimiter(Duration.ofSeconds(10));
 
     LoginObserver(AllocatorCounters counters) {
         this.counters = counters;
@@ -46,15 +47,17 @@ public final class LoginObserver {
 
     /** Notes a subscriber's login to which no pool applies, unless the reply has an address or names a pool of the BNG. */
     public void passedWithoutPool(RadiusPacket login) {
+        Function<String, List<String>> reply = name -> login.values("reply:" + name);
         if (Stream.of(RadiusAttribute.values())
-                .flatMap(kind -> Stream.of(kind.text(), AddressAttributes.poolAttribute(kind)))
-                .flatMap(name -> login.values("reply:" + name).stream())
+                .flatMap(kind -> Stream.concat(
+                        AttributeForms.ofAddress(kind).valuesIn(reply).stream(),
+                        reply.apply(AddressAttributes.poolAttribute(kind)).stream()))
                 .anyMatch(value -> !AttributeForms.asksForAddress(value))) {
             return;
         }
         Bng bng = bngOf(login);
         counters.loginWithoutAddress(bng, login.subscriber());
-        if (log.tryAcquire()) {
+        if (logLimiter.tryAcquire()) {
             LOG.atWarn()
                     .addKeyValue("bng", AttributeText.identifier(bng.describe()))
                     .addKeyValue("user", AttributeText.identifier(login.subscriber()))
