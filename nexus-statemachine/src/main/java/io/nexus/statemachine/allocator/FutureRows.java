@@ -90,7 +90,7 @@ final class FutureRows {
                 old.hasTwin(),
                 old.spannedBits(),
                 old.displacedLine(),
-                SessionTiming.UNMEASURED);
+                SessionTiming.UNMEASURED, old.names());
         return new AccountingSession(
                 session.state(),
                 session.bng(),

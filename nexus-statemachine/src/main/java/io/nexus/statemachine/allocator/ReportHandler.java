@@ -361,7 +361,7 @@ final class ReportHandler {
                     new LeaseMatch(subscriber, binding, result.session().login(), result.previous() == null, isInUse));
         } else {
             AccountingSession session =
-                    timer.time(result, reference == Reference.NAMED, tracker.requestedMillis(), spannedBits(lease));
+                    SessionStates.compact(timer.time(result, reference == Reference.NAMED, tracker.requestedMillis(), spannedBits(lease)), subscriber);
             sessions.replace(result.session(), session);
             if (!detectDisplacedLine(lease, sessions) && !detectSecondBng(lease, sessions, result.previous())) {
                 detectTwin(lease, sessions, session, result.previous());
@@ -621,7 +621,7 @@ final class ReportHandler {
                 SessionTracker.Result result =
                         new SessionTracker.Result(session, earlier.isEmpty() ? null : earlier.get(0), earlier);
                 long requestedMillis = command.leaseSeconds() * MILLIS_PER_SECOND / SessionLiveness.REPORTS_PER_LEASE;
-                sessions.add(timer.time(result, true, requestedMillis, spannedBits(lease)));
+                sessions.add(SessionStates.compact(timer.time(result, true, requestedMillis, spannedBits(lease)), report.subscriber()));
             }
             conflicts.add(conflict(lease, usage.latestUser()));
             rejection = Rejections.taken(pool, lease.unit());

@@ -181,7 +181,7 @@ final class ReportTimer implements SessionTimer {
                         before.hasTwin(),
                         Math.max(spannedBits, before.spannedBits()),
                         null,
-                        isMeasured ? SessionTiming.pathId(timing.path()) : SessionTiming.UNMEASURED));
+                        isMeasured ? SessionTiming.pathId(timing.path()) : SessionTiming.UNMEASURED, timing.names().or(before.names())));
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.nexus.statemachine.codec;
 
+import io.nexus.statemachine.model.SentNames;
+import java.nio.charset.StandardCharsets;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AccountingSession.State;
@@ -21,9 +23,10 @@ import org.jspecify.annotations.Nullable;
  * line     | mask of known components: vint | each known component: u64 |
  * session  | flags: u8 | [bng] | id | related | [login: u64] | [attempt: u64] | links | seen at | expires - seen | [timing] |
  *          flags: bits 0-3 state, bit 4 same BNG as the previous session, bit 5 has login, bit 6 has attempt, bit 7 has timing
- * timing   | flags: u8 | login at | clock offset: svint | seen at - measured at: svint | interval | [spanned bits] | [line] | [path] |
+ * timing   | flags: u8 | login at | clock offset: svint | seen at - measured at: svint | interval | [spanned bits] | [line] | [path] | [names] |
  *          flags: bit 0 names the address, bit 1 has updated, bit 2 has a twin, bit 3 has spanned bits, bit 4 is displaced,
- *          bit 5 has a path
+ *          bit 5 has a path, bit 6 has names
+ * names    | session id: bytes | user name: bytes |
  * bng      | name | IPv4 | IPv6 | source |
  * </pre>
  */
@@ -41,6 +44,7 @@ public final class LeaseUsageCodec {
     private static final int HAS_SPAN = 0x08;
     private static final int IS_DISPLACED = 0x10;
     private static final int HAS_PATH = 0x20;
+    private static final int HAS_NAMES = 0x40;
     private static final int LINE_COMPONENTS = 9;
     private static final State[] STATES = State.values();
 
@@ -103,7 +107,7 @@ public final class LeaseUsageCodec {
                             | (timing.hasUpdated() ? HAS_UPDATED : 0)
                             | (timing.hasTwin() ? HAS_TWIN : 0)
                             | (timing.spannedBits() != 0 ? HAS_SPAN : 0)
-                            | (timing.path() != 0 ? HAS_PATH : 0)
+                            | (timing.path() != 0 ? HAS_PATH : 0) | (timing.names().isEmpty() ? 0 : HAS_NAMES)
                             | (session.isDisplaced() ? IS_DISPLACED : 0))
                     .vint(timing.loginAtMillis())
                     .svint(timing.clockOffsetMillis())
@@ -118,12 +122,15 @@ public final class LeaseUsageCodec {
             }
             if (timing.path() != 0) {
                 writer.vint(timing.path());
+}
+if (!timing.names().isEmpty()) {
+writeNames(writer, timing.names());
             }
         }
     }
 
     private static SessionTiming readTiming(ByteReader reader, long seenAtMillis) {
-        int flags = reader.vint(NAMES_ADDRESS | HAS_UPDATED | HAS_TWIN | HAS_SPAN | IS_DISPLACED | HAS_PATH);
+        int flags = reader.vint(NAMES_ADDRESS | HAS_UPDATED | HAS_TWIN | HAS_SPAN | IS_DISPLACED | HAS_PATH | HAS_NAMES);
         return new SessionTiming(
                 reader.vint(),
                 reader.svint(),
@@ -134,7 +141,7 @@ public final class LeaseUsageCodec {
                 (flags & HAS_TWIN) != 0,
                 (flags & HAS_SPAN) != 0 ? reader.vint(SessionTiming.SPANNED_BITS_MAX) : 0,
                 (flags & IS_DISPLACED) != 0 ? readLine(reader) : null,
-                (flags & HAS_PATH) != 0 ? reader.vint() : 0);
+                (flags & HAS_PATH) != 0 ? reader.vint() : 0, (flags & HAS_NAMES) != 0 ? readNames(reader) : SentNames.NONE);
     }
 
     private static AccountingSession readSession(ByteReader reader, @Nullable Bng previous) {
@@ -218,5 +225,17 @@ public final class LeaseUsageCodec {
 
     public static Bng readBng(ByteReader reader) {
         return new Bng(reader.string(), reader.string(), reader.string(), reader.string());
+    }
+
+    static void writeNames(ByteWriter writer, SentNames names) {
+        writer.bytes(names.sessionId().getBytes(StandardCharsets.ISO_8859_1)).bytes(names.userName().getBytes(StandardCharsets.ISO_8859_1));
+    }
+
+    static SentNames readNames(ByteReader reader) {
+        SentNames names = new SentNames(new String(reader.bytes(), StandardCharsets.ISO_8859_1), new String(reader.bytes(), StandardCharsets.ISO_8859_1));
+        if (names.isEmpty()) {
+            throw reader.malformed("A flag announces the names of a session, but both are empty");
+        }
+        return names;
     }
 }

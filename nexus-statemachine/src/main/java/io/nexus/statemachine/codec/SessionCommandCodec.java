@@ -1,5 +1,6 @@
 package io.nexus.statemachine.codec;
 
+import io.nexus.statemachine.model.SentNames;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.command.SessionCommand.EndBngSessions;
@@ -38,6 +39,10 @@ final class SessionCommandCodec {
     private static final List<Integer> LOGINS = List.of(LOGIN, LOGIN_2, LOGIN_3);
     private static final List<Integer> REPORTS = List.of(REPORT, REPORT_2, REPORT_3);
 
+    // The flags of a report's timing.
+    private static final int IS_COPY = 0x01;
+    private static final int HAS_NAMES = 0x02;
+
     private static final Flag[] FLAGS = Flag.values();
 
     private SessionCommandCodec() {}
@@ -61,7 +66,10 @@ final class SessionCommandCodec {
             if (timing != null) {
                 writer.vint(timing.ageMillis()).vint(timing.eventMillis()).bool(timing.isUpdate());
                 if (timing.featureLevel() >= FeatureLevel.LEVEL_3) {
-                    writer.string(timing.path()).bool(timing.isCopy());
+                    writer.string(timing.path()).u8((timing.isCopy() ? IS_COPY : 0) | (timing.names().isEmpty() ? 0 : HAS_NAMES));
+if (!timing.names().isEmpty()) {
+LeaseUsageCodec.writeNames(writer, timing.names());
+}
                 }
             }
             ListCodec.write(writer, report.named(), PrefixCodec::write);
@@ -182,6 +190,11 @@ final class SessionCommandCodec {
 
     private static ReportTiming readTiming(ByteReader reader, int featureLevel) {
         ReportTiming timing = new ReportTiming(reader.vint(), reader.vint(), reader.bool(), featureLevel);
-        return featureLevel < FeatureLevel.LEVEL_3 ? timing : timing.via(reader.string(), reader.bool());
+        if (featureLevel < FeatureLevel.LEVEL_3) {
+return timing;
+}
+String path = reader.string();
+int flags = reader.vint(IS_COPY | HAS_NAMES);
+return timing.via(path, (flags & IS_COPY) != 0).withNames((flags & HAS_NAMES) != 0 ? LeaseUsageCodec.readNames(reader) : SentNames.NONE);
     }
 }

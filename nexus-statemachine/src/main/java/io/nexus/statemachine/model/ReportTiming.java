@@ -12,10 +12,11 @@ import java.time.Duration;
  * @param featureLevel selects the rules that apply the report: 2 or 3
  * @param path the name of the node or RADIUS server that received the packet; empty at feature level 2
  * @param isCopy an AAA server has copied the packet, so its source is not the BNG's; false at feature level 2
+ * @param names empty at feature level 2
  */
 @Internal
 public record ReportTiming(
-        long ageMillis, long eventMillis, boolean isUpdate, int featureLevel, String path, boolean isCopy) {
+        long ageMillis, long eventMillis, boolean isUpdate, int featureLevel, String path, boolean isCopy, SentNames names) {
     public static final int PATH_BYTES_MAX = 128;
 
     /** An Event-Timestamp that is older than this comes from a clock that is not set, as is usual after a boot. */
@@ -30,7 +31,7 @@ public record ReportTiming(
     }
 
     public ReportTiming(long ageMillis, long eventMillis, boolean isUpdate, int featureLevel) {
-        this(ageMillis, eventMillis, isUpdate, featureLevel, "", false);
+        this(ageMillis, eventMillis, isUpdate, featureLevel, "", false, SentNames.NONE);
     }
 
     public ReportTiming {
@@ -65,6 +66,11 @@ public record ReportTiming(
     public ReportTiming via(String name, boolean isCopied) {
         return featureLevel < FeatureLevel.LEVEL_3
                 ? this
-                : new ReportTiming(ageMillis, eventMillis, isUpdate, featureLevel, name, isCopied);
+                : new ReportTiming(ageMillis, eventMillis, isUpdate, featureLevel, name, isCopied, names);
+    }
+
+    /** Returns the timing with the packet's own spelling of its names, if its feature level stores that. */
+    public ReportTiming withNames(SentNames sent) {
+        return featureLevel < FeatureLevel.LEVEL_3 ? this : new ReportTiming(ageMillis, eventMillis, isUpdate, featureLevel, path, isCopy, sent);
     }
 }

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param displacedLine the session's line, if the lease has been bound to another line since; otherwise null. A pending login
  *     may have it too. It needs feature level 3.
  * @param path the {@link #pathId} of the latest report, {@link #UNMEASURED} or {@link #SUPERSEDED}; needs feature level 3
+ * @param names how the reports have spelled the session id and the user name
  */
 @Internal
 public record SessionTiming(
@@ -30,14 +31,14 @@ public record SessionTiming(
         boolean hasTwin,
         int spannedBits,
         @Nullable AccessLine displacedLine,
-        long path) {
+        long path, SentNames names) {
     /** No Interim-Update has come on time yet, so the session's silence shows nothing. */
     public static final long UNMEASURED = 0;
     /** The line has started a new session since this one's last report, so reports on any path count against it. */
     public static final long SUPERSEDED = 1;
 
     public static final int SPANNED_BITS_MAX = 32;
-    public static final SessionTiming NONE = new SessionTiming(0, 0, 0, 0, false, false, false, 0, null, UNMEASURED);
+    public static final SessionTiming NONE = new SessionTiming(0, 0, 0, 0, false, false, false, 0, null, UNMEASURED, SentNames.NONE);
 
     public SessionTiming {
         if (loginAtMillis < 0 || measuredAtMillis < 0 || intervalMillis < 0) {
@@ -56,7 +57,7 @@ public record SessionTiming(
                 true,
                 spannedBits,
                 displacedLine,
-                path);
+                path, names);
     }
 
     public SessionTiming spanning(int bits) {
@@ -70,7 +71,7 @@ public record SessionTiming(
                 hasTwin,
                 Math.max(bits, spannedBits),
                 displacedLine,
-                path);
+                path, names);
     }
 
     public SessionTiming withDisplacedLine(@Nullable AccessLine line) {
@@ -84,7 +85,7 @@ public record SessionTiming(
                 hasTwin,
                 spannedBits,
                 line,
-                path);
+                path, names);
     }
 
     public SessionTiming superseded() {
@@ -98,7 +99,11 @@ public record SessionTiming(
                 hasTwin,
                 spannedBits,
                 displacedLine,
-                SUPERSEDED);
+                SUPERSEDED, names);
+    }
+
+    public SessionTiming withNames(SentNames next) {
+        return new SessionTiming(loginAtMillis, clockOffsetMillis, measuredAtMillis, intervalMillis, namesAddress, hasUpdated, hasTwin, spannedBits, displacedLine, path, next);
     }
 
     public boolean isMeasured() {

@@ -1,5 +1,6 @@
 package io.nexus.api.transport.radius;
 
+import java.nio.charset.StandardCharsets;
 import static java.util.Map.entry;
 
 import io.nexus.api.access.RateLimiter;
@@ -179,8 +180,8 @@ public final class DisconnectSender implements DisconnectService.Sender, AutoClo
 
         private static List<Attribute> attributes(DisconnectPlan.Request request) throws UnknownHostException {
             List<Attribute> attributes = new ArrayList<>(List.of(
-                    Attribute.text(Attribute.ACCT_SESSION_ID, request.sessionId()),
-                    Attribute.text(Attribute.USER_NAME, request.userName()),
+                    new Attribute(Attribute.ACCT_SESSION_ID, request.sessionId().getBytes(StandardCharsets.ISO_8859_1)),
+                    new Attribute(Attribute.USER_NAME, request.userName().getBytes(StandardCharsets.ISO_8859_1)),
                     address(Attribute.FRAMED_IP_ADDRESS, request.framedIpAddress(), 4),
                     Attribute.text(Attribute.NAS_IDENTIFIER, request.nas().name()),
                     address(Attribute.NAS_IP_ADDRESS, request.nas().ipv4(), 4),

@@ -1,5 +1,6 @@
 package io.nexus.api.service.radius;
 
+import io.nexus.statemachine.model.FeatureLevel;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -165,7 +166,42 @@ final class DisconnectTest {
     }
 
     @Test
+    void request_repeatsTheOctetsOfTheReport() {
+        List<String> ids = List.of("s", "x".repeat(253), "\1\377".repeat(126), "0x0102", "0x4142", "caf\351\0");
+        List<String> names = List.of("a@ISP.example", "b", "\351", "\303\274", "e\0", "AA-BB-CC-00-11-22");
+        for (int i = 0; i < ids.size(); i++) {
+            String ip = "10.0.0.1" + i;
+            report("Start", names.get(i), ids.get(i), BNG, ip);
+            report("Interim-Update", "", ids.get(i), BNG, ip);
+
+            disconnect(plan(new Selection("", ip, "", "", 0)).sessions().get(0).session().key(), admin());
+        }
+
+        assertThat(sent).map(DisconnectPlan.Request::sessionId).isEqualTo(ids);
+        assertThat(sent).map(DisconnectPlan.Request::userName).isEqualTo(names);
+    }
+
+    @Test
+    void nameThatTheBngHasNotAdopted_isNotSent() {
+        String ip = node.login(packet("account-17", "s1", BNG), "red");
+        report("Start", "jane", "s1", BNG, ip);
+
+        assertThat(request(only("account-17")).userName()).isEqualTo("jane");
+    }
+
+    @Test
+    void sessionThatInheritsALease_keepsItsSpelling() {
+        report("Start", "jane", "s1", BNG, "10.0.0.7");
+        assertThatThrownBy(() -> report("Start", "joe@ISP", "\1", BNG, "10.0.0.7")).hasMessageContaining("10.0.0.7");
+        report("Stop", "jane", "s1", BNG, "10.0.0.7");
+
+        assertThat(request(only("joe@isp")).userName()).isEqualTo("joe@ISP");
+        assertThat(request(only("joe@isp")).sessionId()).isEqualTo("\1");
+    }
+
+    @Test
     void sessionWithoutAnExactId_getsNoRequest() {
+        cluster.router.featureLevel(FeatureLevel.LEVEL_2);
         report("Start", "long", "x".repeat(65), BNG, "10.0.0.9");
         report("Start", "binary", "\1\2", BNG, "10.0.0.2");
         report("Start", "none", "", BNG, "10.0.0.3");
@@ -180,6 +216,7 @@ final class DisconnectTest {
 
     @Test
     void attributesThatNexusHasRewritten_areOmitted() {
+cluster.router.featureLevel(FeatureLevel.LEVEL_2);
         client("127.2.0.0/16", 3799, "", "{NAS-Port-Id}");
         report("Start", "AA-BB-CC-00-11-22", "s1", BNG, "10.0.0.9", "NAS-Identifier", "n".repeat(65));
         report("Start", "port-1", "s2", OTHER_BNG, "10.0.0.2");

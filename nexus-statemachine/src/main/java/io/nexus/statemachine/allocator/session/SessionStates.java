@@ -1,5 +1,6 @@
 package io.nexus.statemachine.allocator.session;
 
+import io.nexus.statemachine.model.SentNames;
 import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AccountingSession.State;
@@ -81,7 +82,7 @@ public final class SessionStates {
 
     /** Returns the entry with which a foreign session takes the address over. */
     public static AccountingSession heir(AccountingSession foreign) {
-        SessionTiming timing = SessionTiming.NONE.spanning(foreign.timing().spannedBits());
+        SessionTiming timing = SessionTiming.NONE.spanning(foreign.timing().spannedBits()).withNames(foreign.timing().names());
         return new AccountingSession(
                 State.OPEN,
                 foreign.bng(),
@@ -116,5 +117,11 @@ public final class SessionStates {
 
     static AccountingSession overflow(AccountingSession user) {
         return AccountingSession.placeholder(State.OVERFLOW, user.bng(), user.seenAtMillis(), user.expiresAtMillis());
+    }
+
+    /** Drops a sent user name that only repeats this subscriber id. */
+    public static AccountingSession compact(AccountingSession session, String subscriber) {
+        SentNames names = session.timing().names();
+        return names.isEmpty() ? session : session.withTiming(session.timing().withNames(names.without("", subscriber)));
     }
 }

@@ -9,7 +9,7 @@ public sealed interface DisconnectPlan {
     /**
      * The destination and the identification attributes of a request (RFC 5176, section 3). Empty ones are omitted.
      *
-     * @param sessionId not empty
+     * @param sessionId not empty; like {@code userName}, it has one character for each octet
      * @param framedIpAddress not empty if {@code userName} is
      * @param nas its source is not sent
      */

@@ -1,5 +1,6 @@
 package io.nexus.api.service.radius.disconnect;
 
+import io.nexus.statemachine.model.SentNames;
 import io.nexus.api.config.RadiusClient;
 import io.nexus.api.config.RadiusClients;
 import io.nexus.api.config.SharedSecret;
@@ -35,7 +36,6 @@ import org.jspecify.annotations.Nullable;
  * pool chooses the BNG address and the session id that its rows store, so neither is trusted. Thread-safe; never blocks.
  */
 public final class DisconnectPlanner {
-    private static final int ATTRIBUTE_BYTES_MAX = 253;
     private static final List<Role> REPORTING_ROLES = List.of(Role.BNG, Role.PROVISIONER, Role.ADMIN);
 
     private final Supplier<RadiusClients> clients;
@@ -75,8 +75,9 @@ public final class DisconnectPlanner {
                 || entry.id().isEmpty()) {
             return new Obstacle("No accounting report has given the session's Acct-Session-Id.");
         }
-        if (!AttributeText.isVerbatim(entry.id())) {
-            return new Obstacle("The Acct-Session-Id is binary or too long, so Nexus has no exact copy.");
+        SentNames sent = entry.timing().names();
+if (sent.sessionId().isEmpty() && !AttributeText.isVerbatim(entry.id())) {
+            return new Obstacle("The Acct-Session-Id is binary or long, and no report at feature level 3 has given an exact copy.");
         }
         Bng bng = entry.bng();
         RadiusClients configured = clients.get();
@@ -95,18 +96,17 @@ public final class DisconnectPlanner {
         boolean isUserName = Stream.concat(source.stream(), Stream.of(peer))
                         .allMatch(known -> known.client.subscriberId().isEmpty())
                 && isSpelledAsSent(session.subscriber());
-        String userName = isUserName ? session.subscriber() : "";
+        SentNames names = sent.or(new SentNames(SentNames.octets(entry.id()), isUserName ? SentNames.octets(session.subscriber()) : ""));
         boolean isIpv4Address =
                 session.address().family() == Family.IPV4 && session.address().isAddress();
-        if (userName.isEmpty() && !isIpv4Address) {
+        if (names.userName().isEmpty() && !isIpv4Address) {
             return new Obstacle(
                     "Nexus knows neither the User-Name nor an IPv4 address, and a BNG may reuse an Acct-Session-Id.");
         }
         return new DisconnectPlan.Request(
                 new InetSocketAddress(peer.address, peer.client.disconnectPort()),
                 Objects.requireNonNull(peer.secret),
-                entry.id(),
-                userName,
+                names.sessionId(), names.userName(),
                 isIpv4Address ? session.address().address() : "",
                 new Bng(AttributeText.isVerbatim(bng.name()) ? bng.name() : "", bng.ipv4(), bng.ipv6(), ""));
     }
@@ -115,7 +115,7 @@ public final class DisconnectPlanner {
     private static boolean isSpelledAsSent(String subscriber) {
         return !Ids.isMac(subscriber)
                 && AttributeText.isVerbatim(subscriber)
-                && subscriber.getBytes(StandardCharsets.UTF_8).length <= ATTRIBUTE_BYTES_MAX;
+                && subscriber.getBytes(StandardCharsets.UTF_8).length <= SentNames.OCTETS_MAX;
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.nexus.api.service.radius.packet;
 
+import io.nexus.statemachine.model.SentNames;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.events.RefusedRequest;
@@ -101,6 +102,22 @@ public record RadiusPacket(
     /** An opaque identifier: text if it is printable, otherwise {@code 0x} hex; empty if it is absent. */
     String identifier(String name) {
         return AttributeText.identifier(first(attributes, name));
+    }
+
+    public SentNames sentNames() {
+        return new SentNames(asSent("Acct-Session-Id"), asSent("User-Name"));
+    }
+
+    /** An HTTP client may send decoded text, or a value that fits no attribute. */
+    private String asSent(String name) {
+        String value = first(attributes, name);
+        for (int i = 0; i < value.length(); i++) {
+            if (value.charAt(i) > 0xff) {
+                value = SentNames.octets(value);
+                break;
+            }
+        }
+        return value.length() > SentNames.OCTETS_MAX ? "" : value;
     }
 
     /** The value of the Cisco-AVPair {@code key=value}, read like an {@link #identifier}. */
