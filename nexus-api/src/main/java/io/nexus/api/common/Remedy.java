@@ -1,5 +1,6 @@
 package io.nexus.api.common;
 
+import io.nexus.statemachine.model.PoolSpec;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -31,6 +32,11 @@ public final class Remedy {
 
     public Remedy option(String name, Object value) {
         return option(name + "=" + value);
+    }
+
+    /** Names the address space, unless it is the default one. */
+    public Remedy space(String space) {
+        return space.equals(PoolSpec.DEFAULT_SPACE) ? this : option("--space", space);
     }
 
     public String text() {

@@ -298,7 +298,9 @@ final class Services implements AutoCloseable {
     private DisconnectService newDisconnectService() {
         DisconnectPlanner planner = new DisconnectPlanner(
                 base.radiusClients(), base.credentials(), base.pools(), catalogueDirectory, clock);
-        return new DisconnectService(new SessionFinder(freshness, keyspaceThreads), planner, disconnectSender);
+        DisconnectService service = new DisconnectService(new SessionFinder(freshness, keyspaceThreads), planner, disconnectSender);
+allocations.lineLeases().onTakeover(service::disconnectReplaced);
+return service;
     }
 
     private @Nullable InetAddress radiusAddress() {

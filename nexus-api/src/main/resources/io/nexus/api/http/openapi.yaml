@@ -2752,7 +2752,7 @@ components:
           description: RADIUS reply attributes by name.
         second_line:
           type: string
-          enum: [allow, reject]
+          enum: [allow, reject, takeover]
           description: Policy for a second line with the same user name. A write without it keeps the stored value.
         partial_login:
           type: string
@@ -2838,7 +2838,7 @@ components:
           description: RADIUS reply attributes by name.
         second_line:
           type: string
-          enum: [allow, reject]
+          enum: [allow, reject, takeover]
           description: Policy for a second line with the same user name. A write without it keeps the stored value.
         partial_login:
           type: string
@@ -2870,7 +2870,7 @@ components:
           description: RADIUS reply attributes by name.
         second_line:
           type: string
-          enum: [allow, reject]
+          enum: [allow, reject, takeover]
           description: Policy for a second line with the same user name. A write without it keeps the stored value.
         partial_login:
           type: string

@@ -1,5 +1,6 @@
 package io.nexus.statemachine.allocator;
 
+import io.nexus.statemachine.model.SessionTiming;
 import static io.nexus.statemachine.allocator.session.Loops.any;
 import static io.nexus.statemachine.allocator.session.Loops.filter;
 
@@ -414,7 +415,7 @@ final class ReportHandler {
             return false;
         }
         List<AccountingSession> online = sessions.matching(other ->
-                other.isDisplaced() && other.state() == State.OPEN && !other.hasLapsed(transaction.clockMillis()));
+                other.isDisplaced() && other.state() == State.OPEN && other.timing().path() != SessionTiming.SUPERSEDED && !other.hasLapsed(transaction.clockMillis()));
         if (!online.isEmpty()) {
             conflicts.add(conflict(lease, online.get(0)));
         }

@@ -21,6 +21,10 @@ public final class IspEntryCodec {
      */
     private static final int POLICY_MARKER = Integer.MAX_VALUE;
 
+    // The codes of the policy for a second line. The default is 0.
+    static final int REJECT = 1;
+    static final int TAKE_OVER = 2;
+
     private IspEntryCodec() {}
 
     public static byte[] encode(IspEntry entry) {
@@ -47,7 +51,7 @@ public final class IspEntryCodec {
         ListCodec.write(writer, spec.dns(), PrefixCodec::write);
         LoginPolicy policy = spec.loginPolicy();
         if (!policy.equals(LoginPolicy.DEFAULT)) {
-            writer.vint31(POLICY_MARKER).bool(policy.rejectSecondLine()).bool(policy.admitPartial());
+            writer.vint31(POLICY_MARKER).u8(policy.rejectSecondLine() ? REJECT : policy.takeOver() ? TAKE_OVER : 0).bool(policy.admitPartial());
         }
         writer.vint31(spec.attributes().size());
         spec.attributes().forEach((name, value) -> writer.string(name).string(value));
@@ -62,7 +66,8 @@ public final class IspEntryCodec {
         LoginPolicy policy = LoginPolicy.DEFAULT;
         int count = reader.vint31();
         if (count == POLICY_MARKER) {
-            policy = new LoginPolicy(reader.bool(), reader.bool());
+            int secondLine = reader.vint(TAKE_OVER);
+policy = new LoginPolicy(secondLine == REJECT, reader.bool(), secondLine == TAKE_OVER);
             if (policy.equals(LoginPolicy.DEFAULT)) {
                 throw reader.malformed("The login policy marker is followed by the default policy");
             }

@@ -1,5 +1,7 @@
 package io.nexus.statemachine.codec;
 
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.SentNames;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.SessionCommand;
@@ -125,19 +127,18 @@ LeaseUsageCodec.writeNames(writer, timing.names());
                 .u64(attempt.login())
                 .u64(attempt.attempt())
                 .vint(attempt.leaseSeconds())
-                .bool(attempt.rejectsSecondLine());
+                .u8(attempt.rejectsSecondLine() ? IspEntryCodec.REJECT : attempt.takesOver() ? IspEntryCodec.TAKE_OVER : 0);
     }
 
     private static Login readLogin(ByteReader reader, int featureLevel) {
-        LoginAttempt attempt = new LoginAttempt(
-                LeaseUsageCodec.readBinding(reader),
-                LeaseUsageCodec.readBng(reader),
-                reader.string(),
-                reader.u64(),
-                reader.u64(),
-                reader.vint(),
-                reader.bool(),
-                featureLevel);
+        LeaseUsage.Binding binding = LeaseUsageCodec.readBinding(reader);
+Bng bng = LeaseUsageCodec.readBng(reader);
+String sessionId = reader.string();
+long login = reader.u64();
+long number = reader.u64();
+long leaseSeconds = reader.vint();
+int secondLine = reader.vint(IspEntryCodec.TAKE_OVER);
+LoginAttempt attempt = new LoginAttempt(binding, bng, sessionId, login, number, leaseSeconds, secondLine == IspEntryCodec.REJECT, featureLevel, secondLine == IspEntryCodec.TAKE_OVER);
         int step = reader.u8();
         if (LOGINS.contains(step)
                 || step == DedupCodec.ONCE

@@ -64,7 +64,7 @@ public sealed interface CatalogueCommand extends Command.Further {
     record MergeIsp(PutIsp put, boolean keepSecondLine, boolean keepPartialLogin) implements CatalogueCommand {
         @Override
         public int requiredFeatureLevel() {
-            return FeatureLevel.LEVEL_1;
+            return Math.max(FeatureLevel.LEVEL_1, put.requiredFeatureLevel());
         }
     }
 

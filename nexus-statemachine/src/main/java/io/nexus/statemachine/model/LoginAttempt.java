@@ -9,6 +9,7 @@ package io.nexus.statemachine.model;
  * @param leaseSeconds how long the login counts as a session without a report
  * @param rejectsSecondLine the user name may have only one line
  * @param featureLevel selects the rules that compare lines: 1 to 3
+ * @param takesOver the login gets its static address even if another line of the user name has it; needs feature level 3
  */
 public record LoginAttempt(
         LeaseUsage.Binding binding,
@@ -18,7 +19,12 @@ public record LoginAttempt(
         long attempt,
         long leaseSeconds,
         boolean rejectsSecondLine,
-        int featureLevel) {
+        int featureLevel, boolean takesOver) {
+    /** Creates a login without takeover. */
+    public LoginAttempt(LeaseUsage.Binding binding, Bng bng, String sessionId, long login, long attempt, long leaseSeconds, boolean rejectsSecondLine, int featureLevel) {
+        this(binding, bng, sessionId, login, attempt, leaseSeconds, rejectsSecondLine, featureLevel, false);
+    }
+
     /** Creates a login of feature level 1. */
     public LoginAttempt(
             LeaseUsage.Binding binding,
@@ -35,6 +41,9 @@ public record LoginAttempt(
         if (featureLevel < binding.line().requiredFeatureLevel() || featureLevel > FeatureLevel.LEVEL_3) {
             throw new IllegalArgumentException("The feature level does not fit the login: " + featureLevel);
         }
+if (takesOver && (rejectsSecondLine || featureLevel < FeatureLevel.LEVEL_3)) {
+throw new IllegalArgumentException("A takeover needs feature level 3, and excludes the one-line policy");
+}
         TextLimit.require("session id", sessionId, AccountingSession.ID_BYTES_MAX);
         if (leaseSeconds < 1 || leaseSeconds > PoolRules.TTL_SECONDS_MAX) {
             throw new IllegalArgumentException("The lease time of a login is out of range: " + leaseSeconds);

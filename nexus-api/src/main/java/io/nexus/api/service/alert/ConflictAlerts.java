@@ -67,9 +67,7 @@ final class ConflictAlerts {
 
     private static Remedy about(String subcommand, Conflict conflict) {
         String firstAddress = conflict.report().getAddress().split("/", -1)[0];
-        Remedy remedy = Remedy.nexus(subcommand).operand(firstAddress);
-        String space = conflict.pool().spec().space();
-        return space.equals(PoolSpec.DEFAULT_SPACE) ? remedy : remedy.option("--space", space);
+        return Remedy.nexus(subcommand).operand(firstAddress).space(conflict.pool().spec().space());
     }
 
     private static String party(RadiusConflictParty party) {

@@ -1,5 +1,6 @@
 package io.nexus.api.service.allocation;
 
+import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problem;
 import io.nexus.api.metrics.Meters;
@@ -55,6 +56,12 @@ public final class LineLeaseService {
     private final Meters meters;
     private final RuleListener ruleLog;
     private final AllocationMeter allocationMeter;
+    private volatile TakeoverListener takeoverListener = (lease, session, context) -> {};
+
+    /** Learns of each running session whose static address a newer login has taken over. Must not block. */
+    public interface TakeoverListener {
+        void replaced(StoredUnit lease, AccountingSession session, CallContext context);
+    }
 
     /** Counts and times one allocation. */
     interface AllocationMeter {
@@ -251,5 +258,13 @@ public final class LineLeaseService {
 
     public RuleListener ruleLog() {
         return ruleLog;
+    }
+
+    public void onTakeover(TakeoverListener listener) {
+        takeoverListener = listener;
+    }
+
+    public TakeoverListener takeoverListener() {
+        return takeoverListener;
     }
 }

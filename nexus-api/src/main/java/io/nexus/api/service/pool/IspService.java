@@ -69,7 +69,7 @@ public final class IspService {
     /**
      * An unvalidated ISP configuration.
      *
-     * @param secondLine {@code allow} or {@code reject}; empty keeps the stored policy
+     * @param secondLine {@code allow}, {@code reject} or {@code takeover}; empty keeps the stored policy
      * @param partialLogin {@code reject} or {@code admit}; empty keeps the stored policy
      */
     public record Request(
@@ -278,6 +278,7 @@ public final class IspService {
             }
             dns.add(parsed.get());
         }
+String secondLine = choice("second_line", request.secondLine, "allow", "reject", "takeover");
         IspSpec spec = new IspSpec(
                 request.id,
                 request.name,
@@ -286,8 +287,8 @@ public final class IspService {
                 dns,
                 request.radiusAttributes,
                 new LoginPolicy(
-                        isAlternative("second_line", request.secondLine, "allow", "reject"),
-                        isAlternative("partial_login", request.partialLogin, "reject", "admit")));
+                        secondLine.equals("reject"),
+                        choice("partial_login", request.partialLogin, "reject", "admit").equals("admit"), secondLine.equals("takeover")));
         List<FieldProblem> problems = IspRules.problems(spec);
         if (!problems.isEmpty()) {
             throw Problem.field(problems.get(0).field(), "%s", problems.get(0).message())
@@ -296,12 +297,12 @@ public final class IspService {
         return spec;
     }
 
-    private static boolean isAlternative(String field, String value, String byDefault, String alternative) {
-        if (!value.isEmpty() && !value.equalsIgnoreCase(byDefault) && !value.equalsIgnoreCase(alternative)) {
-            throw Problem.field(field, "The value must be %s or %s.", byDefault, alternative)
-                    .exception();
+    private static String choice(String field, String value, String... choices) {
+        String choice = value.toLowerCase(Locale.ROOT);
+        if (!choice.isEmpty() && !List.of(choices).contains(choice)) {
+            throw Problem.field(field, "The value must be %s.", String.join(" or ", choices)).exception();
         }
-        return value.equalsIgnoreCase(alternative);
+        return choice;
     }
 
     private static void throwIfRejected(CommandResult result) {

@@ -97,6 +97,11 @@ record LineLogin(LineLeaseService leases, RadiusSessions sessions, LoginPlan.Req
 
     @Override
     public CompletableFuture<Granted> allocate(LeaseSource source, CallContext context) {
+        StoredUnit earlier = plan.staticLease(source);
+        if (earlier != null) {
+            return Futures.either(askSource(source, context), CompletableFuture::completedFuture,
+                    problem -> CompletableFuture.failedFuture(OwnSessionRefusal.explain(problem, earlier).exception()));
+        }
         StoredUnit own = plan.leaseWithSharedIdentity(source);
         if (own == null) {
             return askSource(source, context);
@@ -146,6 +151,12 @@ record LineLogin(LineLeaseService leases, RadiusSessions sessions, LoginPlan.Req
     public CompletableFuture<String> commit(List<GrantedLease> granted, CallContext context) {
         List<Allocation> allocations = new ArrayList<>();
         granted.forEach(lease -> allocations.add(lease.view().allocation()));
+        for (LeaseSource source : request.policy().takeovers()) {
+            StoredUnit earlier = plan.staticLease(source);
+            if (earlier != null) {
+                plan.replacedSessions(source, earlier).forEach(session -> leases.takeoverListener().replaced(earlier, session, context));
+            }
+        }
         return sessions.loggedIn(request.packet(), request.identity(), granted, context)
                 .thenApply(recorded -> granted.isEmpty()
                         ? ""

@@ -1,5 +1,7 @@
 package io.nexus.api.service.radius;
 
+import java.util.HashSet;
+import java.util.Set;
 import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.common.concurrent.Scheduler;
 import io.nexus.api.error.Problem;
@@ -192,7 +194,7 @@ public final class RadiusAccess {
         List<LeaseSource> sources = selected.stream()
                 .map(source -> source.lastingAtLeast(secondsMin))
                 .toList();
-        SessionLogic.Policy linePolicy = new SessionLogic.Policy(sources, secondsMin, policy.rejectSecondLine(), isp);
+        SessionLogic.Policy linePolicy = new SessionLogic.Policy(sources, secondsMin, policy.rejectSecondLine(), isp, options.rejectsSecondLine() == null ? takeovers(sources, isp, context) : Set.of());
         Predicate<List<GrantedLease>> fits = leases -> fitsPacket.test(
                 RadiusReply.attributes(packet, sources, leases, isp, "", options.interval(), Long.MAX_VALUE));
         return levels.current(context)
@@ -224,6 +226,20 @@ public final class RadiusAccess {
                             + " or else repair the BNG's accounting.");
         }
         return login.isHealthCheck();
+    }
+
+    /** For a user without an ISP, all ISPs that use the address's pool must have chosen the takeover. */
+    private static Set<LeaseSource> takeovers(List<LeaseSource> sources, @Nullable IspSpec isp, CallContext context) {
+        Set<LeaseSource> takeovers = new HashSet<>();
+        for (LeaseSource source : sources) {
+            if (source.requested() != null) {
+                List<IspSpec> deciders = isp == null ? context.resolver().ispPools().usersOf(source.poolIds()) : List.of(isp);
+                if (!deciders.isEmpty() && deciders.stream().allMatch(each -> each.loginPolicy().takeOver())) {
+                    takeovers.add(source);
+                }
+            }
+        }
+        return takeovers;
     }
 
     /** Returns the shortest report interval that the BNG has shown in the login's pools, or else {@link Long#MAX_VALUE}. */

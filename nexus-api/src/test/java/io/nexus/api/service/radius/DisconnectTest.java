@@ -1,5 +1,7 @@
 package io.nexus.api.service.radius;
 
+import java.util.concurrent.CopyOnWriteArrayList;
+import static org.awaitility.Awaitility.await;
 import io.nexus.statemachine.model.FeatureLevel;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -58,7 +60,7 @@ final class DisconnectTest {
     private final RadiusNode node = new RadiusNode();
     private final LocalCluster cluster = node.cluster;
     private final List<RadiusClient> clients = new ArrayList<>();
-    private final List<DisconnectPlan.Request> sent = new ArrayList<>();
+    private final List<DisconnectPlan.Request> sent = new CopyOnWriteArrayList<>();
     private final DisconnectService service = new DisconnectService(
             new SessionFinder(cluster.pools.replicaFreshness(), Runnable::run),
             new DisconnectPlanner(
@@ -139,6 +141,18 @@ final class DisconnectTest {
         assertThat(service.plan(address, tenant("red")).join().sessions())
                 .extracting(planned -> planned.session().subscriber())
                 .containsExactly("jane");
+    }
+
+    @Test
+    void takeover_disconnectsTheEarlierSession() {
+        cluster.allocations.lineLeases().onTakeover(service::disconnectReplaced);
+        IspService.Request isp = new IspService.Request("red", "", "red.example", List.of("red"), List.of(), Map.of(), "takeover", "");
+        cluster.catalogue.isps().put(isp, null, Idempotency.NONE, admin()).join();
+        report("Start", "jane@red.example", "s1", BNG, "10.0.0.7", "NAS-Port", "1");
+
+        node.loginByRealm(packet("jane@red.example", "s2", BNG, "NAS-Port", "2", "reply:Framed-IP-Address", "10.0.0.7"));
+
+        await().untilAsserted(() -> assertThat(sent).map(DisconnectPlan.Request::sessionId).containsExactly("s1"));
     }
 
     @Test

@@ -35,7 +35,8 @@ import picocli.CommandLine.Parameters;
 public final class IspCommand {
     enum SecondLine {
         allow,
-        reject
+        reject,
+ takeover
     }
 
     enum PartialLogin {
@@ -178,7 +179,8 @@ public final class IspCommand {
                 names = "--second-line",
                 paramLabel = "POLICY",
                 description = "Policy for a second line with the same user name: allow (default) allocates another"
-                        + " address; reject refuses the login.")
+                        + " address; reject refuses the login; takeover is like allow, but the newer login also"
++ " takes over a static address.")
         @Nullable
         SecondLine secondLine;
 
@@ -233,7 +235,7 @@ public final class IspCommand {
             }
             PutIspResponse response =
                     server.call(client -> client.catalogue().putIsp(requestId.applyTo(request.build())));
-            boolean needsPolicies = secondLine == SecondLine.reject || partialLogin == PartialLogin.admit;
+            boolean needsPolicies = (secondLine != null && secondLine != SecondLine.allow) || partialLogin == PartialLogin.admit;
             if (needsPolicies && response.getIsp().getSecondLine().isEmpty()) {
                 throw new CommandException(
                         ExitCode.REFUSED,

@@ -21,6 +21,8 @@ import java.util.Objects;
  * <p>For example, line A logs in and its Start is lost. Line B takes over, but does not come online. A's Interim-Update, or
  * the rollback of B's login, binds the lease to A again.
  *
+ * <p>{@link LineRule#NEWER_LOGIN} displaces a started session in the same way.
+ *
  * <p>Only a login of feature level 3 displaces a session, so the rules need no check of the level.
  */
 @Internal

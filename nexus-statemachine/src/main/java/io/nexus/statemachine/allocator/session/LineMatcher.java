@@ -76,9 +76,10 @@ public class LineMatcher {
         if (lease.usage().binding() == null) {
             return UnboundLeases.match(lease, login, attachment, isNameShared);
         }
-        return liveness.isInUse(lease)
+        LineRule rule = liveness.isInUse(lease)
                 ? matchInUse(lease, isNameShared, acceptsLikely, liveness)
                 : acceptsLikely ? LineRule.UNUSED : matchLapsed(lease, isNameShared, liveness);
+return login.takesOver() && acceptsLikely && rule.isOtherLine() && liveness.foreignSessions(lease).isEmpty() ? LineRule.NEWER_LOGIN : rule;
     }
 
     /** Sessions lapse by inference, so a dynamic lease that still lists one is unused only for its own line. */
@@ -143,7 +144,7 @@ public class LineMatcher {
             case OTHER_REMOTE_ID -> isOtherRemote;
             case OTHER_PORT -> isRelabelled || isOtherPort;
             case TWIN_DEVICES -> use.isBarredByTwin;
-            case UNUSED, IMPORTED_SAME_LINE, IMPORTED_OTHER_LINE, NO_PROOF, SIMILAR_LINE ->
+            case UNUSED, IMPORTED_SAME_LINE, IMPORTED_OTHER_LINE, NO_PROOF, NEWER_LOGIN, SIMILAR_LINE ->
                 false; // the callers decide these
         };
     }

@@ -179,9 +179,10 @@ public class LoginRules {
                 .isSameLine();
     }
 
-    /** True if the login takes the lease from logins that have not started; see {@link DisplacedSessions}. */
+    /** True if the login takes the lease from another line; see {@link DisplacedSessions}. */
     public boolean displaces(AllocationRow lease, SessionLiveness liveness) {
-        return matcher.match(lease, true, true, liveness) == LineRule.ABANDONED_LOGIN;
+        LineRule rule = matcher.match(lease, true, true, liveness);
+return rule == LineRule.ABANDONED_LOGIN || rule == LineRule.NEWER_LOGIN;
     }
 
     /**

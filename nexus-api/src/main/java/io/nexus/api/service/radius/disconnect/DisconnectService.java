@@ -1,5 +1,10 @@
 package io.nexus.api.service.radius.disconnect;
 
+import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.api.common.concurrent.Futures;
+import io.nexus.api.error.Problems;
+import io.nexus.api.service.read.StoredUnit;
+import java.util.concurrent.TimeUnit;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.access.CallContext;
 import java.util.List;
@@ -14,6 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class DisconnectService {
     private static final Logger LOG = LoggerFactory.getLogger(DisconnectService.class);
+    private static final long BACKGROUND_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final SessionFinder finder;
     private final DisconnectPlanner planner;
@@ -89,6 +95,21 @@ public final class DisconnectService {
         return finder.withKey(key, context)
                 .thenCompose(found -> context.confirmCredential().thenCompose(confirmed -> send(found, context)))
                 .thenApply(result -> log(key, result));
+    }
+
+    /** Disconnects in the background a session whose address a newer login has taken over. */
+    public void disconnectReplaced(StoredUnit lease, AccountingSession entry, CallContext context) {
+        LeaseSession.SessionKey key = new LeaseSession(lease.pool(), lease.prefix(), lease.row().holder().subscriber(), entry).key();
+        var unused = Futures.guarded(() -> disconnect(key, context.withDeadline(System.nanoTime() + BACKGROUND_TIMEOUT_NANOS)))
+                .whenComplete((result, thrown) -> {
+                    if (thrown != null || result.status == Status.NOT_SENT) {
+                        LOG.atWarn()
+                                .addKeyValue("address", key.ip())
+                                .addKeyValue("session", key.sessionId())
+                                .addKeyValue("cause", thrown == null ? result.detail : Problems.of(thrown).message())
+                                .log("A newer login has taken an address over, and its earlier session got no Disconnect-Request");
+                    }
+                });
     }
 
     private CompletableFuture<Result> send(List<LeaseSession> found, CallContext context) {

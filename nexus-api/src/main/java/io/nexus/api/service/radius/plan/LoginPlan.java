@@ -1,5 +1,6 @@
 package io.nexus.api.service.radius.plan;
 
+import io.nexus.statemachine.model.FeatureLevel;
 import static io.nexus.statemachine.allocator.session.Loops.all;
 import static io.nexus.statemachine.allocator.session.Loops.any;
 import static io.nexus.statemachine.allocator.session.Loops.filter;
@@ -96,7 +97,7 @@ public class LoginPlan {
         this.rejectsSecondLine = request.policy.rejectsSecondLine();
         this.isNameShared = subscriber.isCrowded()
                 || any(sources, source -> in(source, subscriber.leases()).size() > 1);
-        this.rules = RulesByLevel.of(newAttempt(1), identity.attachment());
+        this.rules = RulesByLevel.of(newAttempt(1, false), identity.attachment());
     }
 
     /**
@@ -215,7 +216,7 @@ public class LoginPlan {
     }
 
     protected final IdentityOrder order() {
-        return new IdentityOrder(subscriber.id(), identity, newAttempt(1), this::is);
+        return new IdentityOrder(subscriber.id(), identity, newAttempt(1, false), this::is);
     }
 
     protected final Identity identityFrom(long number) {
@@ -264,7 +265,7 @@ public class LoginPlan {
                 source.ip(),
                 identity.mac(),
                 identity.attachment(),
-                newAttempt(source.leaseSeconds()),
+                newAttempt(source.leaseSeconds(), takesOver(source)),
                 poolOfOwnSuspect(source));
     }
 
@@ -285,7 +286,27 @@ public class LoginPlan {
         return poolId;
     }
 
-    private LoginAttempt newAttempt(long leaseSeconds) {
+    private boolean takesOver(LeaseSource source) {
+        return source.requested() != null && request.featureLevel >= FeatureLevel.LEVEL_3 && request.policy.takeovers().contains(source);
+    }
+
+    /** Returns the user name's lease of the source's static address, or null. */
+    public @Nullable StoredUnit staticLease(LeaseSource source) {
+        List<StoredUnit> found = filter(in(source, subscriber.leases()), unit -> unit.prefix().equals(source.requested()));
+        return found.isEmpty() ? null : found.get(0);
+    }
+
+    /** Returns the running sessions from which the login takes this lease. A late duplicate of a listed login replaces none. */
+    public List<AccountingSession> replacedSessions(LeaseSource source, StoredUnit unit) {
+        AllocationRow lease = Objects.requireNonNull(unit.lineLease());
+        List<AccountingSession> sessions = lease.usage().sessions();
+        boolean replaces = takesOver(source)
+                && rules.matcher().match(lease, isNameShared, true, liveness(unit)).isOtherLine()
+                && !any(sessions, session -> identity.isSession(session) || (login != 0 && session.login() == login));
+        return replaces ? filter(sessions, session -> session.state() == AccountingSession.State.OPEN) : List.of();
+    }
+
+    private LoginAttempt newAttempt(long leaseSeconds, boolean takesOver) {
         return new LoginAttempt(
                 binding,
                 identity.bng(),
@@ -294,7 +315,7 @@ public class LoginPlan {
                 request.attempt,
                 leaseSeconds,
                 rejectsSecondLine,
-                request.featureLevel);
+                request.featureLevel, takesOver);
     }
 
     /** Tells why the login has passed over the name's leases in the group's other pools, which no leader may have seen. */

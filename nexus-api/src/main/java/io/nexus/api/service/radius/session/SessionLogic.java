@@ -1,5 +1,6 @@
 package io.nexus.api.service.radius.session;
 
+import java.util.Set;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.statemachine.model.IspSpec;
@@ -14,12 +15,13 @@ public interface SessionLogic {
      *
      * @param leaseSecondsMin the shortest lease that fits the ISP's own report interval
      * @param isp the ISP of the user's realm; null if there is none
+     * @param takeovers the static addresses that the login may take from another line of its user name
      */
     record Policy(
             List<LeaseSource> sources,
             long leaseSecondsMin,
             boolean rejectsSecondLine,
-            @Nullable IspSpec isp) {}
+            @Nullable IspSpec isp, Set<LeaseSource> takeovers) {}
 
     CompletableFuture<LoginTransaction> begin(RadiusPacket packet, Policy policy, CallContext context);
 
