@@ -120,11 +120,27 @@ public final class Scope {
     }
 
     /**
-     * Returns false for a session of a {@linkplain #allowsRealm foreign realm} that is in conflict with one of the scope's leases.
-     * A BNG that several ISPs share can report the caller's address for another ISP's subscriber.
+     * Returns false for a session in conflict with this holder's lease, unless it is {@linkplain #isOwnUser the caller's own}.
+     * A BNG that several tenants share can report the caller's address for another tenant's subscriber.
      */
-    public boolean allowsSession(AccountingSession session) {
-        return session.state() != AccountingSession.State.FOREIGN || allowsRealm(Ids.realm(session.related()));
+    public boolean allowsSession(AccountingSession session, String holder) {
+        return session.state() != AccountingSession.State.FOREIGN || (!hasForeignRealm(session) && isOwnUser(session.related(), holder));
+    }
+
+    /** Returns whether a session in conflict has a foreign realm, in its subscriber id or in its User-Name. */
+    public boolean hasForeignRealm(AccountingSession session) {
+        return session.state() == AccountingSession.State.FOREIGN
+                && !(allowsRealm(Ids.realm(session.related())) && allowsRealm(Ids.realm(session.timing().names().userName())));
+    }
+
+    /** Returns whether a user who reports this holder's address is surely the caller's: by the same name, or by its realm. */
+    public boolean isOwnUser(String user, String holder) {
+        return user.equals(holder) || isOwnRealm(Ids.realm(user));
+    }
+
+    /** Like {@link #allowsRealm}, but false for a realm without an ISP, whose users may be any tenant's. */
+    public boolean isOwnRealm(String realm) {
+        return limited == null || (limited.catalogue.ispOfRealm(realm) != null && allowsRealm(realm));
     }
 
     /** Throws PERMISSION_DENIED if the subscriber id has a {@linkplain #allowsRealm foreign realm}. */

@@ -44,9 +44,9 @@ final class ConflictAlerts {
             return alert.setAdvice(parties + "The holder has not reported since then, so its Stop may have been lost.")
                     .build();
         }
-        if (!caller.allowsRealm(Ids.realm(report.getReporter().getSubscriberId()))) {
+        if (!caller.isOwnUser(report.getReporter().getSubscriberId(), report.getHolder().getSubscriberId())) {
             return alert.setAdvice(
-                            "The second session belongs to another ISP. Ask the cluster's operator to disconnect it.")
+                            "The second session may belong to another ISP. Ask the cluster's operator to disconnect it.")
                     .build();
         }
         return alert.setAdvice(parties + "Disconnect the second session, and look for a static address on its BNG.")

@@ -130,7 +130,7 @@ public final class RefusalTable {
         Predicate<Row> isInOwnPool = row -> row.key.target != null
                 && allowed.computeIfAbsent(
                         row.key.target, target -> target.equals(target(target.id)) && reader.allowsTarget(target.id))
-                && reader.allowsRealm(row.latest.realm())
+                && isOwnLogin(row.latest, reader)
                 && reader.allowsRealm(Ids.realm(row.key.subscriber));
         return newestFirst.stream()
                 .filter(matcher(query))
@@ -143,6 +143,12 @@ public final class RefusalTable {
                                 .clearIsGroup()
                                 .build())
                 .toList();
+    }
+
+    /** A login for another tenant's pools reaches the reader's pool if its static address lies there. */
+    private static boolean isOwnLogin(RefusedRequest request, Scope reader) {
+        return request.loginPoolIds().isEmpty() || request.loginPoolIds().stream().anyMatch(reader::allowsTarget)
+                ? reader.allowsRealm(request.realm()) : reader.isOwnRealm(request.realm());
     }
 
     private Predicate<Row> matcher(ListRefusalsRequest query) {

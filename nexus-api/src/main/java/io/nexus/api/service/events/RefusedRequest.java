@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param poolId a pool or pool group, which need not exist; empty if unknown
  * @param realm the realm of a RADIUS login, whose ISP supplies an unknown pool; otherwise empty
  * @param caller the scope of the request's credential; null if the credential does not exist
+ * @param loginPoolIds the pools that the RADIUS server named for the login; a static address may lie in another
  */
 public record RefusedRequest(
         String subscriber,
@@ -24,7 +25,7 @@ public record RefusedRequest(
         String realm,
         String reason,
         String message,
-        @Nullable Scope caller) {
+        @Nullable Scope caller, List<String> loginPoolIds) {
     /** The AAA server sent an Access-Reject. */
     public static final String UPSTREAM_REJECT = "UPSTREAM_REJECT";
     /** The AAA server did not respond. */
@@ -32,6 +33,7 @@ public record RefusedRequest(
 
     private static final int NAME_CHARS_MAX = Ids.SUBSCRIBER_MAX;
     private static final int MESSAGE_CHARS_MAX = 500;
+private static final int LOGIN_POOLS_MAX = 8;
 
     public RefusedRequest {
         subscriber = canonical(shorten(subscriber, NAME_CHARS_MAX));
@@ -42,6 +44,15 @@ public record RefusedRequest(
         poolId = shorten(poolId, NAME_CHARS_MAX);
         realm = shorten(realm, NAME_CHARS_MAX);
         message = shorten(message, MESSAGE_CHARS_MAX);
+        loginPoolIds = loginPoolIds.stream().limit(LOGIN_POOLS_MAX).map(id -> shorten(id, NAME_CHARS_MAX)).toList();
+    }
+
+    public RefusedRequest(String subscriber, List<String> aliases, List<String> bngNames, String poolId, String realm, String reason, String message, @Nullable Scope caller) {
+        this(subscriber, aliases, bngNames, poolId, realm, reason, message, caller, List.of());
+    }
+
+    public RefusedRequest withLoginPools(List<String> ids) {
+        return new RefusedRequest(subscriber, aliases, bngNames, poolId, realm, reason, message, caller, ids);
     }
 
     public static RefusedRequest of(AllocateRequest request, Problem problem, Scope caller) {

@@ -25,9 +25,9 @@ final class LeaseUsageText {
         for (AccountingSession session : lease.usage().sessions()) {
             if (session.state() != AccountingSession.State.STOPPED) {
                 clauses.add(
-                        reader.allowsSession(session)
+                        reader.allowsSession(session, lease.holder().subscriber())
                                 ? clause(session)
-                                : "CONFLICT: another ISP's subscriber reports it too");
+                                : "CONFLICT: another " + (reader.hasForeignRealm(session) ? "ISP's " : "") + "subscriber reports it too");
             }
         }
         return clauses.isEmpty() ? "" : "; " + String.join("; ", clauses);

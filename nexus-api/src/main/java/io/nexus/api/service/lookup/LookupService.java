@@ -1,5 +1,6 @@
 package io.nexus.api.service.lookup;
 
+import io.nexus.api.service.history.ConflictRedaction;
 import static io.nexus.api.common.concurrent.Futures.guarded;
 
 import io.nexus.api.error.Problem;
@@ -179,7 +180,7 @@ public final class LookupService {
         return guarded(() -> lookups.history(
                         RequestValidator.historyQuery(request), RequestValidator.consistency(freshness), context))
                 .thenApply(result -> new HistoryResponse(
-                        result.entries(),
+                        ConflictRedaction.apply(result.entries(), context.scope()),
                         result.reservations(),
                         result.truncated(),
                         result.asOf(),

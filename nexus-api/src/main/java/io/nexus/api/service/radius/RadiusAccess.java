@@ -112,8 +112,7 @@ public final class RadiusAccess {
             LoginOptions options,
             Predicate<Map<String, List<String>>> fitsPacket,
             CallContext context) {
-        Attempt attempt = new Attempt(
-                packet, options.poolIds().isEmpty() ? "" : options.poolIds().get(0), context);
+        Attempt attempt = new Attempt(packet, options.poolIds(), context);
         return Futures.guarded(() -> accept(attempt, options, fitsPacket, context))
                 .whenComplete((attributes, thrown) -> {
                     if (thrown != null) {
@@ -126,17 +125,19 @@ public final class RadiusAccess {
     private final class Attempt {
         final RadiusPacket packet;
         final Scope caller;
+final List<String> poolIds;
         /** The pool or pool group that has failed, or else the login's first one. */
         volatile String blamedPoolId;
 
-        Attempt(RadiusPacket packet, String firstPoolId, CallContext context) {
+        Attempt(RadiusPacket packet, List<String> poolIds, CallContext context) {
             this.packet = packet;
             this.caller = context.scope();
-            this.blamedPoolId = firstPoolId;
+            this.blamedPoolId = poolIds.isEmpty() ? "" : poolIds.get(0);
+this.poolIds = poolIds;
         }
 
         void record(String poolId, Problem problem, String preface) {
-            refusals.add(packet.refused(poolId, problem.reason().name(), preface + problem.message(), caller));
+            refusals.add(packet.refused(poolId, problem.reason().name(), preface + problem.message(), caller).withLoginPools(poolIds));
         }
     }
 

@@ -52,10 +52,9 @@ final class SearchMatches {
                 .setRenewedAtMs(row.renewedAtMillis())
                 .setExpiresAtMs(row.expiresAtMillis());
         for (AccountingSession session : row.usage().sessions()) {
-            if (!reader.allowsSession(session)) {
+            if (!reader.allowsSession(session, row.holder().subscriber())) {
                 lease.addSessions(SearchSession.newBuilder()
-                        .setState(state(session.state()))
-                        .setLastSeenMs(session.seenAtMillis()));
+                        .setState(state(session.state())));
             } else if (session.state() != AccountingSession.State.STOPPED) {
                 lease.addSessions(SearchSession.newBuilder()
                         .setId(session.id())

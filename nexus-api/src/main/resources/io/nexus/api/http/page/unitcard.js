@@ -103,7 +103,7 @@ function leaseDetails(lease) {
       ["Session", (session) => session.id],
       ["State", (session) => chip(SESSION_STATES[session.state], session.state === "CONFLICT" ? "bad" : session.state === "OPEN" ? "good" : "")],
       ["BNG", (session) => session.bng && bngLink(session.bng)],
-      ["Last packet", (session) => time(session.last_seen_ms)],
+      ["Last packet", (session) => session.last_seen_ms > 0 ? time(session.last_seen_ms) : ""],
     ]),
     remedies(lease),
   ];

@@ -156,6 +156,19 @@ final class DisconnectTest {
     }
 
     @Test
+    void tenant_seesAConflictingSessionWithoutARealm_onlyAtItsOwnBng() {
+        credential("red-bngs", "red");
+        client("127.2.0.0/16", 3799, "red-bngs", "");
+        report("Start", "jane", "s1", BNG, "10.0.0.7");
+        assertThatThrownBy(() -> report("Start", "shared", "s2", BNG, "10.0.0.7")).hasMessageContaining("10.0.0.7");
+        assertThatThrownBy(() -> report("Start", "own", "s3", OTHER_BNG, "10.0.0.7")).hasMessageContaining("10.0.0.7");
+
+        assertThat(service.plan(new Selection("", "10.0.0.7", "", "", 0), tenant("red")).join().sessions())
+                .extracting(planned -> planned.session().subscriber())
+                .containsExactly("jane", "own");
+    }
+
+    @Test
     void pool_mustBeDraining_andIsListedInPages() {
         for (int i = 0; i < 260; i++) {
             report("Start", "user" + i, "s" + i, BNG, "10.0." + (1 + i / 200) + "." + (1 + i % 200));

@@ -52,7 +52,11 @@ public final class DisconnectService {
     public record Selection(String subscriber, String ip, String space, String poolId, long fromUnit) {}
 
     /** A session, and what {@link #disconnect} would do with it now. */
-    public record Planned(LeaseSession session, DisconnectPlan plan) {}
+    public record Planned(LeaseSession session, DisconnectPlan plan) {
+private boolean isVisible() {
+return session.isOwn() || plan instanceof DisconnectPlan.Request;
+}
+}
 
     /** The result of a dry run; see {@link SessionFinder.Page}. */
     public record PlannedPage(List<Planned> sessions, long nextUnit) {}
@@ -68,7 +72,7 @@ public final class DisconnectService {
         return find(selection, context)
                 .thenApply(page -> new PlannedPage(
                         page.sessions().stream()
-                                .map(session -> new Planned(session, planner.plan(session, context.scope())))
+                                .map(session -> new Planned(session, planner.plan(session, context.scope()))).filter(Planned::isVisible)
                                 .toList(),
                         page.nextUnit()));
     }
@@ -99,7 +103,7 @@ public final class DisconnectService {
 
     /** Disconnects in the background a session whose address a newer login has taken over. */
     public void disconnectReplaced(StoredUnit lease, AccountingSession entry, CallContext context) {
-        LeaseSession.SessionKey key = new LeaseSession(lease.pool(), lease.prefix(), lease.row().holder().subscriber(), entry).key();
+        LeaseSession.SessionKey key = new LeaseSession(lease.pool(), lease.prefix(), lease.row().holder().subscriber(), entry, true).key();
         var unused = Futures.guarded(() -> disconnect(key, context.withDeadline(System.nanoTime() + BACKGROUND_TIMEOUT_NANOS)))
                 .whenComplete((result, thrown) -> {
                     if (thrown != null || result.status == Status.NOT_SENT) {
@@ -113,7 +117,7 @@ public final class DisconnectService {
     }
 
     private CompletableFuture<Result> send(List<LeaseSession> found, CallContext context) {
-        if (found.isEmpty()) {
+        if (found.stream().noneMatch(listed -> new Planned(listed, planner.plan(listed, context.scope())).isVisible())) {
             return CompletableFuture.completedFuture(
                     new Result(Status.GONE, "The lease no longer lists the session.", 0));
         }

@@ -9,8 +9,9 @@ import io.nexus.statemachine.model.Prefix;
  * A RADIUS session or login, as the row of one lease lists it.
  *
  * @param subscriber the lease's holder, or the name that a session in conflict reported, which may be empty
+ * @param isOwn false if the session may be another tenant's; the caller then learns of it only at a BNG of its own
  */
-public record LeaseSession(PoolEntry pool, Prefix address, String subscriber, AccountingSession entry) {
+public record LeaseSession(PoolEntry pool, Prefix address, String subscriber, AccountingSession entry, boolean isOwn) {
     /** Returns whether the session reports an address that is leased to another line. */
     public boolean isInConflict() {
         return entry.state() == AccountingSession.State.FOREIGN;

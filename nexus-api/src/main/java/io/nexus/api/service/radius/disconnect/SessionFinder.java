@@ -186,14 +186,14 @@ public final class SessionFinder {
         List<AccountingSession> entries = lease.usage().sessions();
         return entries.stream()
                 .filter(entry -> entry.state() != State.STOPPED && !endsWithParent(entry, entries))
-                .filter(context.scope()::allowsSession)
+                .filter(entry -> !context.scope().hasForeignRealm(entry))
                 .map(entry -> new LeaseSession(
                         pool,
                         AddressPlan.prefix(pool.spec(), unit),
                         entry.state() == State.FOREIGN
                                 ? entry.related()
                                 : lease.holder().subscriber(),
-                        entry))
+                        entry, context.scope().allowsSession(entry, lease.holder().subscriber())))
                 .toList();
     }
 

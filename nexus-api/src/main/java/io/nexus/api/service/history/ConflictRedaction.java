@@ -1,0 +1,39 @@
+package io.nexus.api.service.history;
+
+import io.nexus.statemachine.model.Attachment;
+import java.util.stream.Collectors;
+import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.Ids;
+import java.util.List;
+import io.nexus.api.service.access.Scope;
+import java.util.Set;
+/** Hides from a limited caller who reported one of its addresses without a lease, if that may be another tenant's user. */
+public final class ConflictRedaction {
+    private static final Identity HIDDEN = Identity.of("(hidden)");
+
+    private ConflictRedaction() {}
+
+    /** Keeps each period, because the holder was not the only user of the address then. */
+    public static List<HistoryEntry> apply(List<HistoryEntry> entries, Scope reader) {
+        if (reader.isUnlimited()) {
+            return entries;
+        }
+        Set<String> holders = entries.stream()
+                .filter(entry -> !entry.isReported())
+                .map(entry -> entry.holder().subscriber())
+                .collect(Collectors.toSet());
+        return entries.stream()
+                .map(entry -> !entry.isReported() || isShown(entry.holder().subscriber(), holders, reader) ? entry : hide(entry))
+                .toList();
+    }
+
+    /** Without a holder there was no conflict, as in the time before Nexus learned of a session. */
+    private static boolean isShown(String user, Set<String> holders, Scope reader) {
+        String realm = Ids.realm(user);
+        return holders.isEmpty() || holders.contains(user) ? reader.allowsRealm(realm) : reader.isOwnRealm(realm);
+    }
+
+    private static HistoryEntry hide(HistoryEntry entry) {
+        return new HistoryEntry(entry.poolId(), entry.space(), entry.prefix(), HIDDEN, new byte[0], Attachment.NONE, entry.type(), entry.fromMillis(), entry.toMillis(), entry.reason(), true);
+    }
+}
