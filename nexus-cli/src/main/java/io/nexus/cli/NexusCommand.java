@@ -78,6 +78,12 @@ public final class NexusCommand {
             return ExitCode.USAGE.code();
         });
         commandLine.setCaseInsensitiveEnumValuesAllowed(true);
+        // Picocli would take the value in --session=-s1 for the option -s.
+        for (String word : words) {
+            if (word.startsWith("--") && word.startsWith("=-", word.indexOf('='))) {
+                commandLine.setAllowOptionsAsOptionParameters(true);
+            }
+        }
         commandLine.setExecutionStrategy(parsed -> {
             requireDecoded(commandLine, parsed.originalArgs());
             parsed.asCommandLineList().forEach(IgnoredOptions::requireOneValuePerKey);

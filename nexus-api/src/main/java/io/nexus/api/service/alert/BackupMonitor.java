@@ -49,19 +49,21 @@ public final class BackupMonitor {
 
     List<Alert> alerts() {
         LastBackup last = last();
-        if (!last.isOverdue(wallClock.instant().getEpochSecond())) {
-            return List.of();
-        }
-        return List.of(AlertKind.BACKUP_OVERDUE
+        return last.isOverdue(wallClock.instant().getEpochSecond()) ? List.of(overdue(last.timeSeconds(), last.alertAfterSeconds())) : List.of();
+}
+
+static Alert overdue(long lastSeconds, long limitSeconds) {
+return AlertKind.BACKUP_OVERDUE
                 .alert(
                         Severity.WARNING,
                         "backup",
-                        "The cluster has had no complete backup since " + Instant.ofEpochSecond(last.timeSeconds()))
+                        "The cluster has had no complete backup since " + Instant.ofEpochSecond(lastSeconds))
                 .setAdvice(
-                        "The limit is " + DurationText.describe(last.alertAfterSeconds())
-                                + ". Read the log of the unit or CronJob nexus-backup. A backup with --alert-after changes the limit.")
+                        "The limit is " + DurationText.describe(limitSeconds)
+                                + ". Read the log of the unit or CronJob nexus-backup. A backup with --alert-after changes the limit."
++ " Replace DIRECTORY with a new directory.")
                 .addCommands(Remedy.nexus("backup").operand("DIRECTORY").text())
-                .build());
+                .build();
     }
 
     private LastBackup last() {

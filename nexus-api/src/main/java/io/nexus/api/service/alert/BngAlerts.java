@@ -1,5 +1,6 @@
 package io.nexus.api.service.alert;
 
+import java.util.Optional;
 import io.nexus.api.common.Remedy;
 import io.nexus.api.service.alert.AlertKind.Severity;
 import io.nexus.api.service.bng.BngEvidence;
@@ -18,15 +19,17 @@ final class BngAlerts {
     private BngAlerts() {}
 
     static List<Alert> of(List<BngStatus> bngs) {
-        Map<String, Long> countByName = bngs.stream()
-                .collect(Collectors.groupingBy(bng -> bng.identities().get(0).name(), Collectors.counting()));
+        Map<String, Long> countByLabel = bngs.stream()
+.flatMap(bng -> bng.identities().stream().flatMap(BngAlerts::labels).distinct())
+.collect(Collectors.groupingBy(label -> label, Collectors.counting()));
         List<Alert> alerts = new ArrayList<>();
         for (BngStatus bng : bngs) {
             Bng identity = bng.identities().get(0);
-            String label = label(identity, countByName.getOrDefault(identity.name(), 0L) > 1);
+            Optional<String> unique = labels(identity).filter(text -> countByLabel.getOrDefault(text, 0L) == 1).findFirst();
+String label = unique.or(() -> labels(identity).findFirst()).orElse(identity.source());
             String name = "BNG " + (identity.isAnonymous() ? "at " + identity.source() : identity.describe());
             if (bng.state() == BngStatus.State.SILENT) {
-                alerts.add(silent(bng, name, label));
+                alerts.add(silent(bng, name, label, unique.isPresent()));
             } else if (bng.state() == BngStatus.State.NO_INTERIM_UPDATES) {
                 alerts.add(warning(AlertKind.BNG_NO_INTERIM_UPDATES, label, name + " sends no Interim-Updates")
                         .setAdvice("Its leases cannot expire. Enable interim accounting on the BNG.")
@@ -64,27 +67,25 @@ final class BngAlerts {
                 .build();
     }
 
-    /** Returns the text that selects the BNG in a command. A release by name would cover all BNGs that share it. */
-    private static String label(Bng bng, boolean isNameShared) {
-        return Stream.of(isNameShared ? "" : bng.name(), bng.ipv4(), bng.ipv6(), bng.name())
-                .filter(text -> !text.isEmpty())
-                .findFirst()
-                .orElse(bng.source());
+    /** Returns the texts that select the BNG in a release. The release covers all BNGs that share the text. */
+    private static Stream<String> labels(Bng bng) {
+        return Stream.of(bng.name(), bng.ipv4(), bng.ipv6()).filter(text -> !text.isEmpty());
     }
 
-    private static Alert silent(BngStatus bng, String name, String label) {
+    private static Alert silent(BngStatus bng, String name, String label, boolean isLabelUnique) {
         Alert.Builder alert = warning(AlertKind.BNG_SILENT, label, name + " is silent");
         String advice = (bng.reportedAtMillis() == 0
                         ? "It has never reported"
                         : "It last reported at " + Instant.ofEpochSecond(bng.reportedAtMillis() / 1_000))
                 + ", and keeps " + bng.leases() + (bng.leases() == 1 ? " lease." : " leases.")
                 + " If it is running, repair its accounting.";
-        if (bng.identities().get(0).isAnonymous()) {
-            return alert.setAdvice(advice).build();
+        if (!isLabelUnique) {
+            return alert.setAdvice(advice + " It has no name or NAS address of its own, so only its subscribers can be released.").build();
         }
-        return alert.setAdvice(advice + " Release its leases only if its sessions have ended.")
+        return alert.setAdvice(advice + " Release its leases only if its own session table shows that the sessions have ended:"
++ " the release also frees addresses that are in use.")
                 .addCommands(Remedy.nexus("release")
-                        .option("--all-of-gateway", label)
+                        .option("--all-of-gateway", label).option("--if-silent")
                         .text())
                 .build();
     }

@@ -1,5 +1,6 @@
 package io.nexus.api.service.alert;
 
+import io.nexus.statemachine.model.RadiusAttribute;
 import io.nexus.api.common.Remedy;
 import io.nexus.api.service.alert.AlertKind.Severity;
 import io.nexus.api.service.alert.ReservedRoom.Reserved;
@@ -96,8 +97,8 @@ final class CapacityAlerts {
         String free = reserved == null ? describeRoom(capacity) : describe(reserved);
         PoolSpec last = capacity.pools().get(capacity.pools().size() - 1).spec();
         return (group == null
-                        ? alert.setAdvice(free + "Grow the pool.").addCommands(grow(last))
-                        : alert.setAdvice(free + "Add a pool to the group, with the settings of " + last.id() + ".")
+                        ? alert.setAdvice(free + "Grow the pool. Replace " + (last.range() == null ? "WIDER_CIDR" : "FIRST-LAST") + " with addresses of yours that include " + last.addressesText() + ".").addCommands(grow(last))
+                        : alert.setAdvice(free + "Add a pool to the group, with the settings of " + last.id() + ". Replace NEW_POOL with its id, and CIDR with unused addresses.")
                                 .addCommands(createLike(last))
                                 .addCommands(extend(group)))
                 .build();
@@ -129,10 +130,11 @@ final class CapacityAlerts {
     }
 
     private static String createLike(PoolSpec pool) {
-        Remedy create = Remedy.nexus("pool create").operand("NEW_POOL").option("--cidr", "CIDR");
-        if (!pool.space().equals(PoolSpec.DEFAULT_SPACE)) {
-            create.option("--space", pool.space());
-        }
+        Remedy create = Remedy.nexus("pool create").operand("NEW_POOL").option("--cidr", "CIDR").space(pool.space());
+RadiusAttribute attribute = pool.radiusAttribute();
+if (attribute != null) {
+create.option("--radius-attribute", attribute.text()); // the pools of a group must agree on it
+}
         if (pool.cidr().family() == Family.IPV6) {
             create.option("--prefix-length", pool.unitLength());
         }

@@ -73,7 +73,7 @@ public final class CollisionAlerts {
     }
 
     /** Names no subscriber to a limited caller, because one of them may belong to another tenant. */
-    private static Alert alert(PoolEntry pool, CollisionRow row, boolean isUnlimited) {
+    static Alert alert(PoolEntry pool, CollisionRow row, boolean isUnlimited) {
         Prefix prefix = AddressPlan.prefix(pool.spec(), row.unit());
         String address = prefix.length() == prefix.family().bits() ? prefix.address() : prefix.toString();
         String poolId = pool.spec().id();
@@ -87,7 +87,8 @@ public final class CollisionAlerts {
         return alert.setAdvice("A recovery lost the allocation of " + row.lostSubscriber() + ". When Nexus found it at "
                         + Instant.ofEpochSecond(row.foundAtMillis() / 1_000) + ", " + row.holder()
                         + " held the address. If "
-                        + row.lostSubscriber() + " still uses it, end that session on its BNG. Then dismiss the alert.")
+                        + row.lostSubscriber() + " still uses it, end that session on its BNG. Dismiss the alert only then, because"
++ " Nexus stops withholding the address even if it is in use.")
                 .addCommands(Remedy.nexus("pool dismiss-collisions")
                         .operand(poolId)
                         .operand(address)
@@ -95,7 +96,7 @@ public final class CollisionAlerts {
                 .build();
     }
 
-    private static Alert count(String poolId, int count) {
+    static Alert count(String poolId, int count) {
         return AlertKind.POOL_COLLISIONS
                 .alert(
                         Severity.CRITICAL,

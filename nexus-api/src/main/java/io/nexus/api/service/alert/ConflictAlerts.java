@@ -49,7 +49,8 @@ final class ConflictAlerts {
                             "The second session may belong to another ISP. Ask the cluster's operator to disconnect it.")
                     .build();
         }
-        return alert.setAdvice(parties + "Disconnect the second session, and look for a static address on its BNG.")
+        return alert.setAdvice(parties + "Disconnect the second session, and look for a static address on its BNG."
++ " Without a disconnect_port, end the session on the BNG.")
                 .addCommands(disconnect(conflict).text())
                 .build();
     }

@@ -25,7 +25,7 @@ final class CredentialAlerts {
                 .toList();
     }
 
-    private static Alert alert(Credential credential, Instant now) {
+    static Alert alert(Credential credential, Instant now) {
         boolean isCritical = credential.role() == Role.BNG
                 && credential.isExpired(now.plus(IMMINENT).toEpochMilli());
         return AlertKind.CREDENTIAL_EXPIRY

@@ -51,7 +51,7 @@ public record QuorumAlerts(ClusterView cluster, Supplier<List<Warning>> warnings
         return staleness < 0 || staleness > LEADER_SILENCE_MILLIS;
     }
 
-    private static Alert alert(int segment, List<String> pools, List<String> missing) {
+    static Alert alert(int segment, List<String> pools, List<String> missing) {
         boolean isMeta = segment == ClusterPlan.META_SEGMENT;
         String cause = missing.isEmpty()
                 ? "Too few voters have a usable replica."

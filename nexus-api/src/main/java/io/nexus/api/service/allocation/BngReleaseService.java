@@ -179,8 +179,8 @@ public final class BngReleaseService {
         if (late.stream().anyMatch(one -> reporting.stream().anyMatch(other -> !other.equals(one)))) {
             throw Problem.field(
                             "gateway_id",
-                            "also names a BNG that is reporting. Release the silent one by its NAS address, which"
-                                    + " `nexus bng show` prints, or release its subscribers one by one.")
+                            "also names a BNG that is reporting. If `nexus bng list` shows a name or NAS address that only"
++ " the silent one has, use that. Otherwise release its subscribers one by one.")
                     .exception();
         }
         return silent;

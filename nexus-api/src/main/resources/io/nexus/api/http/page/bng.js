@@ -84,7 +84,7 @@ function statuses(id, bngs, showsAllPools) {
 }
 
 /** @param {string} gateway */
-const release = (gateway) => command(["nexus", "release", `--all-of-gateway=${gateway}`]);
+const release = (gateway) => command(["nexus", "release", `--all-of-gateway=${gateway}`, "--if-silent"]);
 
 /**
  * @param {string} id
@@ -112,7 +112,7 @@ function status(id, bng, isShared, showsAllPools) {
       ["Known as", bng.identities.map((identity) => el("div", {}, describe(identity), identity.source && ` from ${identity.source}`))],
     ]),
     bng.state === "SILENT" && el("p", { class: "warn" }, "This BNG is silent, so it keeps its leases. If it is running, repair its accounting. ",
-      releasedBy && ["Release its leases only if its sessions have ended: ", release(releasedBy)]),
+      releasedBy && ["Release its leases only if its sessions have ended, because this also frees addresses that are in use: ", release(releasedBy)]),
     bng.state === "NO_INTERIM_UPDATES" && el("p", { class: "warn" }, "This BNG's leases cannot expire. Enable its interim accounting at the requested interval."),
     bng.interval_too_long && el("p", { class: "warn" }, "This BNG's leases expire late. Shorten its interim interval, or raise the pool's ttl."),
     bng.paths.length > 0 && el("section", {}, el("h3", {}, "Paths"), table(bng.paths, [

@@ -195,7 +195,7 @@ final class DisconnectTest {
     @Test
     void request_repeatsTheOctetsOfTheReport() {
         List<String> ids = List.of("s", "x".repeat(253), "\1\377".repeat(126), "0x0102", "0x4142", "caf\351\0");
-        List<String> names = List.of("a@ISP.example", "b", "\351", "\303\274", "e\0", "AA-BB-CC-00-11-22");
+        List<String> names = List.of("a@ISP.example", "b", "\351", "\303\274", "e\0", "f g");
         for (int i = 0; i < ids.size(); i++) {
             String ip = "10.0.0.1" + i;
             report("Start", names.get(i), ids.get(i), BNG, ip);

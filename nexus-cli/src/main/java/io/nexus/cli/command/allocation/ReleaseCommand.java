@@ -1,5 +1,7 @@
 package io.nexus.cli.command.allocation;
 
+import io.nexus.api.v1.ListBngsRequest;
+import io.nexus.api.v1.ListBngsResponse;
 import io.nexus.api.v1.ReleaseAllRequest;
 import io.nexus.api.v1.ReleaseGatewayRequest;
 import io.nexus.api.v1.ReleaseGatewayResponse;
@@ -30,7 +32,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Release the addresses of a subscriber or a BNG.",
             "Name a subscriber with --pool or --all, or a BNG with --gateway or --all-of-gateway. A"
-                    + " BNG's allocations are released with one log entry per pool."
+                    + " BNG's allocations are released with one log entry per pool. A release ends no session, and also frees"
++ " addresses that are in use."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -75,6 +78,9 @@ public final class ReleaseCommand implements Callable<Integer> {
             converter = NonEmptyConverter.class,
             description = "Release all allocations of this BNG in all pools.")
     String allOfGateway = "";
+
+    @Option(names = "--if-silent", description = "Release nothing if a BNG with that name or address sends accounting.")
+    boolean ifSilent;
 
     @Option(
             names = "--ip",
@@ -136,10 +142,25 @@ public final class ReleaseCommand implements Callable<Integer> {
             throw new CommandException(
                     ExitCode.USAGE, "Name a pool with --pool, or select all pools with --all or --all-of-gateway.");
         }
+if (ifSilent && !selectsBng) {
+throw new CommandException(ExitCode.USAGE, "--if-silent applies only to a BNG.");
+}
         return selectsBng ? releaseGateway(bngId) : releaseSubscriber();
     }
 
+    /** The BNG may have come back since an alert suggested its release. */
+    private void requireSilent(String bngId) {
+        ListBngsRequest request = ListBngsRequest.newBuilder().setNameOrAddress(bngId).build();
+        ListBngsResponse found = server.callRecent(client -> client.listBngs(request), "does not list BNGs.");
+        if (found.getTotal() > found.getBngsList().stream().filter(bng -> bng.getState().equals("SILENT")).count()) {
+            throw new CommandException(ExitCode.REFUSED, "BNG " + bngId + " sends accounting, so its addresses are in use. Nothing was released.");
+        }
+    }
+
     private int releaseGateway(String bngId) {
+        if (ifSilent) {
+            requireSilent(bngId);
+        }
         ReleaseGatewayRequest request = ReleaseGatewayRequest.newBuilder()
                 .setGatewayId(bngId)
                 .setPoolId(pool)
