@@ -298,9 +298,10 @@ final class Services implements AutoCloseable {
     private DisconnectService newDisconnectService() {
         DisconnectPlanner planner = new DisconnectPlanner(
                 base.radiusClients(), base.credentials(), base.pools(), catalogueDirectory, clock);
-        DisconnectService service = new DisconnectService(new SessionFinder(freshness, keyspaceThreads), planner, disconnectSender);
-allocations.lineLeases().onTakeover(service::disconnectReplaced);
-return service;
+        DisconnectService service =
+                new DisconnectService(new SessionFinder(freshness, keyspaceThreads), planner, disconnectSender);
+        allocations.lineLeases().onTakeover(service::disconnectReplaced);
+        return service;
     }
 
     private @Nullable InetAddress radiusAddress() {

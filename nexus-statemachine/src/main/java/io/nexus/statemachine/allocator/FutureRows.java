@@ -90,7 +90,8 @@ final class FutureRows {
                 old.hasTwin(),
                 old.spannedBits(),
                 old.displacedLine(),
-                SessionTiming.UNMEASURED, old.names());
+                SessionTiming.UNMEASURED,
+                old.names());
         return new AccountingSession(
                 session.state(),
                 session.bng(),

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator;
 
-import io.nexus.statemachine.model.SessionTiming;
 import static io.nexus.statemachine.allocator.session.Loops.any;
 import static io.nexus.statemachine.allocator.session.Loops.filter;
 
@@ -36,6 +35,7 @@ import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.ReportTiming;
 import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionReport.Flag;
+import io.nexus.statemachine.model.SessionTiming;
 import io.nexus.statemachine.model.Stage;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
@@ -361,8 +361,9 @@ final class ReportHandler {
             matches.add(
                     new LeaseMatch(subscriber, binding, result.session().login(), result.previous() == null, isInUse));
         } else {
-            AccountingSession session =
-                    SessionStates.compact(timer.time(result, reference == Reference.NAMED, tracker.requestedMillis(), spannedBits(lease)), subscriber);
+            AccountingSession session = SessionStates.compact(
+                    timer.time(result, reference == Reference.NAMED, tracker.requestedMillis(), spannedBits(lease)),
+                    subscriber);
             sessions.replace(result.session(), session);
             if (!detectDisplacedLine(lease, sessions) && !detectSecondBng(lease, sessions, result.previous())) {
                 detectTwin(lease, sessions, session, result.previous());
@@ -414,8 +415,10 @@ final class ReportHandler {
         if (!sessions.has(AccountingSession::isDisplaced)) {
             return false;
         }
-        List<AccountingSession> online = sessions.matching(other ->
-                other.isDisplaced() && other.state() == State.OPEN && other.timing().path() != SessionTiming.SUPERSEDED && !other.hasLapsed(transaction.clockMillis()));
+        List<AccountingSession> online = sessions.matching(other -> other.isDisplaced()
+                && other.state() == State.OPEN
+                && other.timing().path() != SessionTiming.SUPERSEDED
+                && !other.hasLapsed(transaction.clockMillis()));
         if (!online.isEmpty()) {
             conflicts.add(conflict(lease, online.get(0)));
         }
@@ -622,7 +625,8 @@ final class ReportHandler {
                 SessionTracker.Result result =
                         new SessionTracker.Result(session, earlier.isEmpty() ? null : earlier.get(0), earlier);
                 long requestedMillis = command.leaseSeconds() * MILLIS_PER_SECOND / SessionLiveness.REPORTS_PER_LEASE;
-                sessions.add(SessionStates.compact(timer.time(result, true, requestedMillis, spannedBits(lease)), report.subscriber()));
+                sessions.add(SessionStates.compact(
+                        timer.time(result, true, requestedMillis, spannedBits(lease)), report.subscriber()));
             }
             conflicts.add(conflict(lease, usage.latestUser()));
             rejection = Rejections.taken(pool, lease.unit());

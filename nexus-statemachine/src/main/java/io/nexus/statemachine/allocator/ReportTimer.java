@@ -181,7 +181,8 @@ final class ReportTimer implements SessionTimer {
                         before.hasTwin(),
                         Math.max(spannedBits, before.spannedBits()),
                         null,
-                        isMeasured ? SessionTiming.pathId(timing.path()) : SessionTiming.UNMEASURED, timing.names().or(before.names())));
+                        isMeasured ? SessionTiming.pathId(timing.path()) : SessionTiming.UNMEASURED,
+                        timing.names().or(before.names())));
     }
 
     /**

@@ -122,7 +122,8 @@ final class IspRegistry {
                 before == null ? LoginPolicy.DEFAULT : before.spec().loginPolicy();
         LoginPolicy merged = new LoginPolicy(
                 (command.keepSecondLine() ? stored : spec.loginPolicy()).rejectSecondLine(),
-                (command.keepPartialLogin() ? stored : spec.loginPolicy()).admitPartial(), (command.keepSecondLine() ? stored : spec.loginPolicy()).takeOver());
+                (command.keepPartialLogin() ? stored : spec.loginPolicy()).admitPartial(),
+                (command.keepSecondLine() ? stored : spec.loginPolicy()).takeOver());
         return put(new PutIsp(spec.withLoginPolicy(merged), command.put().revision()), 1, pending);
     }
 

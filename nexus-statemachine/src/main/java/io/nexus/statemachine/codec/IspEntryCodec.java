@@ -51,7 +51,9 @@ public final class IspEntryCodec {
         ListCodec.write(writer, spec.dns(), PrefixCodec::write);
         LoginPolicy policy = spec.loginPolicy();
         if (!policy.equals(LoginPolicy.DEFAULT)) {
-            writer.vint31(POLICY_MARKER).u8(policy.rejectSecondLine() ? REJECT : policy.takeOver() ? TAKE_OVER : 0).bool(policy.admitPartial());
+            writer.vint31(POLICY_MARKER)
+                    .u8(policy.rejectSecondLine() ? REJECT : policy.takeOver() ? TAKE_OVER : 0)
+                    .bool(policy.admitPartial());
         }
         writer.vint31(spec.attributes().size());
         spec.attributes().forEach((name, value) -> writer.string(name).string(value));
@@ -67,7 +69,7 @@ public final class IspEntryCodec {
         int count = reader.vint31();
         if (count == POLICY_MARKER) {
             int secondLine = reader.vint(TAKE_OVER);
-policy = new LoginPolicy(secondLine == REJECT, reader.bool(), secondLine == TAKE_OVER);
+            policy = new LoginPolicy(secondLine == REJECT, reader.bool(), secondLine == TAKE_OVER);
             if (policy.equals(LoginPolicy.DEFAULT)) {
                 throw reader.malformed("The login policy marker is followed by the default policy");
             }

@@ -1,14 +1,14 @@
 package io.nexus.statemachine.codec;
 
-import io.nexus.statemachine.model.SentNames;
-import java.nio.charset.StandardCharsets;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AccountingSession.State;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.LeaseUsage.Binding;
+import io.nexus.statemachine.model.SentNames;
 import io.nexus.statemachine.model.SessionTiming;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -107,7 +107,8 @@ public final class LeaseUsageCodec {
                             | (timing.hasUpdated() ? HAS_UPDATED : 0)
                             | (timing.hasTwin() ? HAS_TWIN : 0)
                             | (timing.spannedBits() != 0 ? HAS_SPAN : 0)
-                            | (timing.path() != 0 ? HAS_PATH : 0) | (timing.names().isEmpty() ? 0 : HAS_NAMES)
+                            | (timing.path() != 0 ? HAS_PATH : 0)
+                            | (timing.names().isEmpty() ? 0 : HAS_NAMES)
                             | (session.isDisplaced() ? IS_DISPLACED : 0))
                     .vint(timing.loginAtMillis())
                     .svint(timing.clockOffsetMillis())
@@ -122,15 +123,16 @@ public final class LeaseUsageCodec {
             }
             if (timing.path() != 0) {
                 writer.vint(timing.path());
-}
-if (!timing.names().isEmpty()) {
-writeNames(writer, timing.names());
+            }
+            if (!timing.names().isEmpty()) {
+                writeNames(writer, timing.names());
             }
         }
     }
 
     private static SessionTiming readTiming(ByteReader reader, long seenAtMillis) {
-        int flags = reader.vint(NAMES_ADDRESS | HAS_UPDATED | HAS_TWIN | HAS_SPAN | IS_DISPLACED | HAS_PATH | HAS_NAMES);
+        int flags =
+                reader.vint(NAMES_ADDRESS | HAS_UPDATED | HAS_TWIN | HAS_SPAN | IS_DISPLACED | HAS_PATH | HAS_NAMES);
         return new SessionTiming(
                 reader.vint(),
                 reader.svint(),
@@ -141,7 +143,8 @@ writeNames(writer, timing.names());
                 (flags & HAS_TWIN) != 0,
                 (flags & HAS_SPAN) != 0 ? reader.vint(SessionTiming.SPANNED_BITS_MAX) : 0,
                 (flags & IS_DISPLACED) != 0 ? readLine(reader) : null,
-                (flags & HAS_PATH) != 0 ? reader.vint() : 0, (flags & HAS_NAMES) != 0 ? readNames(reader) : SentNames.NONE);
+                (flags & HAS_PATH) != 0 ? reader.vint() : 0,
+                (flags & HAS_NAMES) != 0 ? readNames(reader) : SentNames.NONE);
     }
 
     private static AccountingSession readSession(ByteReader reader, @Nullable Bng previous) {
@@ -228,11 +231,14 @@ writeNames(writer, timing.names());
     }
 
     static void writeNames(ByteWriter writer, SentNames names) {
-        writer.bytes(names.sessionId().getBytes(StandardCharsets.ISO_8859_1)).bytes(names.userName().getBytes(StandardCharsets.ISO_8859_1));
+        writer.bytes(names.sessionId().getBytes(StandardCharsets.ISO_8859_1))
+                .bytes(names.userName().getBytes(StandardCharsets.ISO_8859_1));
     }
 
     static SentNames readNames(ByteReader reader) {
-        SentNames names = new SentNames(new String(reader.bytes(), StandardCharsets.ISO_8859_1), new String(reader.bytes(), StandardCharsets.ISO_8859_1));
+        SentNames names = new SentNames(
+                new String(reader.bytes(), StandardCharsets.ISO_8859_1),
+                new String(reader.bytes(), StandardCharsets.ISO_8859_1));
         if (names.isEmpty()) {
             throw reader.malformed("A flag announces the names of a session, but both are empty");
         }

@@ -1,8 +1,5 @@
 package io.nexus.statemachine.codec;
 
-import io.nexus.statemachine.model.Bng;
-import io.nexus.statemachine.model.LeaseUsage;
-import io.nexus.statemachine.model.SentNames;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.command.SessionCommand.EndBngSessions;
@@ -10,9 +7,12 @@ import io.nexus.statemachine.command.SessionCommand.FindBngs;
 import io.nexus.statemachine.command.SessionCommand.Login;
 import io.nexus.statemachine.command.SessionCommand.Report;
 import io.nexus.statemachine.command.SessionCommand.RollBackLogin;
+import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.model.ReportTiming;
+import io.nexus.statemachine.model.SentNames;
 import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionReport.Flag;
 import java.util.EnumSet;
@@ -68,10 +68,12 @@ final class SessionCommandCodec {
             if (timing != null) {
                 writer.vint(timing.ageMillis()).vint(timing.eventMillis()).bool(timing.isUpdate());
                 if (timing.featureLevel() >= FeatureLevel.LEVEL_3) {
-                    writer.string(timing.path()).u8((timing.isCopy() ? IS_COPY : 0) | (timing.names().isEmpty() ? 0 : HAS_NAMES));
-if (!timing.names().isEmpty()) {
-LeaseUsageCodec.writeNames(writer, timing.names());
-}
+                    writer.string(timing.path())
+                            .u8((timing.isCopy() ? IS_COPY : 0)
+                                    | (timing.names().isEmpty() ? 0 : HAS_NAMES));
+                    if (!timing.names().isEmpty()) {
+                        LeaseUsageCodec.writeNames(writer, timing.names());
+                    }
                 }
             }
             ListCodec.write(writer, report.named(), PrefixCodec::write);
@@ -127,18 +129,30 @@ LeaseUsageCodec.writeNames(writer, timing.names());
                 .u64(attempt.login())
                 .u64(attempt.attempt())
                 .vint(attempt.leaseSeconds())
-                .u8(attempt.rejectsSecondLine() ? IspEntryCodec.REJECT : attempt.takesOver() ? IspEntryCodec.TAKE_OVER : 0);
+                .u8(
+                        attempt.rejectsSecondLine()
+                                ? IspEntryCodec.REJECT
+                                : attempt.takesOver() ? IspEntryCodec.TAKE_OVER : 0);
     }
 
     private static Login readLogin(ByteReader reader, int featureLevel) {
         LeaseUsage.Binding binding = LeaseUsageCodec.readBinding(reader);
-Bng bng = LeaseUsageCodec.readBng(reader);
-String sessionId = reader.string();
-long login = reader.u64();
-long number = reader.u64();
-long leaseSeconds = reader.vint();
-int secondLine = reader.vint(IspEntryCodec.TAKE_OVER);
-LoginAttempt attempt = new LoginAttempt(binding, bng, sessionId, login, number, leaseSeconds, secondLine == IspEntryCodec.REJECT, featureLevel, secondLine == IspEntryCodec.TAKE_OVER);
+        Bng bng = LeaseUsageCodec.readBng(reader);
+        String sessionId = reader.string();
+        long login = reader.u64();
+        long number = reader.u64();
+        long leaseSeconds = reader.vint();
+        int secondLine = reader.vint(IspEntryCodec.TAKE_OVER);
+        LoginAttempt attempt = new LoginAttempt(
+                binding,
+                bng,
+                sessionId,
+                login,
+                number,
+                leaseSeconds,
+                secondLine == IspEntryCodec.REJECT,
+                featureLevel,
+                secondLine == IspEntryCodec.TAKE_OVER);
         int step = reader.u8();
         if (LOGINS.contains(step)
                 || step == DedupCodec.ONCE
@@ -192,10 +206,11 @@ LoginAttempt attempt = new LoginAttempt(binding, bng, sessionId, login, number, 
     private static ReportTiming readTiming(ByteReader reader, int featureLevel) {
         ReportTiming timing = new ReportTiming(reader.vint(), reader.vint(), reader.bool(), featureLevel);
         if (featureLevel < FeatureLevel.LEVEL_3) {
-return timing;
-}
-String path = reader.string();
-int flags = reader.vint(IS_COPY | HAS_NAMES);
-return timing.via(path, (flags & IS_COPY) != 0).withNames((flags & HAS_NAMES) != 0 ? LeaseUsageCodec.readNames(reader) : SentNames.NONE);
+            return timing;
+        }
+        String path = reader.string();
+        int flags = reader.vint(IS_COPY | HAS_NAMES);
+        return timing.via(path, (flags & IS_COPY) != 0)
+                .withNames((flags & HAS_NAMES) != 0 ? LeaseUsageCodec.readNames(reader) : SentNames.NONE);
     }
 }

@@ -45,9 +45,9 @@ public record IspSpec(
     /** The lowest {@link FeatureLevel} at which a node may store this configuration. */
     public int requiredFeatureLevel() {
         if (loginPolicy.takeOver()) {
-return FeatureLevel.LEVEL_3;
-}
-return loginPolicy.equals(LoginPolicy.DEFAULT) ? FeatureLevel.BASE : FeatureLevel.LEVEL_1;
+            return FeatureLevel.LEVEL_3;
+        }
+        return loginPolicy.equals(LoginPolicy.DEFAULT) ? FeatureLevel.BASE : FeatureLevel.LEVEL_1;
     }
 
     public IspSpec withLoginPolicy(LoginPolicy policy) {

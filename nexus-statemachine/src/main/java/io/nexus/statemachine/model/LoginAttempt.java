@@ -19,9 +19,18 @@ public record LoginAttempt(
         long attempt,
         long leaseSeconds,
         boolean rejectsSecondLine,
-        int featureLevel, boolean takesOver) {
+        int featureLevel,
+        boolean takesOver) {
     /** Creates a login without takeover. */
-    public LoginAttempt(LeaseUsage.Binding binding, Bng bng, String sessionId, long login, long attempt, long leaseSeconds, boolean rejectsSecondLine, int featureLevel) {
+    public LoginAttempt(
+            LeaseUsage.Binding binding,
+            Bng bng,
+            String sessionId,
+            long login,
+            long attempt,
+            long leaseSeconds,
+            boolean rejectsSecondLine,
+            int featureLevel) {
         this(binding, bng, sessionId, login, attempt, leaseSeconds, rejectsSecondLine, featureLevel, false);
     }
 
@@ -41,9 +50,9 @@ public record LoginAttempt(
         if (featureLevel < binding.line().requiredFeatureLevel() || featureLevel > FeatureLevel.LEVEL_3) {
             throw new IllegalArgumentException("The feature level does not fit the login: " + featureLevel);
         }
-if (takesOver && (rejectsSecondLine || featureLevel < FeatureLevel.LEVEL_3)) {
-throw new IllegalArgumentException("A takeover needs feature level 3, and excludes the one-line policy");
-}
+        if (takesOver && (rejectsSecondLine || featureLevel < FeatureLevel.LEVEL_3)) {
+            throw new IllegalArgumentException("A takeover needs feature level 3, and excludes the one-line policy");
+        }
         TextLimit.require("session id", sessionId, AccountingSession.ID_BYTES_MAX);
         if (leaseSeconds < 1 || leaseSeconds > PoolRules.TTL_SECONDS_MAX) {
             throw new IllegalArgumentException("The lease time of a login is out of range: " + leaseSeconds);

@@ -16,7 +16,13 @@ import java.time.Duration;
  */
 @Internal
 public record ReportTiming(
-        long ageMillis, long eventMillis, boolean isUpdate, int featureLevel, String path, boolean isCopy, SentNames names) {
+        long ageMillis,
+        long eventMillis,
+        boolean isUpdate,
+        int featureLevel,
+        String path,
+        boolean isCopy,
+        SentNames names) {
     public static final int PATH_BYTES_MAX = 128;
 
     /** An Event-Timestamp that is older than this comes from a clock that is not set, as is usual after a boot. */
@@ -71,6 +77,8 @@ public record ReportTiming(
 
     /** Returns the timing with the packet's own spelling of its names, if its feature level stores that. */
     public ReportTiming withNames(SentNames sent) {
-        return featureLevel < FeatureLevel.LEVEL_3 ? this : new ReportTiming(ageMillis, eventMillis, isUpdate, featureLevel, path, isCopy, sent);
+        return featureLevel < FeatureLevel.LEVEL_3
+                ? this
+                : new ReportTiming(ageMillis, eventMillis, isUpdate, featureLevel, path, isCopy, sent);
     }
 }

@@ -32,11 +32,14 @@ public record SentNames(String sessionId, String userName) {
 
     /** Fills the empty values from the other names. */
     public SentNames or(SentNames other) {
-        return new SentNames(sessionId.isEmpty() ? other.sessionId : sessionId, userName.isEmpty() ? other.userName : userName);
+        return new SentNames(
+                sessionId.isEmpty() ? other.sessionId : sessionId, userName.isEmpty() ? other.userName : userName);
     }
 
     /** Drops the values that equal these stored texts. */
     public SentNames without(String storedId, String storedName) {
-        return new SentNames(sessionId.equals(octets(storedId)) ? "" : sessionId, userName.equals(octets(storedName)) ? "" : userName);
+        return new SentNames(
+                sessionId.equals(octets(storedId)) ? "" : sessionId,
+                userName.equals(octets(storedName)) ? "" : userName);
     }
 }

@@ -31,14 +31,16 @@ public record SessionTiming(
         boolean hasTwin,
         int spannedBits,
         @Nullable AccessLine displacedLine,
-        long path, SentNames names) {
+        long path,
+        SentNames names) {
     /** No Interim-Update has come on time yet, so the session's silence shows nothing. */
     public static final long UNMEASURED = 0;
     /** The line has started a new session since this one's last report, so reports on any path count against it. */
     public static final long SUPERSEDED = 1;
 
     public static final int SPANNED_BITS_MAX = 32;
-    public static final SessionTiming NONE = new SessionTiming(0, 0, 0, 0, false, false, false, 0, null, UNMEASURED, SentNames.NONE);
+    public static final SessionTiming NONE =
+            new SessionTiming(0, 0, 0, 0, false, false, false, 0, null, UNMEASURED, SentNames.NONE);
 
     public SessionTiming {
         if (loginAtMillis < 0 || measuredAtMillis < 0 || intervalMillis < 0) {
@@ -57,7 +59,8 @@ public record SessionTiming(
                 true,
                 spannedBits,
                 displacedLine,
-                path, names);
+                path,
+                names);
     }
 
     public SessionTiming spanning(int bits) {
@@ -71,7 +74,8 @@ public record SessionTiming(
                 hasTwin,
                 Math.max(bits, spannedBits),
                 displacedLine,
-                path, names);
+                path,
+                names);
     }
 
     public SessionTiming withDisplacedLine(@Nullable AccessLine line) {
@@ -85,7 +89,8 @@ public record SessionTiming(
                 hasTwin,
                 spannedBits,
                 line,
-                path, names);
+                path,
+                names);
     }
 
     public SessionTiming superseded() {
@@ -99,11 +104,23 @@ public record SessionTiming(
                 hasTwin,
                 spannedBits,
                 displacedLine,
-                SUPERSEDED, names);
+                SUPERSEDED,
+                names);
     }
 
     public SessionTiming withNames(SentNames next) {
-        return new SessionTiming(loginAtMillis, clockOffsetMillis, measuredAtMillis, intervalMillis, namesAddress, hasUpdated, hasTwin, spannedBits, displacedLine, path, next);
+        return new SessionTiming(
+                loginAtMillis,
+                clockOffsetMillis,
+                measuredAtMillis,
+                intervalMillis,
+                namesAddress,
+                hasUpdated,
+                hasTwin,
+                spannedBits,
+                displacedLine,
+                path,
+                next);
     }
 
     public boolean isMeasured() {

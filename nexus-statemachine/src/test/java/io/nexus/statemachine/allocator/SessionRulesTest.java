@@ -183,7 +183,8 @@ final class SessionRulesTest {
                         segment.newId(),
                         LEASE_SECONDS,
                         packet.containsKey("oneLine"),
-                        number("level"), packet.containsKey("takeover")));
+                        number("level"),
+                        packet.containsKey("takeover")));
     }
 
     private Command report(boolean isUpdate) {

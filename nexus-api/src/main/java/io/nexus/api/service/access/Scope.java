@@ -124,13 +124,15 @@ public final class Scope {
      * A BNG that several tenants share can report the caller's address for another tenant's subscriber.
      */
     public boolean allowsSession(AccountingSession session, String holder) {
-        return session.state() != AccountingSession.State.FOREIGN || (!hasForeignRealm(session) && isOwnUser(session.related(), holder));
+        return session.state() != AccountingSession.State.FOREIGN
+                || (!hasForeignRealm(session) && isOwnUser(session.related(), holder));
     }
 
     /** Returns whether a session in conflict has a foreign realm, in its subscriber id or in its User-Name. */
     public boolean hasForeignRealm(AccountingSession session) {
         return session.state() == AccountingSession.State.FOREIGN
-                && !(allowsRealm(Ids.realm(session.related())) && allowsRealm(Ids.realm(session.timing().names().userName())));
+                && !(allowsRealm(Ids.realm(session.related()))
+                        && allowsRealm(Ids.realm(session.timing().names().userName())));
     }
 
     /** Returns whether a user who reports this holder's address is surely the caller's: by the same name, or by its realm. */

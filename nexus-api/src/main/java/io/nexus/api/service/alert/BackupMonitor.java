@@ -49,19 +49,20 @@ public final class BackupMonitor {
 
     List<Alert> alerts() {
         LastBackup last = last();
-        return last.isOverdue(wallClock.instant().getEpochSecond()) ? List.of(overdue(last.timeSeconds(), last.alertAfterSeconds())) : List.of();
-}
+        return last.isOverdue(wallClock.instant().getEpochSecond())
+                ? List.of(overdue(last.timeSeconds(), last.alertAfterSeconds()))
+                : List.of();
+    }
 
-static Alert overdue(long lastSeconds, long limitSeconds) {
-return AlertKind.BACKUP_OVERDUE
+    static Alert overdue(long lastSeconds, long limitSeconds) {
+        return AlertKind.BACKUP_OVERDUE
                 .alert(
                         Severity.WARNING,
                         "backup",
                         "The cluster has had no complete backup since " + Instant.ofEpochSecond(lastSeconds))
-                .setAdvice(
-                        "The limit is " + DurationText.describe(limitSeconds)
-                                + ". Read the log of the unit or CronJob nexus-backup. A backup with --alert-after changes the limit."
-+ " Replace DIRECTORY with a new directory.")
+                .setAdvice("The limit is " + DurationText.describe(limitSeconds)
+                        + ". Read the log of the unit or CronJob nexus-backup. A backup with --alert-after changes the limit."
+                        + " Replace DIRECTORY with a new directory.")
                 .addCommands(Remedy.nexus("backup").operand("DIRECTORY").text())
                 .build();
     }

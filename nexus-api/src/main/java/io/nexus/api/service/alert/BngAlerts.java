@@ -1,6 +1,5 @@
 package io.nexus.api.service.alert;
 
-import java.util.Optional;
 import io.nexus.api.common.Remedy;
 import io.nexus.api.service.alert.AlertKind.Severity;
 import io.nexus.api.service.bng.BngEvidence;
@@ -11,6 +10,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -20,13 +20,16 @@ final class BngAlerts {
 
     static List<Alert> of(List<BngStatus> bngs) {
         Map<String, Long> countByLabel = bngs.stream()
-.flatMap(bng -> bng.identities().stream().flatMap(BngAlerts::labels).distinct())
-.collect(Collectors.groupingBy(label -> label, Collectors.counting()));
+                .flatMap(bng ->
+                        bng.identities().stream().flatMap(BngAlerts::labels).distinct())
+                .collect(Collectors.groupingBy(label -> label, Collectors.counting()));
         List<Alert> alerts = new ArrayList<>();
         for (BngStatus bng : bngs) {
             Bng identity = bng.identities().get(0);
-            Optional<String> unique = labels(identity).filter(text -> countByLabel.getOrDefault(text, 0L) == 1).findFirst();
-String label = unique.or(() -> labels(identity).findFirst()).orElse(identity.source());
+            Optional<String> unique = labels(identity)
+                    .filter(text -> countByLabel.getOrDefault(text, 0L) == 1)
+                    .findFirst();
+            String label = unique.or(() -> labels(identity).findFirst()).orElse(identity.source());
             String name = "BNG " + (identity.isAnonymous() ? "at " + identity.source() : identity.describe());
             if (bng.state() == BngStatus.State.SILENT) {
                 alerts.add(silent(bng, name, label, unique.isPresent()));
@@ -80,12 +83,16 @@ String label = unique.or(() -> labels(identity).findFirst()).orElse(identity.sou
                 + ", and keeps " + bng.leases() + (bng.leases() == 1 ? " lease." : " leases.")
                 + " If it is running, repair its accounting.";
         if (!isLabelUnique) {
-            return alert.setAdvice(advice + " It has no name or NAS address of its own, so only its subscribers can be released.").build();
+            return alert.setAdvice(advice
+                            + " It has no name or NAS address of its own, so only its subscribers can be released.")
+                    .build();
         }
-        return alert.setAdvice(advice + " Release its leases only if its own session table shows that the sessions have ended:"
-+ " the release also frees addresses that are in use.")
+        return alert.setAdvice(
+                        advice + " Release its leases only if its own session table shows that the sessions have ended:"
+                                + " the release also frees addresses that are in use.")
                 .addCommands(Remedy.nexus("release")
-                        .option("--all-of-gateway", label).option("--if-silent")
+                        .option("--all-of-gateway", label)
+                        .option("--if-silent")
                         .text())
                 .build();
     }

@@ -1,6 +1,5 @@
 package io.nexus.api.service.alert;
 
-import io.nexus.statemachine.model.RadiusAttribute;
 import io.nexus.api.common.Remedy;
 import io.nexus.api.service.alert.AlertKind.Severity;
 import io.nexus.api.service.alert.ReservedRoom.Reserved;
@@ -11,6 +10,7 @@ import io.nexus.api.v1.ListAlertsResponse;
 import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.RadiusAttribute;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -97,8 +97,12 @@ final class CapacityAlerts {
         String free = reserved == null ? describeRoom(capacity) : describe(reserved);
         PoolSpec last = capacity.pools().get(capacity.pools().size() - 1).spec();
         return (group == null
-                        ? alert.setAdvice(free + "Grow the pool. Replace " + (last.range() == null ? "WIDER_CIDR" : "FIRST-LAST") + " with addresses of yours that include " + last.addressesText() + ".").addCommands(grow(last))
-                        : alert.setAdvice(free + "Add a pool to the group, with the settings of " + last.id() + ". Replace NEW_POOL with its id, and CIDR with unused addresses.")
+                        ? alert.setAdvice(free + "Grow the pool. Replace "
+                                        + (last.range() == null ? "WIDER_CIDR" : "FIRST-LAST")
+                                        + " with addresses of yours that include " + last.addressesText() + ".")
+                                .addCommands(grow(last))
+                        : alert.setAdvice(free + "Add a pool to the group, with the settings of " + last.id()
+                                        + ". Replace NEW_POOL with its id, and CIDR with unused addresses.")
                                 .addCommands(createLike(last))
                                 .addCommands(extend(group)))
                 .build();
@@ -130,11 +134,14 @@ final class CapacityAlerts {
     }
 
     private static String createLike(PoolSpec pool) {
-        Remedy create = Remedy.nexus("pool create").operand("NEW_POOL").option("--cidr", "CIDR").space(pool.space());
-RadiusAttribute attribute = pool.radiusAttribute();
-if (attribute != null) {
-create.option("--radius-attribute", attribute.text()); // the pools of a group must agree on it
-}
+        Remedy create = Remedy.nexus("pool create")
+                .operand("NEW_POOL")
+                .option("--cidr", "CIDR")
+                .space(pool.space());
+        RadiusAttribute attribute = pool.radiusAttribute();
+        if (attribute != null) {
+            create.option("--radius-attribute", attribute.text()); // the pools of a group must agree on it
+        }
         if (pool.cidr().family() == Family.IPV6) {
             create.option("--prefix-length", pool.unitLength());
         }

@@ -87,8 +87,9 @@ public final class CollisionAlerts {
         return alert.setAdvice("A recovery lost the allocation of " + row.lostSubscriber() + ". When Nexus found it at "
                         + Instant.ofEpochSecond(row.foundAtMillis() / 1_000) + ", " + row.holder()
                         + " held the address. If "
-                        + row.lostSubscriber() + " still uses it, end that session on its BNG. Dismiss the alert only then, because"
-+ " Nexus stops withholding the address even if it is in use.")
+                        + row.lostSubscriber()
+                        + " still uses it, end that session on its BNG. Dismiss the alert only then, because"
+                        + " Nexus stops withholding the address even if it is in use.")
                 .addCommands(Remedy.nexus("pool dismiss-collisions")
                         .operand(poolId)
                         .operand(address)

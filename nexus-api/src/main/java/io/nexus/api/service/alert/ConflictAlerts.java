@@ -7,8 +7,6 @@ import io.nexus.api.service.radius.report.CurrentConflicts.Conflict;
 import io.nexus.api.v1.Alert;
 import io.nexus.api.v1.RadiusConflict;
 import io.nexus.api.v1.RadiusConflictParty;
-import io.nexus.statemachine.model.Ids;
-import io.nexus.statemachine.model.PoolSpec;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -44,13 +42,14 @@ final class ConflictAlerts {
             return alert.setAdvice(parties + "The holder has not reported since then, so its Stop may have been lost.")
                     .build();
         }
-        if (!caller.isOwnUser(report.getReporter().getSubscriberId(), report.getHolder().getSubscriberId())) {
+        if (!caller.isOwnUser(
+                report.getReporter().getSubscriberId(), report.getHolder().getSubscriberId())) {
             return alert.setAdvice(
                             "The second session may belong to another ISP. Ask the cluster's operator to disconnect it.")
                     .build();
         }
         return alert.setAdvice(parties + "Disconnect the second session, and look for a static address on its BNG."
-+ " Without a disconnect_port, end the session on the BNG.")
+                        + " Without a disconnect_port, end the session on the BNG.")
                 .addCommands(disconnect(conflict).text())
                 .build();
     }
@@ -68,7 +67,9 @@ final class ConflictAlerts {
 
     private static Remedy about(String subcommand, Conflict conflict) {
         String firstAddress = conflict.report().getAddress().split("/", -1)[0];
-        return Remedy.nexus(subcommand).operand(firstAddress).space(conflict.pool().spec().space());
+        return Remedy.nexus(subcommand)
+                .operand(firstAddress)
+                .space(conflict.pool().spec().space());
     }
 
     private static String party(RadiusConflictParty party) {

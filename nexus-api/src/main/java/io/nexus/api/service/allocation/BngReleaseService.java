@@ -180,7 +180,7 @@ public final class BngReleaseService {
             throw Problem.field(
                             "gateway_id",
                             "also names a BNG that is reporting. If `nexus bng list` shows a name or NAS address that only"
-+ " the silent one has, use that. Otherwise release its subscribers one by one.")
+                                    + " the silent one has, use that. Otherwise release its subscribers one by one.")
                     .exception();
         }
         return silent;

@@ -1,6 +1,5 @@
 package io.nexus.api.service.allocation;
 
-import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problem;
 import io.nexus.api.metrics.Meters;
@@ -19,6 +18,7 @@ import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.SessionCommand;
+import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AddressConflict;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.FeatureLevel;

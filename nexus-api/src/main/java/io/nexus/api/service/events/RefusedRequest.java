@@ -25,7 +25,8 @@ public record RefusedRequest(
         String realm,
         String reason,
         String message,
-        @Nullable Scope caller, List<String> loginPoolIds) {
+        @Nullable Scope caller,
+        List<String> loginPoolIds) {
     /** The AAA server sent an Access-Reject. */
     public static final String UPSTREAM_REJECT = "UPSTREAM_REJECT";
     /** The AAA server did not respond. */
@@ -33,7 +34,7 @@ public record RefusedRequest(
 
     private static final int NAME_CHARS_MAX = Ids.SUBSCRIBER_MAX;
     private static final int MESSAGE_CHARS_MAX = 500;
-private static final int LOGIN_POOLS_MAX = 8;
+    private static final int LOGIN_POOLS_MAX = 8;
 
     public RefusedRequest {
         subscriber = canonical(shorten(subscriber, NAME_CHARS_MAX));
@@ -44,10 +45,21 @@ private static final int LOGIN_POOLS_MAX = 8;
         poolId = shorten(poolId, NAME_CHARS_MAX);
         realm = shorten(realm, NAME_CHARS_MAX);
         message = shorten(message, MESSAGE_CHARS_MAX);
-        loginPoolIds = loginPoolIds.stream().limit(LOGIN_POOLS_MAX).map(id -> shorten(id, NAME_CHARS_MAX)).toList();
+        loginPoolIds = loginPoolIds.stream()
+                .limit(LOGIN_POOLS_MAX)
+                .map(id -> shorten(id, NAME_CHARS_MAX))
+                .toList();
     }
 
-    public RefusedRequest(String subscriber, List<String> aliases, List<String> bngNames, String poolId, String realm, String reason, String message, @Nullable Scope caller) {
+    public RefusedRequest(
+            String subscriber,
+            List<String> aliases,
+            List<String> bngNames,
+            String poolId,
+            String realm,
+            String reason,
+            String message,
+            @Nullable Scope caller) {
         this(subscriber, aliases, bngNames, poolId, realm, reason, message, caller, List.of());
     }
 

@@ -1,12 +1,13 @@
 package io.nexus.api.service.history;
 
+import io.nexus.api.service.access.Scope;
 import io.nexus.statemachine.model.Attachment;
-import java.util.stream.Collectors;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Ids;
 import java.util.List;
-import io.nexus.api.service.access.Scope;
 import java.util.Set;
+import java.util.stream.Collectors;
+
 /** Hides from a limited caller who reported one of its addresses without a lease, if that may be another tenant's user. */
 public final class ConflictRedaction {
     private static final Identity HIDDEN = Identity.of("(hidden)");
@@ -23,7 +24,9 @@ public final class ConflictRedaction {
                 .map(entry -> entry.holder().subscriber())
                 .collect(Collectors.toSet());
         return entries.stream()
-                .map(entry -> !entry.isReported() || isShown(entry.holder().subscriber(), holders, reader) ? entry : hide(entry))
+                .map(entry -> !entry.isReported() || isShown(entry.holder().subscriber(), holders, reader)
+                        ? entry
+                        : hide(entry))
                 .toList();
     }
 
@@ -34,6 +37,17 @@ public final class ConflictRedaction {
     }
 
     private static HistoryEntry hide(HistoryEntry entry) {
-        return new HistoryEntry(entry.poolId(), entry.space(), entry.prefix(), HIDDEN, new byte[0], Attachment.NONE, entry.type(), entry.fromMillis(), entry.toMillis(), entry.reason(), true);
+        return new HistoryEntry(
+                entry.poolId(),
+                entry.space(),
+                entry.prefix(),
+                HIDDEN,
+                new byte[0],
+                Attachment.NONE,
+                entry.type(),
+                entry.fromMillis(),
+                entry.toMillis(),
+                entry.reason(),
+                true);
     }
 }

@@ -27,7 +27,8 @@ final class LeaseUsageText {
                 clauses.add(
                         reader.allowsSession(session, lease.holder().subscriber())
                                 ? clause(session)
-                                : "CONFLICT: another " + (reader.hasForeignRealm(session) ? "ISP's " : "") + "subscriber reports it too");
+                                : "CONFLICT: another " + (reader.hasForeignRealm(session) ? "ISP's " : "")
+                                        + "subscriber reports it too");
             }
         }
         return clauses.isEmpty() ? "" : "; " + String.join("; ", clauses);

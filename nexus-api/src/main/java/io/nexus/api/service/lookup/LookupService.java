@@ -1,6 +1,5 @@
 package io.nexus.api.service.lookup;
 
-import io.nexus.api.service.history.ConflictRedaction;
 import static io.nexus.api.common.concurrent.Futures.guarded;
 
 import io.nexus.api.error.Problem;
@@ -14,6 +13,7 @@ import io.nexus.api.service.Requests;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.directory.IspPools;
 import io.nexus.api.service.directory.PoolResolver;
+import io.nexus.api.service.history.ConflictRedaction;
 import io.nexus.api.service.history.HistoryEntry;
 import io.nexus.api.service.history.HistoryWarning;
 import io.nexus.api.service.history.ReservationPeriod;

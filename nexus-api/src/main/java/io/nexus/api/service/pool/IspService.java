@@ -278,7 +278,7 @@ public final class IspService {
             }
             dns.add(parsed.get());
         }
-String secondLine = choice("second_line", request.secondLine, "allow", "reject", "takeover");
+        String secondLine = choice("second_line", request.secondLine, "allow", "reject", "takeover");
         IspSpec spec = new IspSpec(
                 request.id,
                 request.name,
@@ -288,7 +288,9 @@ String secondLine = choice("second_line", request.secondLine, "allow", "reject",
                 request.radiusAttributes,
                 new LoginPolicy(
                         secondLine.equals("reject"),
-                        choice("partial_login", request.partialLogin, "reject", "admit").equals("admit"), secondLine.equals("takeover")));
+                        choice("partial_login", request.partialLogin, "reject", "admit")
+                                .equals("admit"),
+                        secondLine.equals("takeover")));
         List<FieldProblem> problems = IspRules.problems(spec);
         if (!problems.isEmpty()) {
             throw Problem.field(problems.get(0).field(), "%s", problems.get(0).message())
@@ -300,7 +302,8 @@ String secondLine = choice("second_line", request.secondLine, "allow", "reject",
     private static String choice(String field, String value, String... choices) {
         String choice = value.toLowerCase(Locale.ROOT);
         if (!choice.isEmpty() && !List.of(choices).contains(choice)) {
-            throw Problem.field(field, "The value must be %s.", String.join(" or ", choices)).exception();
+            throw Problem.field(field, "The value must be %s.", String.join(" or ", choices))
+                    .exception();
         }
         return choice;
     }

@@ -112,7 +112,10 @@ final class LineLogic implements SessionLogic {
         ReportTiming timing = isLevel1
                 ? null
                 : packet.timing(records.nowMillis())
-                        .atLevel(level).withNames(packet.sentNames().without(AttributeText.isVerbatim(identity.sessionId()) ? identity.sessionId() : "", ""))
+                        .atLevel(level)
+                        .withNames(packet.sentNames()
+                                .without(
+                                        AttributeText.isVerbatim(identity.sessionId()) ? identity.sessionId() : "", ""))
                         .via(
                                 AttributeText.abbreviate(packet.text(RadiusPacket.PATH), ReportTiming.PATH_BYTES_MAX),
                                 packet.isCopy());

@@ -99,8 +99,11 @@ record LineLogin(LineLeaseService leases, RadiusSessions sessions, LoginPlan.Req
     public CompletableFuture<Granted> allocate(LeaseSource source, CallContext context) {
         StoredUnit earlier = plan.staticLease(source);
         if (earlier != null) {
-            return Futures.either(askSource(source, context), CompletableFuture::completedFuture,
-                    problem -> CompletableFuture.failedFuture(OwnSessionRefusal.explain(problem, earlier).exception()));
+            return Futures.either(
+                    askSource(source, context),
+                    CompletableFuture::completedFuture,
+                    problem -> CompletableFuture.failedFuture(
+                            OwnSessionRefusal.explain(problem, earlier).exception()));
         }
         StoredUnit own = plan.leaseWithSharedIdentity(source);
         if (own == null) {
@@ -154,7 +157,8 @@ record LineLogin(LineLeaseService leases, RadiusSessions sessions, LoginPlan.Req
         for (LeaseSource source : request.policy().takeovers()) {
             StoredUnit earlier = plan.staticLease(source);
             if (earlier != null) {
-                plan.replacedSessions(source, earlier).forEach(session -> leases.takeoverListener().replaced(earlier, session, context));
+                plan.replacedSessions(source, earlier)
+                        .forEach(session -> leases.takeoverListener().replaced(earlier, session, context));
             }
         }
         return sessions.loggedIn(request.packet(), request.identity(), granted, context)

@@ -1,17 +1,18 @@
 package io.nexus.api.service.radius;
 
+import io.nexus.api.common.Remedy;
+import io.nexus.api.error.Problem;
+import io.nexus.api.service.read.StoredUnit;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AddressConflict;
 import io.nexus.statemachine.model.AllocType;
-import io.nexus.statemachine.rows.AllocationRow;
-import java.util.HexFormat;
 import io.nexus.statemachine.model.Identity;
-import java.time.Instant;
-import java.util.Objects;
-import io.nexus.api.error.Problem;
 import io.nexus.statemachine.model.Reason;
-import io.nexus.api.common.Remedy;
-import io.nexus.api.service.read.StoredUnit;
+import io.nexus.statemachine.rows.AllocationRow;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.Objects;
+
 /**
  * Words the refusal of a login whose static address is leased to its own user name. The state machine speaks of "another
  * subscriber", and its texts are replicated state that never changes.
@@ -32,10 +33,16 @@ final class OwnSessionRefusal {
                 + (holder.bng().isEmpty() ? "" : " at " + holder.bng()) + ".";
         if (session != null && session.isReporting() && !session.id().isEmpty()) {
             message += " It last reported at " + Instant.ofEpochSecond(session.seenAtMillis() / 1_000)
-                    + ". To end it, run `" + Remedy.nexus("disconnect").operand(unit.prefix().address())
-                    .space(unit.pool().spec().space()).option("--session", session.id()).text() + "`.";
+                    + ". To end it, run `"
+                    + Remedy.nexus("disconnect")
+                            .operand(unit.prefix().address())
+                            .space(unit.pool().spec().space())
+                            .option("--session", session.id())
+                            .text()
+                    + "`.";
         }
-        message += " Only if the BNG no longer has it, " + (lease.type() == AllocType.PERMANENT ? "delete the permanent allocation" : "free the address")
+        message += " Only if the BNG no longer has it, "
+                + (lease.type() == AllocType.PERMANENT ? "delete the permanent allocation" : "free the address")
                 + " with `" + release(unit, lease) + "`.";
         return new Problem(problem.reason(), message, problem.field(), problem.retryAfter());
     }
@@ -43,7 +50,9 @@ final class OwnSessionRefusal {
     /** The generation keeps the command from ending a later lease. */
     private static String release(StoredUnit unit, AllocationRow lease) {
         Identity holder = lease.holder();
-        Remedy release = Remedy.nexus("release").operand(holder.subscriber()).option("--pool", unit.pool().spec().id());
+        Remedy release = Remedy.nexus("release")
+                .operand(holder.subscriber())
+                .option("--pool", unit.pool().spec().id());
         if (holder.duid().length > 0) {
             release.option("--duid", HexFormat.of().formatHex(holder.duid()));
         }

@@ -1,7 +1,5 @@
 package io.nexus.api.service.radius;
 
-import java.util.HashSet;
-import java.util.Set;
 import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.common.concurrent.Scheduler;
 import io.nexus.api.error.Problem;
@@ -30,9 +28,11 @@ import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -125,7 +125,7 @@ public final class RadiusAccess {
     private final class Attempt {
         final RadiusPacket packet;
         final Scope caller;
-final List<String> poolIds;
+        final List<String> poolIds;
         /** The pool or pool group that has failed, or else the login's first one. */
         volatile String blamedPoolId;
 
@@ -133,11 +133,12 @@ final List<String> poolIds;
             this.packet = packet;
             this.caller = context.scope();
             this.blamedPoolId = poolIds.isEmpty() ? "" : poolIds.get(0);
-this.poolIds = poolIds;
+            this.poolIds = poolIds;
         }
 
         void record(String poolId, Problem problem, String preface) {
-            refusals.add(packet.refused(poolId, problem.reason().name(), preface + problem.message(), caller).withLoginPools(poolIds));
+            refusals.add(packet.refused(poolId, problem.reason().name(), preface + problem.message(), caller)
+                    .withLoginPools(poolIds));
         }
     }
 
@@ -195,7 +196,12 @@ this.poolIds = poolIds;
         List<LeaseSource> sources = selected.stream()
                 .map(source -> source.lastingAtLeast(secondsMin))
                 .toList();
-        SessionLogic.Policy linePolicy = new SessionLogic.Policy(sources, secondsMin, policy.rejectSecondLine(), isp, options.rejectsSecondLine() == null ? takeovers(sources, isp, context) : Set.of());
+        SessionLogic.Policy linePolicy = new SessionLogic.Policy(
+                sources,
+                secondsMin,
+                policy.rejectSecondLine(),
+                isp,
+                options.rejectsSecondLine() == null ? takeovers(sources, isp, context) : Set.of());
         Predicate<List<GrantedLease>> fits = leases -> fitsPacket.test(
                 RadiusReply.attributes(packet, sources, leases, isp, "", options.interval(), Long.MAX_VALUE));
         return levels.current(context)
@@ -234,8 +240,10 @@ this.poolIds = poolIds;
         Set<LeaseSource> takeovers = new HashSet<>();
         for (LeaseSource source : sources) {
             if (source.requested() != null) {
-                List<IspSpec> deciders = isp == null ? context.resolver().ispPools().usersOf(source.poolIds()) : List.of(isp);
-                if (!deciders.isEmpty() && deciders.stream().allMatch(each -> each.loginPolicy().takeOver())) {
+                List<IspSpec> deciders =
+                        isp == null ? context.resolver().ispPools().usersOf(source.poolIds()) : List.of(isp);
+                if (!deciders.isEmpty()
+                        && deciders.stream().allMatch(each -> each.loginPolicy().takeOver())) {
                     takeovers.add(source);
                 }
             }

@@ -53,8 +53,7 @@ final class SearchMatches {
                 .setExpiresAtMs(row.expiresAtMillis());
         for (AccountingSession session : row.usage().sessions()) {
             if (!reader.allowsSession(session, row.holder().subscriber())) {
-                lease.addSessions(SearchSession.newBuilder()
-                        .setState(state(session.state())));
+                lease.addSessions(SearchSession.newBuilder().setState(state(session.state())));
             } else if (session.state() != AccountingSession.State.STOPPED) {
                 lease.addSessions(SearchSession.newBuilder()
                         .setId(session.id())

@@ -1,6 +1,5 @@
 package io.nexus.api.transport.radius;
 
-import java.nio.charset.StandardCharsets;
 import static java.util.Map.entry;
 
 import io.nexus.api.access.RateLimiter;
@@ -23,6 +22,7 @@ import java.net.ProtocolException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,10 +1,8 @@
 package io.nexus.api.service.radius;
 
-import java.util.concurrent.CopyOnWriteArrayList;
-import static org.awaitility.Awaitility.await;
-import io.nexus.statemachine.model.FeatureLevel;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.nexus.api.config.ClientsFiles;
 import io.nexus.api.config.RadiusClient;
@@ -34,6 +32,7 @@ import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Credential;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Role;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -46,6 +45,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -146,13 +146,16 @@ final class DisconnectTest {
     @Test
     void takeover_disconnectsTheEarlierSession() {
         cluster.allocations.lineLeases().onTakeover(service::disconnectReplaced);
-        IspService.Request isp = new IspService.Request("red", "", "red.example", List.of("red"), List.of(), Map.of(), "takeover", "");
+        IspService.Request isp =
+                new IspService.Request("red", "", "red.example", List.of("red"), List.of(), Map.of(), "takeover", "");
         cluster.catalogue.isps().put(isp, null, Idempotency.NONE, admin()).join();
         report("Start", "jane@red.example", "s1", BNG, "10.0.0.7", "NAS-Port", "1");
 
-        node.loginByRealm(packet("jane@red.example", "s2", BNG, "NAS-Port", "2", "reply:Framed-IP-Address", "10.0.0.7"));
+        node.loginByRealm(
+                packet("jane@red.example", "s2", BNG, "NAS-Port", "2", "reply:Framed-IP-Address", "10.0.0.7"));
 
-        await().untilAsserted(() -> assertThat(sent).map(DisconnectPlan.Request::sessionId).containsExactly("s1"));
+        await().untilAsserted(() ->
+                assertThat(sent).map(DisconnectPlan.Request::sessionId).containsExactly("s1"));
     }
 
     @Test
@@ -160,10 +163,14 @@ final class DisconnectTest {
         credential("red-bngs", "red");
         client("127.2.0.0/16", 3799, "red-bngs", "");
         report("Start", "jane", "s1", BNG, "10.0.0.7");
-        assertThatThrownBy(() -> report("Start", "shared", "s2", BNG, "10.0.0.7")).hasMessageContaining("10.0.0.7");
-        assertThatThrownBy(() -> report("Start", "own", "s3", OTHER_BNG, "10.0.0.7")).hasMessageContaining("10.0.0.7");
+        assertThatThrownBy(() -> report("Start", "shared", "s2", BNG, "10.0.0.7"))
+                .hasMessageContaining("10.0.0.7");
+        assertThatThrownBy(() -> report("Start", "own", "s3", OTHER_BNG, "10.0.0.7"))
+                .hasMessageContaining("10.0.0.7");
 
-        assertThat(service.plan(new Selection("", "10.0.0.7", "", "", 0), tenant("red")).join().sessions())
+        assertThat(service.plan(new Selection("", "10.0.0.7", "", "", 0), tenant("red"))
+                        .join()
+                        .sessions())
                 .extracting(planned -> planned.session().subscriber())
                 .containsExactly("jane", "own");
     }
@@ -201,7 +208,13 @@ final class DisconnectTest {
             report("Start", names.get(i), ids.get(i), BNG, ip);
             report("Interim-Update", "", ids.get(i), BNG, ip);
 
-            disconnect(plan(new Selection("", ip, "", "", 0)).sessions().get(0).session().key(), admin());
+            disconnect(
+                    plan(new Selection("", ip, "", "", 0))
+                            .sessions()
+                            .get(0)
+                            .session()
+                            .key(),
+                    admin());
         }
 
         assertThat(sent).map(DisconnectPlan.Request::sessionId).isEqualTo(ids);
@@ -219,7 +232,8 @@ final class DisconnectTest {
     @Test
     void sessionThatInheritsALease_keepsItsSpelling() {
         report("Start", "jane", "s1", BNG, "10.0.0.7");
-        assertThatThrownBy(() -> report("Start", "joe@ISP", "\1", BNG, "10.0.0.7")).hasMessageContaining("10.0.0.7");
+        assertThatThrownBy(() -> report("Start", "joe@ISP", "\1", BNG, "10.0.0.7"))
+                .hasMessageContaining("10.0.0.7");
         report("Stop", "jane", "s1", BNG, "10.0.0.7");
 
         assertThat(request(only("joe@isp")).userName()).isEqualTo("joe@ISP");
@@ -243,7 +257,7 @@ final class DisconnectTest {
 
     @Test
     void attributesThatNexusHasRewritten_areOmitted() {
-cluster.router.featureLevel(FeatureLevel.LEVEL_2);
+        cluster.router.featureLevel(FeatureLevel.LEVEL_2);
         client("127.2.0.0/16", 3799, "", "{NAS-Port-Id}");
         report("Start", "AA-BB-CC-00-11-22", "s1", BNG, "10.0.0.9", "NAS-Identifier", "n".repeat(65));
         report("Start", "port-1", "s2", OTHER_BNG, "10.0.0.2");

@@ -1,13 +1,14 @@
 package io.nexus.api.transport.http;
 
-import org.junit.jupiter.api.AfterEach;
-import java.util.ArrayList;
-import org.junit.jupiter.api.BeforeEach;
-import io.nexus.statemachine.model.FeatureLevel;
-import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexus.statemachine.model.FeatureLevel;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A user with a static address logs in on another line while the lease still lists the earlier session. */
@@ -16,9 +17,14 @@ final class StaticTakeoverHttpTest {
 
     private final HttpFixture http = new HttpFixture();
     private final List<String> replaced = new ArrayList<>();
-private int logins;
+    private int logins;
 
-    enum Change { ROUTER, PORT_ID, BARE_PORT, BNG }
+    enum Change {
+        ROUTER,
+        PORT_ID,
+        BARE_PORT,
+        BNG
+    }
 
     @BeforeEach
     void createPool() {
@@ -36,8 +42,11 @@ private int logins;
     void byDefault_theRefusalNamesTheEarlierSession_butOnlyToItsUser(Change change) {
         connect(line(change, 1));
 
-        assertThat(line(change, 2).access().body()).contains("ADDRESS_TAKEN", "earlier session S1 at bng-1", "nexus release jane");
-        assertThat(line(change, 2).access("User-Name", "joe").body()).contains("another subscriber").doesNotContain("jane", "S1");
+        assertThat(line(change, 2).access().body())
+                .contains("ADDRESS_TAKEN", "earlier session S1 at bng-1", "nexus release jane");
+        assertThat(line(change, 2).access("User-Name", "joe").body())
+                .contains("another subscriber")
+                .doesNotContain("jane", "S1");
         assertThat(replaced).isEmpty();
     }
 
@@ -94,13 +103,15 @@ private int logins;
     }
 
     private RadiusLine connect(RadiusLine line) {
-        line.login("Acct-Session-Id", "", "Packet-Authentication-Vector", "0x0" + ++logins).report("Start");
+        line.login("Acct-Session-Id", "", "Packet-Authentication-Vector", "0x0" + ++logins)
+                .report("Start");
         http.cluster.passSeconds(40);
         return line;
     }
 
     private RadiusLine line(Change change, int number) {
-        RadiusLine line = new RadiusLine(http, "jane", number).with("reply:Framed-IP-Address", ADDRESS, "Framed-IP-Address", ADDRESS);
+        RadiusLine line = new RadiusLine(http, "jane", number)
+                .with("reply:Framed-IP-Address", ADDRESS, "Framed-IP-Address", ADDRESS);
         return switch (change) {
             case ROUTER -> line.with("ADSL-Agent-Circuit-Id", "olt 1/1");
             case PORT_ID -> line.with("Calling-Station-Id", "02-AA-00-00-00-01");

@@ -1,14 +1,16 @@
 package io.nexus.api.transport.http;
 
-import org.junit.jupiter.api.AfterEach;
-import io.nexus.statemachine.model.Credential;
-import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.nexus.statemachine.model.Role;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexus.statemachine.model.Credential;
+import io.nexus.statemachine.model.Role;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 /** A shared BNG asks for, and then reports, an address of the tenant of pool v4 for another tenant's user. */
 final class TenantConflictHttpTest {
     private final HttpFixture http = new HttpFixture();
@@ -31,7 +33,8 @@ final class TenantConflictHttpTest {
 
     @Test
     void sessionOfTheTenantsRealm_isShown() {
-        assertThat(conflictWith("stranger@red.example")).filteredOn(path -> !path.endsWith("alerts"))
+        assertThat(conflictWith("stranger@red.example"))
+                .filteredOn(path -> !path.endsWith("alerts"))
                 .allSatisfy(path -> assertThat(asTenant(path)).as(path).contains("stranger"));
     }
 
@@ -42,15 +45,23 @@ final class TenantConflictHttpTest {
         http.send("PUT", "/api/v1/isps/red", "{\"realm\":\"red.example\",\"pools\":[\"v4\"]}");
         http.send("PUT", "/api/v1/isps/blue", "{\"realm\":\"blue.example\",\"pools\":[\"blue\"]}");
         String ip = new RadiusLine(http, "jane", 1).up().ip();
-        RadiusLine other = new RadiusLine(http, user, 2).query("pool_id=blue").with("Acct-Session-Id", "stranger-id", "NAS-Port-Id", "stranger-port");
-        assertThat(List.of(other.access("reply:Framed-IP-Address", ip), other.accounting("Start", "Framed-IP-Address", ip)))
-                .allSatisfy(answer -> assertThat(answer.body()).contains("ADDRESS_TAKEN").doesNotContain("jane", "S1"));
+        RadiusLine other = new RadiusLine(http, user, 2)
+                .query("pool_id=blue")
+                .with("Acct-Session-Id", "stranger-id", "NAS-Port-Id", "stranger-port");
+        assertThat(List.of(
+                        other.access("reply:Framed-IP-Address", ip),
+                        other.accounting("Start", "Framed-IP-Address", ip)))
+                .allSatisfy(answer ->
+                        assertThat(answer.body()).contains("ADDRESS_TAKEN").doesNotContain("jane", "S1"));
         http.cluster.passSeconds(10);
-        return Stream.of("explain?ip=" + ip, "search?q=" + ip, "history/" + ip, "refusals", "alerts").map(path -> "/api/v1/" + path).toList();
+        return Stream.of("explain?ip=" + ip, "search?q=" + ip, "history/" + ip, "refusals", "alerts")
+                .map(path -> "/api/v1/" + path)
+                .toList();
     }
 
     private String asTenant(String path) {
-        String key = http.cluster.access.key("red", Role.READER, new Credential.Limits(List.of("v4"), List.of(), List.of()));
+        String key =
+                http.cluster.access.key("red", Role.READER, new Credential.Limits(List.of("v4"), List.of(), List.of()));
         HttpFixture.Answer answer = http.get(path, "Authorization", "Bearer " + key);
         assertThat(answer.status()).as(answer.body()).isEqualTo(200);
         return answer.body();

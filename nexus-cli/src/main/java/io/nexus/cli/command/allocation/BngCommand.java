@@ -168,10 +168,9 @@ public final class BngCommand {
                     warnOfSilentPaths(bng);
                 }
                 if (bng.getState().equals("SILENT")) {
-                    server.print(
-                            "This BNG keeps its leases while it is silent. If its sessions have ended, free them"
-                                    + " with `nexus release --all-of-gateway NAME --if-silent`, which also frees addresses that are in use."
-+ " If other BNGs have the same name, give its NAS address instead.");
+                    server.print("This BNG keeps its leases while it is silent. If its sessions have ended, free them"
+                            + " with `nexus release --all-of-gateway NAME --if-silent`, which also frees addresses that are in use."
+                            + " If other BNGs have the same name, give its NAS address instead.");
                 } else if (bng.getState().equals("NO_INTERIM_UPDATES")) {
                     server.print("This BNG's leases cannot expire. Check its interim accounting.");
                 }

@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
             "Release the addresses of a subscriber or a BNG.",
             "Name a subscriber with --pool or --all, or a BNG with --gateway or --all-of-gateway. A"
                     + " BNG's allocations are released with one log entry per pool. A release ends no session, and also frees"
-+ " addresses that are in use."
+                    + " addresses that are in use."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -142,18 +142,24 @@ public final class ReleaseCommand implements Callable<Integer> {
             throw new CommandException(
                     ExitCode.USAGE, "Name a pool with --pool, or select all pools with --all or --all-of-gateway.");
         }
-if (ifSilent && !selectsBng) {
-throw new CommandException(ExitCode.USAGE, "--if-silent applies only to a BNG.");
-}
+        if (ifSilent && !selectsBng) {
+            throw new CommandException(ExitCode.USAGE, "--if-silent applies only to a BNG.");
+        }
         return selectsBng ? releaseGateway(bngId) : releaseSubscriber();
     }
 
     /** The BNG may have come back since an alert suggested its release. */
     private void requireSilent(String bngId) {
-        ListBngsRequest request = ListBngsRequest.newBuilder().setNameOrAddress(bngId).build();
+        ListBngsRequest request =
+                ListBngsRequest.newBuilder().setNameOrAddress(bngId).build();
         ListBngsResponse found = server.callRecent(client -> client.listBngs(request), "does not list BNGs.");
-        if (found.getTotal() > found.getBngsList().stream().filter(bng -> bng.getState().equals("SILENT")).count()) {
-            throw new CommandException(ExitCode.REFUSED, "BNG " + bngId + " sends accounting, so its addresses are in use. Nothing was released.");
+        if (found.getTotal()
+                > found.getBngsList().stream()
+                        .filter(bng -> bng.getState().equals("SILENT"))
+                        .count()) {
+            throw new CommandException(
+                    ExitCode.REFUSED,
+                    "BNG " + bngId + " sends accounting, so its addresses are in use. Nothing was released.");
         }
     }
 

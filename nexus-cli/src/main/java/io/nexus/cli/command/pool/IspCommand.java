@@ -36,7 +36,7 @@ public final class IspCommand {
     enum SecondLine {
         allow,
         reject,
- takeover
+        takeover
     }
 
     enum PartialLogin {
@@ -180,7 +180,7 @@ public final class IspCommand {
                 paramLabel = "POLICY",
                 description = "Policy for a second line with the same user name: allow (default) allocates another"
                         + " address; reject refuses the login; takeover is like allow, but the newer login also"
-+ " takes over a static address.")
+                        + " takes over a static address.")
         @Nullable
         SecondLine secondLine;
 
@@ -235,7 +235,8 @@ public final class IspCommand {
             }
             PutIspResponse response =
                     server.call(client -> client.catalogue().putIsp(requestId.applyTo(request.build())));
-            boolean needsPolicies = (secondLine != null && secondLine != SecondLine.allow) || partialLogin == PartialLogin.admit;
+            boolean needsPolicies =
+                    (secondLine != null && secondLine != SecondLine.allow) || partialLogin == PartialLogin.admit;
             if (needsPolicies && response.getIsp().getSecondLine().isEmpty()) {
                 throw new CommandException(
                         ExitCode.REFUSED,

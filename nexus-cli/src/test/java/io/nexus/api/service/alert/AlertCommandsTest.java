@@ -1,53 +1,54 @@
 package io.nexus.api.service.alert;
 
-import io.nexus.statemachine.model.Credential;
-import java.time.Instant;
-import io.nexus.statemachine.model.Role;
-import io.nexus.statemachine.model.AddressText;
-import org.junit.jupiter.api.AfterAll;
-import io.nexus.api.v1.Alert;
-import java.util.ArrayList;
-import org.junit.jupiter.api.BeforeAll;
-import io.nexus.api.service.bng.BngEvidence;
-import io.nexus.statemachine.rows.CollisionRow;
-import io.nexus.api.service.radius.report.CurrentConflicts;
-import java.time.Duration;
-import java.nio.file.Files;
-import java.util.HashSet;
-import java.net.http.HttpClient;
-import java.net.http.HttpResponse;
-import java.io.IOException;
-import java.util.List;
-import io.nexus.api.v1.ListAlertsResponse;
-import io.nexus.cli.local.LocalSecurity;
-import java.util.Map;
-import java.util.regex.Matcher;
-import io.nexus.cli.NexusCommand;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import java.nio.file.Path;
-import java.util.regex.Pattern;
-import io.nexus.statemachine.model.PoolEntry;
-import io.nexus.statemachine.model.PoolSpec;
-import java.io.PrintWriter;
-import io.nexus.api.v1.RadiusConflict;
-import io.nexus.api.v1.RadiusConflictParty;
-import io.nexus.api.service.access.Scope;
-import java.util.Set;
-import java.nio.charset.StandardCharsets;
-import java.util.stream.Stream;
-import java.io.StringWriter;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.util.JsonFormat;
-import io.nexus.cli.local.EmbeddedNode;
-import io.nexus.api.service.bng.BngStatus;
 import io.nexus.api.common.Warning;
+import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.bng.BngEvidence;
+import io.nexus.api.service.bng.BngStatus;
+import io.nexus.api.service.radius.report.CurrentConflicts;
+import io.nexus.api.v1.Alert;
+import io.nexus.api.v1.ListAlertsResponse;
+import io.nexus.api.v1.RadiusConflict;
+import io.nexus.api.v1.RadiusConflictParty;
+import io.nexus.cli.NexusCommand;
+import io.nexus.cli.local.EmbeddedNode;
+import io.nexus.cli.local.LocalSecurity;
+import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Bng;
-import java.net.http.HttpRequest;
+import io.nexus.statemachine.model.Credential;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.PoolSpec;
+import io.nexus.statemachine.model.Role;
+import io.nexus.statemachine.rows.CollisionRow;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs the commands of every kind of alert against a node, after a shell has split them. The node raises the alerts that need no
@@ -57,9 +58,22 @@ final class AlertCommandsTest {
     private static final List<String> AWKWARD_NAMES = List.of("-x it's \"$a\" `b` \\", "@pom.xml", "-pop");
     private static final Pattern PLACEHOLDER = Pattern.compile("\\b[A-Z][A-Z_-]{3,}\\b");
     private static final Pattern QUOTED_COMMAND = Pattern.compile("`(nexus [^`]+)`");
-    private static final Pattern FREES_ADDRESSES = Pattern.compile("nexus (release|pool (resume|release-suspects|dismiss-collisions|delete))");
+    private static final Pattern FREES_ADDRESSES =
+            Pattern.compile("nexus (release|pool (resume|release-suspects|dismiss-collisions|delete))");
     private static final HttpClient HTTP = HttpClient.newHttpClient();
-    private static final PoolEntry POOL = new PoolEntry(new PoolSpec("-homes", "vrf", AddressText.parseAddressOrPrefix("10.0.0.0/24").get(), 32, null, List.of(), List.of(), 3600, Map.of()), 1, 1);
+    private static final PoolEntry POOL = new PoolEntry(
+            new PoolSpec(
+                    "-homes",
+                    "vrf",
+                    AddressText.parseAddressOrPrefix("10.0.0.0/24").get(),
+                    32,
+                    null,
+                    List.of(),
+                    List.of(),
+                    3600,
+                    Map.of()),
+            1,
+            1);
 
     @TempDir
     static Path dir;
@@ -91,7 +105,9 @@ final class AlertCommandsTest {
         for (Alert alert : alerts) {
             requireWarning(alert.getAdvice() + alert.getCommandsList());
             for (String printed : alert.getCommandsList()) {
-                String command = PLACEHOLDER.matcher(printed).replaceAll(found -> Matcher.quoteReplacement(fill(found.group(), alert)));
+                String command = PLACEHOLDER
+                        .matcher(printed)
+                        .replaceAll(found -> Matcher.quoteReplacement(fill(found.group(), alert)));
                 if (done.add(command)) {
                     check(command, run(command));
                 }
@@ -101,9 +117,13 @@ final class AlertCommandsTest {
 
     private static void check(String command, Result result) {
         if (command.startsWith("nexus release")) {
-            assertThat(result.output).as("%s, for a BNG that reports again", command).contains("Nothing was released");
+            assertThat(result.output)
+                    .as("%s, for a BNG that reports again", command)
+                    .contains("Nothing was released");
         } else if (command.startsWith("nexus disconnect")) {
-            assertThat(result.output).as("%s selects the second session", command).contains(" at second: NOT SENT", "disconnect_port", "of 1 session");
+            assertThat(result.output)
+                    .as("%s selects the second session", command)
+                    .contains(" at second: NOT SENT", "disconnect_port", "of 1 session");
         } else if (command.equals("nexus doctor")) {
             // Its exit code depends on the machine's disk and load.
             assertThat(result.output).contains("n1").doesNotContain("--help");
@@ -114,8 +134,11 @@ final class AlertCommandsTest {
 
     @Test
     void releaseOfABngWithoutAccounting_freesItsAddresses() throws Exception {
-        post("allocations", Map.of("subscriber_id", "gone", "pool_id", "-homes", "gateway_id", "-old bng's", "ip", "10.0.0.200"));
-        Alert alert = BngAlerts.of(List.of(status(Bng.named("-old bng's"), BngStatus.State.SILENT))).get(0);
+        post(
+                "allocations",
+                Map.of("subscriber_id", "gone", "pool_id", "-homes", "gateway_id", "-old bng's", "ip", "10.0.0.200"));
+        Alert alert = BngAlerts.of(List.of(status(Bng.named("-old bng's"), BngStatus.State.SILENT)))
+                .get(0);
 
         assertThat(ok(alert.getCommands(1))).contains("Released 1 allocation");
     }
@@ -133,9 +156,11 @@ final class AlertCommandsTest {
     void refusedStaticUser_getsInAfterTheCommandsOfTheRefusal() throws Exception {
         startSession("-o'neil", "first", "s0", "10.0.0.100");
         startSession("-o'neil", "second", "-s 1", "10.0.0.101");
-        Map<String, String> login = Map.of("User-Name", "-o'neil", "NAS-Identifier", "third", "reply:Framed-IP-Address", "10.0.0.101");
+        Map<String, String> login =
+                Map.of("User-Name", "-o'neil", "NAS-Identifier", "third", "reply:Framed-IP-Address", "10.0.0.101");
 
-        List<String> commands = commandsIn(post("radius/access?space=vrf", login).replace("\\\\", "\\"));
+        List<String> commands =
+                commandsIn(post("radius/access?space=vrf", login).replace("\\\\", "\\"));
 
         check(commands.get(0), run(commands.get(0)));
         assertThat(ok(commands.get(1))).contains("10.0.0.101");
@@ -144,12 +169,15 @@ final class AlertCommandsTest {
 
     @Test
     void commandsOfTheRunbookAndTheRules_parse_andWarn() throws Exception {
-        String text = Files.readString(Path.of("../docs/operations/runbook.md")) + "\n##" + Files.readString(Path.of("../conf/prometheus/nexus-alerts.yml"));
+        String text = Files.readString(Path.of("../docs/operations/runbook.md")) + "\n##"
+                + Files.readString(Path.of("../conf/prometheus/nexus-alerts.yml"));
         Stream.of(text.split("\n##", -1)).forEach(AlertCommandsTest::requireWarning);
 
         assertThat(commandsIn(text)).isNotEmpty().allSatisfy(command -> {
             String[] words = command.substring("nexus ".length()).split("\\s+", -1);
-            assertThatCode(() -> NexusCommand.commandLine(words).parseArgs(words)).as(command).doesNotThrowAnyException();
+            assertThatCode(() -> NexusCommand.commandLine(words).parseArgs(words))
+                    .as(command)
+                    .doesNotThrowAnyException();
         });
     }
 
@@ -162,15 +190,22 @@ final class AlertCommandsTest {
         ok("nexus group create -- -town -v6");
         ok("nexus group create city member");
         ok("nexus pool learn --wait=1h -- -lost");
-        return await().atMost(Duration.ofMinutes(1)).until(AlertCommandsTest::listAlerts, alerts -> alerts.stream().map(Alert::getSubject).toList()
-                .containsAll(List.of("-full", "high", "-town", "city", "-lost")));
+        return await().atMost(Duration.ofMinutes(1))
+                .until(
+                        AlertCommandsTest::listAlerts,
+                        alerts -> alerts.stream()
+                                .map(Alert::getSubject)
+                                .toList()
+                                .containsAll(List.of("-full", "high", "-town", "city", "-lost")));
     }
 
     /** Leaves out the pool of the other tests, whose forecast depends on their speed. */
     private static List<Alert> listAlerts() throws Exception {
         ListAlertsResponse.Builder response = ListAlertsResponse.newBuilder();
         JsonFormat.parser().merge(ok("nexus alerts -o json"), response);
-        return response.getAlertsList().stream().filter(alert -> !alert.getSubject().equals("-homes")).toList();
+        return response.getAlertsList().stream()
+                .filter(alert -> !alert.getSubject().equals("-homes"))
+                .toList();
     }
 
     private static List<Alert> aboutSessions() throws Exception {
@@ -183,9 +218,14 @@ final class AlertCommandsTest {
                 alerts.addAll(BngAlerts.of(List.of(status(Bng.named(name), state))));
             }
             for (String holder : List.of("ann", "bob")) {
-                RadiusConflict report = RadiusConflict.newBuilder().setPoolId("-homes").setAddress(address)
+                RadiusConflict report = RadiusConflict.newBuilder()
+                        .setPoolId("-homes")
+                        .setAddress(address)
                         .setHolder(RadiusConflictParty.newBuilder().setSubscriberId(holder))
-                        .setReporter(RadiusConflictParty.newBuilder().setSubscriberId("bob").setSessionId(name)).build();
+                        .setReporter(RadiusConflictParty.newBuilder()
+                                .setSubscriberId("bob")
+                                .setSessionId(name))
+                        .build();
                 var conflicts = List.of(new CurrentConflicts.Conflict(POOL, report, true));
                 alerts.addAll(ConflictAlerts.byAddress(conflicts, Scope.ALL));
                 alerts.addAll(ConflictAlerts.byPool(conflicts));
@@ -195,21 +235,27 @@ final class AlertCommandsTest {
     }
 
     private static List<Alert> aboutFaults() throws IOException {
-        List<Warning> warnings = Stream.of(Warning.Kind.values()).map(kind -> kind.about("n1", "")).toList();
+        List<Warning> warnings = Stream.of(Warning.Kind.values())
+                .map(kind -> kind.about("n1", ""))
+                .toList();
         List<Alert> alerts = new ArrayList<>(new NodeAlerts("n1", List::of, () -> warnings, () -> false).alerts());
         alerts.add(QuorumAlerts.alert(1, List.of("-homes"), List.of("n2")));
         alerts.add(CollisionAlerts.alert(POOL, new CollisionRow(5, "ann", "bob", 1), true));
         alerts.add(CollisionAlerts.count("-homes", 1));
         ok("nexus key create portal --role=reader --expires=1d");
-Credential key = new Credential("portal", Credential.Kind.API_KEY, List.of(), Role.READER, Credential.Limits.NONE, 0, 1, 2, 0);
-alerts.add(CredentialAlerts.alert(key, Instant.EPOCH));
+        Credential key = new Credential(
+                "portal", Credential.Kind.API_KEY, List.of(), Role.READER, Credential.Limits.NONE, 0, 1, 2, 0);
+        alerts.add(CredentialAlerts.alert(key, Instant.EPOCH));
         alerts.add(BackupMonitor.overdue(1, 60));
         return alerts;
     }
 
     /** The BNG also reports slowly, has a silent path, and has disproved an inference. */
     private static BngStatus status(Bng bng, BngStatus.State state) {
-        return new BngStatus(List.of(bng), state, List.of(new BngStatus.InPool(POOL, 1, 0, 1, 60_000, 600_000)),
+        return new BngStatus(
+                List.of(bng),
+                state,
+                List.of(new BngStatus.InPool(POOL, 1, 0, 1, 60_000, 600_000)),
                 new BngEvidence(List.of(new BngEvidence.Path("node n2", 1, 1, true)), 0, 1, true));
     }
 
@@ -234,24 +280,43 @@ alerts.add(CredentialAlerts.alert(key, Instant.EPOCH));
     }
 
     private static List<String> commandsIn(String text) {
-        return QUOTED_COMMAND.matcher(text).results().map(found -> found.group(1)).distinct().toList();
+        return QUOTED_COMMAND
+                .matcher(text)
+                .results()
+                .map(found -> found.group(1))
+                .distinct()
+                .toList();
     }
 
     private static void createPool(String id, String options, int allocations) throws Exception {
         ok("nexus pool create " + options + " -- " + id);
         for (int i = 0; i < allocations; i++) {
-            assertThat(post("allocations", Map.of("subscriber_id", id + i, "pool_id", id))).doesNotContain("reason");
+            assertThat(post("allocations", Map.of("subscriber_id", id + i, "pool_id", id)))
+                    .doesNotContain("reason");
         }
     }
 
     private static void startSession(String user, String bng, String id, String address) throws Exception {
-        post("radius/accounting?space=vrf", Map.of("Acct-Status-Type", "Start", "User-Name", user, "NAS-Identifier", bng, "Acct-Session-Id", id, "Framed-IP-Address", address));
+        post(
+                "radius/accounting?space=vrf",
+                Map.of(
+                        "Acct-Status-Type",
+                        "Start",
+                        "User-Name",
+                        user,
+                        "NAS-Identifier",
+                        bng,
+                        "Acct-Session-Id",
+                        id,
+                        "Framed-IP-Address",
+                        address));
     }
 
     private static String post(String route, Map<String, String> body) throws Exception {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + node.http() + "/api/v1/" + route))
                 .header("Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString(new ObjectMapper().writeValueAsString(body))).build();
+                .POST(HttpRequest.BodyPublishers.ofString(new ObjectMapper().writeValueAsString(body)))
+                .build();
         return HTTP.send(request, HttpResponse.BodyHandlers.ofString()).body();
     }
 
@@ -264,13 +329,20 @@ alerts.add(CredentialAlerts.alert(key, Instant.EPOCH));
     /** Adds only the node's address, which an operator has in a profile. */
     private static Result run(String command) throws IOException {
         Process shell = new ProcessBuilder("sh", "-c", "nexus() { printf '%s\\n' \"$@\"; }; " + command).start();
-        List<String> words = new ArrayList<>(new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8).lines().toList());
+        List<String> words = new ArrayList<>(new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
+                .lines()
+                .toList());
         if (!words.get(0).equals("cert")) {
-            words.addAll(words.contains("--") ? words.indexOf("--") : words.size(), List.of("--server=" + node.grpc(), "--timeout=30"));
+            words.addAll(
+                    words.contains("--") ? words.indexOf("--") : words.size(),
+                    List.of("--server=" + node.grpc(), "--timeout=30"));
         }
         String[] arguments = words.toArray(String[]::new);
         StringWriter output = new StringWriter();
-        int code = NexusCommand.commandLine(arguments).setOut(new PrintWriter(output)).setErr(new PrintWriter(output)).execute(arguments);
+        int code = NexusCommand.commandLine(arguments)
+                .setOut(new PrintWriter(output))
+                .setErr(new PrintWriter(output))
+                .execute(arguments);
         return new Result(code, output.toString());
     }
 }

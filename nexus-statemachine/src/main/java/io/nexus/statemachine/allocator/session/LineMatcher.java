@@ -79,7 +79,12 @@ public class LineMatcher {
         LineRule rule = liveness.isInUse(lease)
                 ? matchInUse(lease, isNameShared, acceptsLikely, liveness)
                 : acceptsLikely ? LineRule.UNUSED : matchLapsed(lease, isNameShared, liveness);
-return login.takesOver() && acceptsLikely && rule.isOtherLine() && liveness.foreignSessions(lease).isEmpty() ? LineRule.NEWER_LOGIN : rule;
+        return login.takesOver()
+                        && acceptsLikely
+                        && rule.isOtherLine()
+                        && liveness.foreignSessions(lease).isEmpty()
+                ? LineRule.NEWER_LOGIN
+                : rule;
     }
 
     /** Sessions lapse by inference, so a dynamic lease that still lists one is unused only for its own line. */

@@ -182,7 +182,7 @@ public class LoginRules {
     /** True if the login takes the lease from another line; see {@link DisplacedSessions}. */
     public boolean displaces(AllocationRow lease, SessionLiveness liveness) {
         LineRule rule = matcher.match(lease, true, true, liveness);
-return rule == LineRule.ABANDONED_LOGIN || rule == LineRule.NEWER_LOGIN;
+        return rule == LineRule.ABANDONED_LOGIN || rule == LineRule.NEWER_LOGIN;
     }
 
     /**

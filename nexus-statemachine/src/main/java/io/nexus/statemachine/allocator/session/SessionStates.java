@@ -1,11 +1,11 @@
 package io.nexus.statemachine.allocator.session;
 
-import io.nexus.statemachine.model.SentNames;
 import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AccountingSession.State;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.LoginAttempt;
+import io.nexus.statemachine.model.SentNames;
 import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionTiming;
 import io.nexus.statemachine.rows.AllocationRow;
@@ -82,7 +82,9 @@ public final class SessionStates {
 
     /** Returns the entry with which a foreign session takes the address over. */
     public static AccountingSession heir(AccountingSession foreign) {
-        SessionTiming timing = SessionTiming.NONE.spanning(foreign.timing().spannedBits()).withNames(foreign.timing().names());
+        SessionTiming timing = SessionTiming.NONE
+                .spanning(foreign.timing().spannedBits())
+                .withNames(foreign.timing().names());
         return new AccountingSession(
                 State.OPEN,
                 foreign.bng(),
@@ -122,6 +124,8 @@ public final class SessionStates {
     /** Drops a sent user name that only repeats this subscriber id. */
     public static AccountingSession compact(AccountingSession session, String subscriber) {
         SentNames names = session.timing().names();
-        return names.isEmpty() ? session : session.withTiming(session.timing().withNames(names.without("", subscriber)));
+        return names.isEmpty()
+                ? session
+                : session.withTiming(session.timing().withNames(names.without("", subscriber)));
     }
 }

@@ -1,6 +1,5 @@
 package io.nexus.api.service.radius.disconnect;
 
-import io.nexus.statemachine.model.SentNames;
 import io.nexus.api.config.RadiusClient;
 import io.nexus.api.config.RadiusClients;
 import io.nexus.api.config.SharedSecret;
@@ -19,6 +18,7 @@ import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Role;
+import io.nexus.statemachine.model.SentNames;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -76,8 +76,9 @@ public final class DisconnectPlanner {
             return new Obstacle("No accounting report has given the session's Acct-Session-Id.");
         }
         SentNames sent = entry.timing().names();
-if (sent.sessionId().isEmpty() && !AttributeText.isVerbatim(entry.id())) {
-            return new Obstacle("The Acct-Session-Id is binary or long, and no report at feature level 3 has given an exact copy.");
+        if (sent.sessionId().isEmpty() && !AttributeText.isVerbatim(entry.id())) {
+            return new Obstacle(
+                    "The Acct-Session-Id is binary or long, and no report at feature level 3 has given an exact copy.");
         }
         Bng bng = entry.bng();
         RadiusClients configured = clients.get();
@@ -96,7 +97,8 @@ if (sent.sessionId().isEmpty() && !AttributeText.isVerbatim(entry.id())) {
         boolean isUserName = Stream.concat(source.stream(), Stream.of(peer))
                         .allMatch(known -> known.client.subscriberId().isEmpty())
                 && isSpelledAsSent(session.subscriber());
-        SentNames names = sent.or(new SentNames(SentNames.octets(entry.id()), isUserName ? SentNames.octets(session.subscriber()) : ""));
+        SentNames names = sent.or(
+                new SentNames(SentNames.octets(entry.id()), isUserName ? SentNames.octets(session.subscriber()) : ""));
         boolean isIpv4Address =
                 session.address().family() == Family.IPV4 && session.address().isAddress();
         if (names.userName().isEmpty() && !isIpv4Address) {
@@ -106,7 +108,8 @@ if (sent.sessionId().isEmpty() && !AttributeText.isVerbatim(entry.id())) {
         return new DisconnectPlan.Request(
                 new InetSocketAddress(peer.address, peer.client.disconnectPort()),
                 Objects.requireNonNull(peer.secret),
-                names.sessionId(), names.userName(),
+                names.sessionId(),
+                names.userName(),
                 isIpv4Address ? session.address().address() : "",
                 new Bng(AttributeText.isVerbatim(bng.name()) ? bng.name() : "", bng.ipv4(), bng.ipv6(), ""));
     }

@@ -1,14 +1,14 @@
 package io.nexus.api.service.radius.disconnect;
 
-import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.api.common.concurrent.Futures;
-import io.nexus.api.error.Problems;
-import io.nexus.api.service.read.StoredUnit;
-import java.util.concurrent.TimeUnit;
 import io.nexus.api.error.Problem;
+import io.nexus.api.error.Problems;
 import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.read.StoredUnit;
+import io.nexus.statemachine.model.AccountingSession;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,10 +53,10 @@ public final class DisconnectService {
 
     /** A session, and what {@link #disconnect} would do with it now. */
     public record Planned(LeaseSession session, DisconnectPlan plan) {
-private boolean isVisible() {
-return session.isOwn() || plan instanceof DisconnectPlan.Request;
-}
-}
+        private boolean isVisible() {
+            return session.isOwn() || plan instanceof DisconnectPlan.Request;
+        }
+    }
 
     /** The result of a dry run; see {@link SessionFinder.Page}. */
     public record PlannedPage(List<Planned> sessions, long nextUnit) {}
@@ -72,7 +72,8 @@ return session.isOwn() || plan instanceof DisconnectPlan.Request;
         return find(selection, context)
                 .thenApply(page -> new PlannedPage(
                         page.sessions().stream()
-                                .map(session -> new Planned(session, planner.plan(session, context.scope()))).filter(Planned::isVisible)
+                                .map(session -> new Planned(session, planner.plan(session, context.scope())))
+                                .filter(Planned::isVisible)
                                 .toList(),
                         page.nextUnit()));
     }
@@ -103,21 +104,30 @@ return session.isOwn() || plan instanceof DisconnectPlan.Request;
 
     /** Disconnects in the background a session whose address a newer login has taken over. */
     public void disconnectReplaced(StoredUnit lease, AccountingSession entry, CallContext context) {
-        LeaseSession.SessionKey key = new LeaseSession(lease.pool(), lease.prefix(), lease.row().holder().subscriber(), entry, true).key();
-        var unused = Futures.guarded(() -> disconnect(key, context.withDeadline(System.nanoTime() + BACKGROUND_TIMEOUT_NANOS)))
+        LeaseSession.SessionKey key = new LeaseSession(
+                        lease.pool(), lease.prefix(), lease.row().holder().subscriber(), entry, true)
+                .key();
+        var unused = Futures.guarded(
+                        () -> disconnect(key, context.withDeadline(System.nanoTime() + BACKGROUND_TIMEOUT_NANOS)))
                 .whenComplete((result, thrown) -> {
                     if (thrown != null || result.status == Status.NOT_SENT) {
                         LOG.atWarn()
                                 .addKeyValue("address", key.ip())
                                 .addKeyValue("session", key.sessionId())
-                                .addKeyValue("cause", thrown == null ? result.detail : Problems.of(thrown).message())
-                                .log("A newer login has taken an address over, and its earlier session got no Disconnect-Request");
+                                .addKeyValue(
+                                        "cause",
+                                        thrown == null
+                                                ? result.detail
+                                                : Problems.of(thrown).message())
+                                .log(
+                                        "A newer login has taken an address over, and its earlier session got no Disconnect-Request");
                     }
                 });
     }
 
     private CompletableFuture<Result> send(List<LeaseSession> found, CallContext context) {
-        if (found.stream().noneMatch(listed -> new Planned(listed, planner.plan(listed, context.scope())).isVisible())) {
+        if (found.stream()
+                .noneMatch(listed -> new Planned(listed, planner.plan(listed, context.scope())).isVisible())) {
             return CompletableFuture.completedFuture(
                     new Result(Status.GONE, "The lease no longer lists the session.", 0));
         }

@@ -193,7 +193,8 @@ public final class SessionFinder {
                         entry.state() == State.FOREIGN
                                 ? entry.related()
                                 : lease.holder().subscriber(),
-                        entry, context.scope().allowsSession(entry, lease.holder().subscriber())))
+                        entry,
+                        context.scope().allowsSession(entry, lease.holder().subscriber())))
                 .toList();
     }
 

@@ -1,6 +1,5 @@
 package io.nexus.api.service.radius.packet;
 
-import io.nexus.statemachine.model.SentNames;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.events.RefusedRequest;
@@ -11,6 +10,7 @@ import io.nexus.statemachine.model.Parsed;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.RadiusAttribute;
 import io.nexus.statemachine.model.ReportTiming;
+import io.nexus.statemachine.model.SentNames;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

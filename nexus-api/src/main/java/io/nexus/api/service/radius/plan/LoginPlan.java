@@ -1,6 +1,5 @@
 package io.nexus.api.service.radius.plan;
 
-import io.nexus.statemachine.model.FeatureLevel;
 import static io.nexus.statemachine.allocator.session.Loops.all;
 import static io.nexus.statemachine.allocator.session.Loops.any;
 import static io.nexus.statemachine.allocator.session.Loops.filter;
@@ -25,6 +24,7 @@ import io.nexus.statemachine.allocator.session.SuspectClaim;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.ExpiryLimits;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.IspSpec;
 import io.nexus.statemachine.model.LeaseUsage;
@@ -287,12 +287,15 @@ public class LoginPlan {
     }
 
     private boolean takesOver(LeaseSource source) {
-        return source.requested() != null && request.featureLevel >= FeatureLevel.LEVEL_3 && request.policy.takeovers().contains(source);
+        return source.requested() != null
+                && request.featureLevel >= FeatureLevel.LEVEL_3
+                && request.policy.takeovers().contains(source);
     }
 
     /** Returns the user name's lease of the source's static address, or null. */
     public @Nullable StoredUnit staticLease(LeaseSource source) {
-        List<StoredUnit> found = filter(in(source, subscriber.leases()), unit -> unit.prefix().equals(source.requested()));
+        List<StoredUnit> found =
+                filter(in(source, subscriber.leases()), unit -> unit.prefix().equals(source.requested()));
         return found.isEmpty() ? null : found.get(0);
     }
 
@@ -301,7 +304,9 @@ public class LoginPlan {
         AllocationRow lease = Objects.requireNonNull(unit.lineLease());
         List<AccountingSession> sessions = lease.usage().sessions();
         boolean replaces = takesOver(source)
-                && rules.matcher().match(lease, isNameShared, true, liveness(unit)).isOtherLine()
+                && rules.matcher()
+                        .match(lease, isNameShared, true, liveness(unit))
+                        .isOtherLine()
                 && !any(sessions, session -> identity.isSession(session) || (login != 0 && session.login() == login));
         return replaces ? filter(sessions, session -> session.state() == AccountingSession.State.OPEN) : List.of();
     }
@@ -315,7 +320,8 @@ public class LoginPlan {
                 request.attempt,
                 leaseSeconds,
                 rejectsSecondLine,
-                request.featureLevel, takesOver);
+                request.featureLevel,
+                takesOver);
     }
 
     /** Tells why the login has passed over the name's leases in the group's other pools, which no leader may have seen. */

@@ -1,10 +1,10 @@
 package io.nexus.api.service.radius.session;
 
-import java.util.Set;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.statemachine.model.IspSpec;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +21,8 @@ public interface SessionLogic {
             List<LeaseSource> sources,
             long leaseSecondsMin,
             boolean rejectsSecondLine,
-            @Nullable IspSpec isp, Set<LeaseSource> takeovers) {}
+            @Nullable IspSpec isp,
+            Set<LeaseSource> takeovers) {}
 
     CompletableFuture<LoginTransaction> begin(RadiusPacket packet, Policy policy, CallContext context);
 
