@@ -17,7 +17,7 @@ final class TwoAllocatorAlerts {
                 .toList();
     }
 
-    private static Alert alert(TwoAllocators.Overlap overlap, boolean withExample) {
+    static Alert alert(TwoAllocators.Overlap overlap, boolean withExample) {
         String id = overlap.pool().spec().id();
         String example = "BNG " + overlap.bng() + " got " + overlap.address() + " from the other allocator. ";
         return AlertKind.POOL_TWO_ALLOCATORS

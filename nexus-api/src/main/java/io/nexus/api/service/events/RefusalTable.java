@@ -147,10 +147,9 @@ public final class RefusalTable {
 
     /** A login for another tenant's pools reaches the reader's pool if its static address lies there. */
     private static boolean isOwnLogin(RefusedRequest request, Scope reader) {
-        return request.loginPoolIds().isEmpty()
-                        || request.loginPoolIds().stream().anyMatch(reader::allowsTarget)
-                ? reader.allowsRealm(request.realm())
-                : reader.isOwnRealm(request.realm());
+        boolean mayBeForOwnPool = request.loginPoolIds().isEmpty()
+                || request.loginPoolIds().stream().anyMatch(reader::allowsTarget);
+        return mayBeForOwnPool ? reader.allowsRealm(request.realm()) : reader.isOwnRealm(request.realm());
     }
 
     private Predicate<Row> matcher(ListRefusalsRequest query) {

@@ -33,7 +33,7 @@ public final class ConflictRedaction {
     /** Without a holder there was no conflict, as in the time before Nexus learned of a session. */
     private static boolean isShown(String user, Set<String> holders, Scope reader) {
         String realm = Ids.realm(user);
-        return holders.isEmpty() || holders.contains(user) ? reader.allowsRealm(realm) : reader.isOwnRealm(realm);
+        return (holders.isEmpty() || holders.contains(user)) ? reader.allowsRealm(realm) : reader.isOwnRealm(realm);
     }
 
     private static HistoryEntry hide(HistoryEntry entry) {

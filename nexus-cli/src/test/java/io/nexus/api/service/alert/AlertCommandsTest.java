@@ -11,6 +11,7 @@ import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.bng.BngEvidence;
 import io.nexus.api.service.bng.BngStatus;
 import io.nexus.api.service.radius.report.CurrentConflicts;
+import io.nexus.api.service.radius.report.TwoAllocators;
 import io.nexus.api.v1.Alert;
 import io.nexus.api.v1.ListAlertsResponse;
 import io.nexus.api.v1.RadiusConflict;
@@ -246,6 +247,7 @@ final class AlertCommandsTest {
         Credential key = new Credential(
                 "portal", Credential.Kind.API_KEY, List.of(), Role.READER, Credential.Limits.NONE, 0, 1, 2, 0);
         alerts.add(CredentialAlerts.alert(key, Instant.EPOCH));
+        alerts.add(TwoAllocatorAlerts.alert(new TwoAllocators.Overlap(POOL, "old", "10.0.0.9"), true));
         alerts.add(BackupMonitor.overdue(1, 60));
         return alerts;
     }
@@ -256,7 +258,7 @@ final class AlertCommandsTest {
                 List.of(bng),
                 state,
                 List.of(new BngStatus.InPool(POOL, 1, 0, 1, 60_000, 600_000)),
-                new BngEvidence(List.of(new BngEvidence.Path("node n2", 1, 1, true)), 0, 1, true));
+                new BngEvidence(List.of(new BngEvidence.Path("node n2", 1, 1, true)), 0, 1, true, 0, 1));
     }
 
     /** Returns what an operator would type for a placeholder, which the advice must explain. */
