@@ -184,6 +184,10 @@ public final class ReleaseCommand implements Callable<Integer> {
             server.show(table);
         }
         server.print("Released " + Plurals.count(response.getReleased(), "allocation") + " of BNG " + bngId + ".");
+        if (response.getReleased() > 0) {
+            server.print("warning: a session that is still up keeps using its address, which Nexus may give to another"
+                    + " subscriber until that session reports again.");
+        }
         return 0;
     }
 

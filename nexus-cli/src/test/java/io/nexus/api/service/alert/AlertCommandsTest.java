@@ -141,7 +141,7 @@ final class AlertCommandsTest {
         Alert alert = BngAlerts.of(List.of(status(Bng.named("-old bng's"), BngStatus.State.SILENT)))
                 .get(0);
 
-        assertThat(ok(alert.getCommands(1))).contains("Released 1 allocation");
+        assertThat(ok(alert.getCommands(1))).contains("Released 1 allocation", "warning:");
     }
 
     @Test
