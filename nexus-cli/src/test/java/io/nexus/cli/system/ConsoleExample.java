@@ -3,10 +3,8 @@ package io.nexus.cli.system;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -18,14 +16,12 @@ record ConsoleExample(String command, String output) {
 
     /** Returns the examples of a Markdown page in order. */
     static List<ConsoleExample> readAll(Path page) throws IOException {
-        List<ConsoleExample> examples = new ArrayList<>();
-        Matcher block = BLOCK.matcher(Files.readString(page));
-        while (block.find()) {
-            EXAMPLE.matcher(block.group(1))
-                    .results()
-                    .forEach(match -> examples.add(new ConsoleExample(match.group(1), match.group(2))));
-        }
-        return examples;
+        return BLOCK.matcher(Files.readString(page)).results().flatMap(block -> parse(block.group(1)).stream()).toList();
+    }
+
+    /** Returns the examples in the text of one block. */
+    static List<ConsoleExample> parse(String block) {
+        return EXAMPLE.matcher(block).results().map(match -> new ConsoleExample(match.group(1), match.group(2))).toList();
     }
 
     /** Returns whether the text is the documented output. White space is ignored, and "..." stands for any text. */

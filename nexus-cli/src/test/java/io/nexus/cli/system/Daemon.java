@@ -44,7 +44,13 @@ final class Daemon implements AutoCloseable {
      * power cut would.
      */
     static Daemon onHost(Lab lab, LabNode host, Path log, String program, String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(lab.commandOn(host, "unshare", "--pid", "--mount-proc", "--kill-child"));
+        return onHost(lab.commandOn(host), log, program, arguments);
+    }
+
+    /** Does the same on the host that a command prefix enters, such as {@code ip netns exec NAME}. */
+    static Daemon onHost(List<String> host, Path log, String program, String... arguments) throws IOException {
+        List<String> command = new ArrayList<>(host);
+        command.addAll(List.of("unshare", "--pid", "--mount-proc", "--kill-child"));
         // The shell stays as PID 1, because Linux does not give that process the default signal actions.
         command.addAll(
                 List.of("sh", "-c", "\"$@\"; exit", "sh", executable(program).orElseThrow()));

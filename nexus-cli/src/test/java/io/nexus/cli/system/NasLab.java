@@ -61,7 +61,7 @@ final class NasLab implements AutoCloseable {
         startAaaServer(dir);
         keepalived = new Keepalived(lab, virtualAddress);
         cleanups.push(keepalived::close);
-        nas = new PppoeNas(lab, dir.resolve("nas"), server, virtualAddress);
+        nas = PppoeNas.behindSpareHost(lab, dir.resolve("nas"), server, virtualAddress);
         cleanups.push(nas::close);
         bng = new ImpatientBng(virtualAddress);
         cleanups.push(bng::close);

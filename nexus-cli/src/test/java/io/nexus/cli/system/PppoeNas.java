@@ -4,25 +4,29 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.nexus.cli.system.lab.Lab;
+import io.nexus.cli.system.lab.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
- * Runs a real PPPoE network access server (NAS) and its subscribers on the spare host of a lab. PPP runs in a User-Mode Linux
+ * Runs a real PPPoE network access server (NAS) and its subscribers. PPP runs in a User-Mode Linux
  * guest, so the host's kernel needs neither PPP nor KVM. The script {@code guest-init} sets the guest up.
  */
 final class PppoeNas implements AutoCloseable {
     private static final Path RESOURCES = Path.of("src/test/resources/nas").toAbsolutePath();
 
-    private final Lab lab;
+    private final Uplink uplink;
     private final Path root;
     private final Server server;
     private final String radiusHost;
+    private final String secret;
     private final List<Daemon> daemons = new ArrayList<>();
     private final List<String> endedByTest = new ArrayList<>();
     private int boots;
@@ -35,19 +39,35 @@ final class PppoeNas implements AutoCloseable {
         L2TPNS
     }
 
-    PppoeNas(Lab lab, Path root, Server server, String radiusHost) {
-        this.lab = lab;
+    /**
+     * The NAS's link to its router, which has the address 192.0.2.1.
+     *
+     * @param router the command prefix that enters the router's network namespace
+     * @param tap the name of the device to create there
+     * @param address the address of the NAS
+     */
+    record Uplink(List<String> router, String tap, String address) {}
+
+    PppoeNas(Uplink uplink, Path root, Server server, String radiusHost, String secret) {
+        this.uplink = uplink;
         this.root = root;
         this.server = server;
         this.radiusHost = radiusHost;
-        lab.runOn(lab.spare(), """
-                ip tuntap add guest mode tap
-                ip address add 192.0.2.1/30 dev guest
-                ip link set guest up
+        this.secret = secret;
+        runOnRouter("""
+                ip tuntap add %1$s mode tap
+                ip address add 192.0.2.1 peer %2$s dev %1$s
+                ip link set %1$s up
                 echo 1 >/proc/sys/net/ipv4/ip_forward
-                """);
+                """.formatted(uplink.tap(), uplink.address()));
+    }
+
+    /** Returns a NAS with the address 192.0.2.2, whose router is the spare host of a lab. */
+    static PppoeNas behindSpareHost(Lab lab, Path root, Server server, String radiusHost) {
         String router = Lab.addressOnLink(lab.spare().number() + 1);
         lab.nodes().forEach(node -> lab.runOn(node, "ip route add 192.0.2.0/30 via " + router));
+        Uplink uplink = new Uplink(lab.commandOn(lab.spare()), "guest", "192.0.2.2");
+        return new PppoeNas(uplink, root, server, radiusHost, AaaServer.SECRET);
     }
 
     /** Starts the NAS with an empty session table. */
@@ -56,8 +76,7 @@ final class PppoeNas implements AutoCloseable {
         endedByTest.clear();
         Files.createFile(Files.createDirectories(dir()).resolve("sessions"));
         daemons.add(Daemon.onHost(
-                lab,
-                lab.spare(),
+                uplink.router(),
                 dir().resolve("console"),
                 "linux.uml",
                 "mem=192M",
@@ -69,20 +88,21 @@ final class PppoeNas implements AutoCloseable {
                 "con=null",
                 "ssl=null",
                 "con0=fd:0,fd:1",
-                "vec0:transport=tap,ifname=guest,mac=02:00:00:00:00:01",
+                "vec0:transport=tap,ifname=" + uplink.tap() + ",mac=02:00:00:00:00:01",
                 "WORK=" + dir(),
-                "SERVER=" + server));
+                "ADDRESS=" + uplink.address(), "SERVER=" + server));
         if (server == Server.PPPD) {
-            configurePppd();
+            Files.copy(RESOURCES.resolve("dictionary"), dir().resolve("dictionary"));
+ pointAt(radiusHost);
         } else {
             startL2tpns();
         }
         guest().awaitLog("guest is ready");
     }
 
-    private void configurePppd() throws IOException {
-        Files.copy(RESOURCES.resolve("dictionary"), dir().resolve("dictionary"));
-        Files.writeString(dir().resolve("servers"), radiusHost + " " + AaaServer.SECRET + "\n");
+    /** Sets the RADIUS server for new sessions of {@link Server#PPPD}. A running session keeps the server of its login. */
+    void pointAt(String host) throws IOException {
+        Files.writeString(dir().resolve("servers"), host + " " + secret + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         Files.writeString(dir().resolve("radiusclient.conf"), """
                 authserver %1$s:1812
                 acctserver %1$s:1813
@@ -95,26 +115,26 @@ final class PppoeNas implements AutoCloseable {
                 login_tries 1
                 login_timeout 60
                 nologin /etc/nologin
-                """.formatted(radiusHost));
+                """.formatted(host));
     }
 
     private void startL2tpns() throws IOException {
         Path file = Files.writeString(dir().resolve("l2tpns.conf"), """
                 set debug 3
-                set primary_radius %s
+                set primary_radius %1$s
                 set primary_radius_port 1812
-                set radius_secret "%s"
+                set radius_secret "%2$s"
                 set radius_accounting yes
                 set radius_interim 60
                 set peer_address 100.64.0.1
                 set iftun_address 100.64.0.1
                 set cli_bind_address 127.0.0.1
-                set pppoe_if_to_bind "guest"
-                set cluster_interface "guest"
+                set pppoe_if_to_bind "%3$s"
+                set cluster_interface "%3$s"
                 set cluster_hb_timeout 20
-                """.formatted(radiusHost, AaaServer.SECRET));
+                """.formatted(radiusHost, secret, uplink.tap()));
         Daemon l2tpns = Daemon.onHost(
-                lab, lab.spare(), dir().resolve("l2tpns.log"), "l2tpns", "-h", "nas", "-c", file.toString());
+                uplink.router(), dir().resolve("l2tpns.log"), "l2tpns", "-h", "nas", "-c", file.toString());
         daemons.add(l2tpns);
         l2tpns.awaitLog("I am declaring myself the master");
     }
@@ -135,6 +155,12 @@ final class PppoeNas implements AutoCloseable {
     void connect(String... users) throws IOException {
         dial(users);
         awaitOnline(users);
+    }
+
+    /** Connects a subscriber who does not redial, so that a refused login fails the test. */
+    void connectAtFirstAttempt(String user) throws IOException {
+        guest().writeLine("dial " + user + " " + Radclient.PASSWORD + " nopersist");
+        await().atMost(Daemon.TIMEOUT).untilAsserted(() -> assertThat(sessions()).as("sessions in %s", dir()).containsKey(user));
     }
 
     void hangUp(String user) throws IOException {
@@ -159,16 +185,18 @@ final class PppoeNas implements AutoCloseable {
      */
     Map<String, String> sessions() throws IOException {
         Map<String, String> addresses = new TreeMap<>();
+ List<String> mayEnd = new ArrayList<>(endedByTest);
         for (String event : Files.readAllLines(dir().resolve("sessions"))) {
             String[] fields = event.split(" ", -1); // such as "up jane 100.64.0.2"
             if (fields[0].equals("up")) {
                 assertThat(addresses).as("sessions before '%s'", event).doesNotContainValue(fields[2]);
                 addresses.put(fields[1], fields[2]);
             } else {
-                assertThat(endedByTest)
+                assertThat(mayEnd)
                         .as("users whose sessions may end; see %s", dir())
                         .contains(fields[1]);
-                addresses.remove(fields[1]);
+                mayEnd.remove(fields[1]);
+addresses.remove(fields[1]);
             }
         }
         return addresses;
@@ -179,7 +207,11 @@ final class PppoeNas implements AutoCloseable {
         close();
         await("the guest has released its tap device")
                 .atMost(NasLab.TIMEOUT)
-                .until(() -> lab.runOn(lab.spare(), "ip link show guest").contains("NO-CARRIER"));
+                .until(() -> runOnRouter("ip link show " + uplink.tap()).contains("NO-CARRIER"));
+    }
+
+    private String runOnRouter(String script) {
+        return Shell.run(Stream.concat(uplink.router().stream(), Stream.of("sh", "-ec", script)).toArray(String[]::new));
     }
 
     private Daemon guest() {

@@ -47,6 +47,7 @@ final class SystemdSandbox implements AutoCloseable {
         List<String> command = new ArrayList<>(List.of("bash", SCRIPT.toString(), emptyDirectory.toString()));
         command.addAll(List.of(repository.resolve("scripts").toString(), "/opt/nexus/bin"));
         command.addAll(List.of(repository.resolve("nexus-cli/target/nexus/lib").toString(), "/opt/nexus/lib"));
+        command.addAll(List.of(repository.resolve("conf").toString(), "/opt/nexus/conf"));
         command.addAll(List.of(System.getProperty("java.home"), "/opt/java"));
         Process keeper = new ProcessBuilder(command).start();
         String pid = keeper.inputReader(UTF_8).readLine();
