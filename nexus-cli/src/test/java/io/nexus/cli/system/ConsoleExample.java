@@ -16,12 +16,18 @@ record ConsoleExample(String command, String output) {
 
     /** Returns the examples of a Markdown page in order. */
     static List<ConsoleExample> readAll(Path page) throws IOException {
-        return BLOCK.matcher(Files.readString(page)).results().flatMap(block -> parse(block.group(1)).stream()).toList();
+        return BLOCK.matcher(Files.readString(page))
+                .results()
+                .flatMap(block -> parse(block.group(1)).stream())
+                .toList();
     }
 
     /** Returns the examples in the text of one block. */
     static List<ConsoleExample> parse(String block) {
-        return EXAMPLE.matcher(block).results().map(match -> new ConsoleExample(match.group(1), match.group(2))).toList();
+        return EXAMPLE.matcher(block)
+                .results()
+                .map(match -> new ConsoleExample(match.group(1), match.group(2)))
+                .toList();
     }
 
     /** Returns whether the text is the documented output. White space is ignored, and "..." stands for any text. */

@@ -3,8 +3,12 @@ package io.nexus.cli.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -18,6 +22,7 @@ final class CutOverLab implements AutoCloseable {
     private static final Path REPOSITORY = Path.of("..").toAbsolutePath().normalize();
 
     private final Path dir;
+    private final PrintStream transcript;
     private final SystemdSandbox sandbox;
     private final List<PppoeNas> nases = new ArrayList<>();
     private final StringBuilder prelude = new StringBuilder("cd /tmp\n");
@@ -27,6 +32,7 @@ final class CutOverLab implements AutoCloseable {
         Daemon.requireInstalled("linux.uml", "pppd", "pppoe-server", "busybox", "freeradius", "psql");
         this.dir = dir;
         sandbox = SystemdSandbox.boot(Files.createDirectory(dir.resolve("sandbox")), REPOSITORY);
+        transcript = new PrintStream("target/cut-over.log", StandardCharsets.UTF_8);
     }
 
     void startAaaServer() throws IOException {
@@ -39,8 +45,10 @@ final class CutOverLab implements AutoCloseable {
     /** Boots BNG 1 or 2, which calls the AAA server. */
     PppoeNas bootBng(int number) throws IOException {
         String name = "bng" + number;
-        PppoeNas.Uplink uplink = new PppoeNas.Uplink(sandbox.inNetwork(List.of()).command(), name, "192.0.2.1" + number);
-        PppoeNas nas = new PppoeNas(uplink, dir.resolve(name), PppoeNas.Server.PPPD, AAA_SERVER, "secret-of-bng-" + number);
+        PppoeNas.Uplink uplink =
+                new PppoeNas.Uplink(sandbox.inNetwork(List.of()).command(), name, "192.0.2.1" + number);
+        PppoeNas nas =
+                new PppoeNas(uplink, dir.resolve(name), PppoeNas.Server.PPPD, AAA_SERVER, "secret-of-bng-" + number);
         nases.add(nas);
         nas.boot();
         return nas;
@@ -50,8 +58,10 @@ final class CutOverLab implements AutoCloseable {
     String run(String command) {
         write("command", prelude + command);
         SystemdSandbox.Result result = sandbox.attempt("bash -e -o pipefail /tmp/command");
-        System.out.print("$ " + command + "\n" + result.output());
-        assertThat(result.code()).as("exit code of %s%n%s", command, result.output()).isZero();
+        transcript.print(LocalTime.now(ZoneOffset.UTC) + " $ " + command + "\n" + result.output());
+        assertThat(result.code())
+                .as("exit code of %s%n%s", command, result.output())
+                .isZero();
         if (command.startsWith("export ")) {
             prelude.append(command).append('\n');
         }
@@ -70,9 +80,13 @@ final class CutOverLab implements AutoCloseable {
     /** Stops everything, and leaves the servers' logs and the pool table in the lab's directory. */
     @Override
     public void close() throws IOException {
-        try (sandbox) {
+        try (sandbox;
+                transcript) {
             nases.forEach(PppoeNas::close);
-            Files.writeString(dir.resolve("servers.log"), sandbox.attempt("journalctl; cat /var/log/freeradius/radius.log; psql radius -c 'TABLE radippool'").output());
+            Files.writeString(
+                    dir.resolve("servers.log"),
+                    sandbox.attempt("journalctl; cat /var/log/freeradius/radius.log; psql radius -c 'TABLE radippool'")
+                            .output());
         }
     }
 }

@@ -42,7 +42,10 @@ final class CutOverSystemTest {
     @BeforeEach
     void startIsp(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path dir) throws IOException {
         for (String guide : List.of("shadow-trial.md", "cut-over.md")) {
-            NAMED_BLOCK.matcher(Files.readString(Path.of("../docs/guides", guide))).results().forEach(block -> blocks.put(block.group(1), block.group(2)));
+            NAMED_BLOCK
+                    .matcher(Files.readString(Path.of("../docs/guides", guide)))
+                    .results()
+                    .forEach(block -> blocks.put(block.group(1), block.group(2)));
         }
         lab = new CutOverLab(dir);
         lab.startAaaServer();
@@ -81,14 +84,17 @@ final class CutOverSystemTest {
     }
 
     private void moveBngs() throws IOException {
+        subscribers.keepRoomIn(PppoeSubscribers.UPPER_HALF);
         follow("divide-pool");
         bng1.pointAt(CutOverLab.NODE);
-        subscribers.replaceAllVisitors();
+        subscribers.redialVisitors();
+        subscribers.fillPool();
         follow("check-first-bng");
 
+        subscribers.keepRoomIn(PppoeSubscribers.LOWER_HALF);
         bng2.pointAt(CutOverLab.NODE);
         follow("take-pool");
-        subscribers.replaceAllVisitors();
+        subscribers.redialVisitors();
         subscribers.fillPool();
         follow("check-all-bngs");
     }
@@ -103,12 +109,14 @@ final class CutOverSystemTest {
     private void returnBngs() throws IOException {
         follow("start-copy", "return-half");
         bng2.pointAt(CutOverLab.AAA_SERVER);
-        subscribers.replaceAllVisitors();
+        subscribers.redialVisitors();
+        subscribers.fillPool();
         follow("check-first-return");
 
+        subscribers.keepRoomIn(PppoeSubscribers.UPPER_HALF);
         bng1.pointAt(CutOverLab.AAA_SERVER);
         follow("return-all");
-        subscribers.replaceAllVisitors();
+        subscribers.redialVisitors();
         repeatUntilAsDocumented("check-pinned");
         subscribers.fillPool();
     }
@@ -117,21 +125,28 @@ final class CutOverSystemTest {
     private void retireNexus() throws IOException {
         subscribers.redialResidents();
         repeatUntilAsDocumented("check-returned");
-        follow("end-trial");
+        follow("forget-ports", "end-trial");
         subscribers.takeTurn();
     }
 
     private void follow(String... names) throws IOException {
         for (String name : names) {
             for (ConsoleExample example : ConsoleExample.parse(block(name))) {
-                outputs.assertThat(run(example)).as("%s: %s", name, example.command()).matches(example::matches, example.output());
+                outputs.assertThat(run(example))
+                        .as("%s: %s", name, example.command())
+                        .matches(example::matches, example.output());
             }
         }
     }
 
     private void repeatUntilAsDocumented(String name) {
         for (ConsoleExample example : ConsoleExample.parse(block(name))) {
-            await(name).pollInSameThread().pollDelay(Duration.ZERO).pollInterval(Duration.ofSeconds(8)).atMost(Duration.ofMinutes(5)).until(() -> run(example), example::matches);
+            await(name)
+                    .pollInSameThread()
+                    .pollDelay(Duration.ZERO)
+                    .pollInterval(Duration.ofSeconds(8))
+                    .atMost(Duration.ofMinutes(5))
+                    .until(() -> run(example), example::matches);
         }
     }
 

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.nexus.cli.system.lab.Lab;
 import io.nexus.cli.system.lab.Shell;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -90,10 +91,11 @@ final class PppoeNas implements AutoCloseable {
                 "con0=fd:0,fd:1",
                 "vec0:transport=tap,ifname=" + uplink.tap() + ",mac=02:00:00:00:00:01",
                 "WORK=" + dir(),
-                "ADDRESS=" + uplink.address(), "SERVER=" + server));
+                "ADDRESS=" + uplink.address(),
+                "SERVER=" + server));
         if (server == Server.PPPD) {
             Files.copy(RESOURCES.resolve("dictionary"), dir().resolve("dictionary"));
- pointAt(radiusHost);
+            pointAt(radiusHost);
         } else {
             startL2tpns();
         }
@@ -102,7 +104,11 @@ final class PppoeNas implements AutoCloseable {
 
     /** Sets the RADIUS server for new sessions of {@link Server#PPPD}. A running session keeps the server of its login. */
     void pointAt(String host) throws IOException {
-        Files.writeString(dir().resolve("servers"), host + " " + secret + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        Files.writeString(
+                dir().resolve("servers"),
+                host + " " + secret + "\n",
+                StandardOpenOption.CREATE,
+                StandardOpenOption.APPEND);
         Files.writeString(dir().resolve("radiusclient.conf"), """
                 authserver %1$s:1812
                 acctserver %1$s:1813
@@ -157,10 +163,9 @@ final class PppoeNas implements AutoCloseable {
         awaitOnline(users);
     }
 
-    /** Connects a subscriber who does not redial, so that a refused login fails the test. */
-    void connectAtFirstAttempt(String user) throws IOException {
+    /** Starts a subscriber who stays offline if the login fails. */
+    void dialOnce(String user) throws IOException {
         guest().writeLine("dial " + user + " " + Radclient.PASSWORD + " nopersist");
-        await().atMost(Daemon.TIMEOUT).untilAsserted(() -> assertThat(sessions()).as("sessions in %s", dir()).containsKey(user));
     }
 
     void hangUp(String user) throws IOException {
@@ -185,7 +190,7 @@ final class PppoeNas implements AutoCloseable {
      */
     Map<String, String> sessions() throws IOException {
         Map<String, String> addresses = new TreeMap<>();
- List<String> mayEnd = new ArrayList<>(endedByTest);
+        List<String> mayEnd = new ArrayList<>(endedByTest);
         for (String event : Files.readAllLines(dir().resolve("sessions"))) {
             String[] fields = event.split(" ", -1); // such as "up jane 100.64.0.2"
             if (fields[0].equals("up")) {
@@ -196,10 +201,17 @@ final class PppoeNas implements AutoCloseable {
                         .as("users whose sessions may end; see %s", dir())
                         .contains(fields[1]);
                 mayEnd.remove(fields[1]);
-addresses.remove(fields[1]);
+                addresses.remove(fields[1]);
             }
         }
         return addresses;
+    }
+
+    /** Returns the log lines of the requests for which {@link Server#PPPD} has given up retransmitting. */
+    List<String> unansweredRequests() throws IOException {
+        return Files.readAllLines(dir().resolve("syslog"), StandardCharsets.ISO_8859_1).stream()
+                .filter(line -> line.contains("no reply from RADIUS server"))
+                .toList();
     }
 
     /** Kills the NAS and its subscribers. The NAS sends neither Stops nor an Accounting-Off. */
@@ -211,7 +223,8 @@ addresses.remove(fields[1]);
     }
 
     private String runOnRouter(String script) {
-        return Shell.run(Stream.concat(uplink.router().stream(), Stream.of("sh", "-ec", script)).toArray(String[]::new));
+        return Shell.run(Stream.concat(uplink.router().stream(), Stream.of("sh", "-ec", script))
+                .toArray(String[]::new));
     }
 
     private Daemon guest() {
