@@ -38,7 +38,9 @@ final class CutOverLab implements AutoCloseable {
     void startAaaServer() throws IOException {
         sandbox.write("/etc/systemd/system/freeradius.service", read("/lib/systemd/system/freeradius.service"));
         sandbox.write("/etc/systemd/system/nexus.service", read("scripts/nexus.service"));
-        sandbox.write("/etc/nexus/nexus.env", read("conf/nexus.env") + "JAVA_HOME=/opt/java\nNEXUS_COMPILER=quick\n");
+        sandbox.write(
+                "/etc/nexus/nexus.env",
+                read("conf/nexus.env") + "JAVA_HOME=/opt/java\nNEXUS_COMPILER=quick\nNEXUS_SEGMENTS=1\n");
         sandbox.run(read("nexus-cli/src/test/resources/nas/set-up-isp"));
     }
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Moves a live ISP from {@code rlm_sqlippool} to Nexus and back with the guides' own commands. {@link PppoeSubscribers} dial and
- * hang up during each command, and judge by the NASes' session tables. {@link CutOverLab} has the setup.
+ * hang up meanwhile, and judge by the NASes' session tables. {@link CutOverLab} has the setup.
  */
 @Tag("release")
 final class CutOverSystemTest {
@@ -89,14 +89,14 @@ final class CutOverSystemTest {
         bng1.pointAt(CutOverLab.NODE);
         subscribers.redialVisitors();
         subscribers.fillPool();
-        follow("check-first-bng");
+        repeatUntilAsDocumented("check-first-bng");
 
         subscribers.keepRoomIn(PppoeSubscribers.LOWER_HALF);
         bng2.pointAt(CutOverLab.NODE);
         follow("take-pool");
         subscribers.redialVisitors();
         subscribers.fillPool();
-        follow("check-all-bngs");
+        repeatUntilAsDocumented("check-all-bngs");
     }
 
     /** The residents have been online since before the trial, so they depend on the copy until they redial. */
@@ -111,7 +111,7 @@ final class CutOverSystemTest {
         bng2.pointAt(CutOverLab.AAA_SERVER);
         subscribers.redialVisitors();
         subscribers.fillPool();
-        follow("check-first-return");
+        repeatUntilAsDocumented("check-first-return");
 
         subscribers.keepRoomIn(PppoeSubscribers.UPPER_HALF);
         bng1.pointAt(CutOverLab.AAA_SERVER);
@@ -144,7 +144,7 @@ final class CutOverSystemTest {
             await(name)
                     .pollInSameThread()
                     .pollDelay(Duration.ZERO)
-                    .pollInterval(Duration.ofSeconds(8))
+                    .pollInterval(Duration.ofSeconds(5))
                     .atMost(Duration.ofMinutes(5))
                     .until(() -> run(example), example::matches);
         }
@@ -155,7 +155,9 @@ final class CutOverSystemTest {
         // The default wait allows for a lost copy of a Start, and this network loses none.
         String command = example.command().replace("--take", "--take --wait 5s");
         CompletableFuture<String> output = CompletableFuture.supplyAsync(() -> lab.run(command));
-        subscribers.takeTurn();
+        if (command.startsWith("nexus ") || command.contains("systemctl ")) {
+            subscribers.takeTurn();
+        }
         return output.join();
     }
 

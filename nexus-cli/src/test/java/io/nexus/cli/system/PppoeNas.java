@@ -168,8 +168,8 @@ final class PppoeNas implements AutoCloseable {
         guest().writeLine("dial " + user + " " + Radclient.PASSWORD + " nopersist");
     }
 
-    void hangUp(String user) throws IOException {
-        end("hang-up", user);
+    void hangUp(String... users) throws IOException {
+        end("hang-up", users);
     }
 
     /** Ends a session of {@link Server#PPPD} without a Stop. */
@@ -177,11 +177,13 @@ final class PppoeNas implements AutoCloseable {
         end("drop", user);
     }
 
-    private void end(String command, String user) throws IOException {
-        endedByTest.add(user);
-        guest().writeLine(command + " " + user);
+    private void end(String command, String... users) throws IOException {
+        for (String user : users) {
+            endedByTest.add(user);
+            guest().writeLine(command + " " + user);
+        }
         await().atMost(NasLab.TIMEOUT)
-                .untilAsserted(() -> assertThat(sessions()).doesNotContainKey(user));
+                .untilAsserted(() -> assertThat(sessions().keySet()).noneMatch(List.of(users)::contains));
     }
 
     /**

@@ -114,9 +114,12 @@ final class PppoeSubscribers {
                 .untilAsserted(() -> assertThat(sessions().keySet()).containsAll(names));
     }
 
-    private static void hangUp(List<Subscriber> subscribers) throws IOException {
-        for (Subscriber subscriber : subscribers) {
-            subscriber.nas().hangUp(subscriber.name());
+    private void hangUp(List<Subscriber> subscribers) throws IOException {
+        for (PppoeNas nas : nases) {
+            nas.hangUp(subscribers.stream()
+                    .filter(subscriber -> subscriber.nas().equals(nas))
+                    .map(Subscriber::name)
+                    .toArray(String[]::new));
         }
     }
 
