@@ -32,7 +32,8 @@ record ConsoleExample(String command, String output) {
 
     /** Returns whether the text is the documented output. White space is ignored, and "..." stands for any text. */
     boolean matches(String actual) {
-        String pattern = Arrays.stream(withoutSpace(output).split("\\.\\.\\.", -1))
+        String pattern = Arrays.stream(output.split("\\.\\.\\.", -1))
+                .map(ConsoleExample::withoutSpace)
                 .map(Pattern::quote)
                 .collect(Collectors.joining(".*?"));
         return withoutSpace(actual).matches(pattern);

@@ -110,7 +110,7 @@ final class PppoeSubscribers {
         }
         List<String> names = subscribers.stream().map(Subscriber::name).toList();
         await("every login succeeds")
-                .atMost(Daemon.TIMEOUT)
+                .atMost(NasLab.TIMEOUT)
                 .untilAsserted(() -> assertThat(sessions().keySet()).containsAll(names));
     }
 
