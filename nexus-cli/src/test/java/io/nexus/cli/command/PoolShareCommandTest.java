@@ -131,6 +131,18 @@ class PoolShareCommandTest {
         assertThat(nexus.ok("export --pool p4 -f radippool")).contains("--nas", "--mac-format", "--pool-key port");
     }
 
+    @Test
+    void export_pinsARowThatNoInterimUpdateCanMatch() {
+        nexus.ok("pool create p5 --range 10.5.0.1-4 --ttl 3600");
+        new Line(5, "no-circuit", 2).report("Interim-Update");
+
+        assertThat(nexus.ok("export --pool p5 -f radippool --pool-key circuit"))
+                .containsPattern("10.5.0.2.*9999-12-30")
+                .contains("WHERE expiry_time = " + PINNED);
+        assertThat(nexus.ok("export --pool p5 -f radippool --mac-format AA-BB-CC-DD-EE-FF"))
+                .doesNotContain("9999-");
+    }
+
     /** A subscriber's line at the BNG of one pool. Its reported address ends with its NAS-Port. */
     private record Line(int pool, String user, int port) {
         Map<String, String> bng() {

@@ -41,6 +41,9 @@ public final class RadippoolFormat implements LeaseFormat {
     static final String HEADER =
             "pool_name,framedipaddress,nasipaddress,calledstationid,callingstationid,expiry_time,username,pool_key";
     private static final String NEVER = "9999-12-31 00:00:00";
+    /** The expiry time of a row in use that no report may extend. It differs from that of a permanent allocation. */
+    static final String PINNED = "9999-12-30 00:00:00";
+
     static final String LONG_AGO = "2000-01-01 00:00:00";
     private static final String ANY_BNG = "*";
     private static final String SAFE_PUNCTUATION = "@.-_: /";
@@ -70,6 +73,7 @@ public final class RadippoolFormat implements LeaseFormat {
     private long guessedMacs;
     private final Set<String> keys = new HashSet<>();
     private long unmatched;
+    private long pinned;
     private long sharedKeys;
     private long permanent;
     private long guardedCells;
@@ -151,6 +155,7 @@ public final class RadippoolFormat implements LeaseFormat {
 
     @Override
     public String line(Allocation allocation) {
+        long guessedBefore = guessedMacs;
         Holder holder = holder(allocation);
         String nas = holder.nas;
         String username = holder.username;
@@ -172,6 +177,11 @@ public final class RadippoolFormat implements LeaseFormat {
         String expiry = isPermanent
                 ? NEVER
                 : TIME.format(Instant.ofEpochSecond(allocation.getExpiresAt()).atZone(zone));
+        boolean mayMissUpdates = nas.isEmpty() || holder.key.isEmpty() || guessedMacs > guessedBefore;
+        if (mayMissUpdates && !isPermanent && sessions.mayRunOn(allocation)) {
+            pinned++;
+            expiry = PINNED;
+        }
         return row(allocation.getPoolId(), allocation.getIp(), nas, "", holder.caller, expiry, username, key);
     }
 
@@ -267,11 +277,17 @@ public final class RadippoolFormat implements LeaseFormat {
         if (guessedMacs > 0) {
             notes.add(Plurals.count(guessedMacs, "MAC address", "MAC addresses")
                     + " of unknown notation: written as aa:bb:cc:dd:ee:ff. If the BNG sends another, give --mac-format,"
-                    + " or these rows expire in use.");
+                    + " or no report matches these rows.");
         }
         if (unmatched > 0) {
             notes.add(Plurals.count(unmatched, "allocation") + " without a NAS address (--nas) or a pool key: sqlippool"
                     + " keeps these addresses until they expire, but gives their holders other ones.");
+        }
+        if (pinned > 0) {
+            notes.add(Plurals.count(pinned, "row")
+                    + " of RADIUS sessions that Interim-Updates may not match: pinned until the year 9999."
+                    + " Once these sessions have ended, run: UPDATE radippool SET expiry_time = '" + LONG_AGO
+                    + "' WHERE expiry_time = '" + PINNED + "';");
         }
         if (sharedKeys > 0) {
             notes.add(

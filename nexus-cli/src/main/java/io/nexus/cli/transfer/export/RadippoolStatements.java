@@ -23,9 +23,6 @@ public final class RadippoolStatements {
     /** The largest pool whose addresses the statements may list. */
     public static final long POOL_SIZE_MAX = RadippoolFormat.POOL_SIZE_MAX;
 
-    /** Differs from the time that an export gives a permanent allocation. */
-    private static final String PINNED = "9999-12-30 00:00:00";
-
     private static final int ADDRESSES_PER_STATEMENT = 500;
 
     private final String poolName;
@@ -81,7 +78,7 @@ public final class RadippoolStatements {
                     holder.nas(),
                     "",
                     holder.caller(),
-                    lease == null ? RadippoolFormat.LONG_AGO : PINNED,
+                    lease == null ? RadippoolFormat.LONG_AGO : RadippoolFormat.PINNED,
                     holder.username(),
                     holder.key());
             out.accept("INSERT INTO radippool (" + RadippoolFormat.HEADER + ") SELECT '" + cells
@@ -106,7 +103,7 @@ public final class RadippoolStatements {
 
     /** Frees the pinned rows of these addresses, and counts those that stay pinned. */
     public void unpin(List<String> addresses) {
-        String pinned = inPool + " AND expiry_time = '" + PINNED + "'";
+        String pinned = inPool + " AND expiry_time = '" + RadippoolFormat.PINNED + "'";
         forAddresses(
                 "UPDATE radippool SET nasipaddress = '', expiry_time = '" + RadippoolFormat.LONG_AGO + "'" + pinned
                         + " AND",

@@ -17,8 +17,10 @@ import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.Parsed;
 import io.nexus.statemachine.model.Prefix;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The attributes that the BNGs have sent for running IPv4 sessions, from the session records and the list of BNGs. */
@@ -27,6 +29,7 @@ public final class ReportedSessions {
 
     private final Map<String, Session> sessions = new HashMap<>();
     private final Map<String, String> nasAddresses = new HashMap<>();
+    private final Set<String> bngIds = new HashSet<>();
     private final Map<String, String> macExamples = new HashMap<>();
 
     /** User-Name, Calling-Station-Id and NAS-Port of a session's latest report. */
@@ -68,6 +71,7 @@ public final class ReportedSessions {
     }
 
     private void addBng(BngIdentity bng) {
+        bngIds.addAll(List.of(bng.getName(), bng.getIpv4(), bng.getIpv6()));
         if (!bng.getName().isEmpty() && !bng.getIpv4().isEmpty()) {
             nasAddresses.merge(bng.getName(), bng.getIpv4(), (known, next) -> known.equals(next) ? known : "");
         }
@@ -102,6 +106,13 @@ public final class ReportedSessions {
     @Nullable
     Session of(Allocation lease) {
         return sessions.get(key(lease.getIp(), lease.getGatewayId(), lease.getSubscriberId()));
+    }
+
+    /** Returns true for an active lease of a BNG that uses RADIUS, whose sessions outlast their leases. */
+    boolean mayRunOn(Allocation lease) {
+        return lease.getState().equals("ACTIVE")
+                && !lease.getGatewayId().isEmpty()
+                && bngIds.contains(lease.getGatewayId());
     }
 
     /** Returns the NAS-IP-Address, or an empty text if the name has none or several. */
