@@ -149,6 +149,7 @@ public final class BngReleaseService {
      *
      * <p>It refuses an id that a BNG which is silent in any pool shares with another that may still report, such as a
      * factory default. The caller means the silent one, and the release would also free the addresses that the other has in use.
+     * The same holds for a reporting BNG during a cut-over, whose copied or direct accounting may stop alone.
      */
     private Set<Bng> silentBngs(String bngId, String poolId, CallContext context) {
         GroupEntry group = poolId.isEmpty() ? null : context.resolver().localGroup(poolId);
@@ -181,6 +182,14 @@ public final class BngReleaseService {
                             "gateway_id",
                             "also names a BNG that is reporting. If `nexus bng list` shows a name or NAS address that only"
                                     + " the silent one has, use that. Otherwise release its subscribers one by one.")
+                    .exception();
+        }
+        if (reporting.stream()
+                .anyMatch(bng -> bng.evidence().copied() > 0 && bng.evidence().direct() > 0)) {
+            throw Problem.field(
+                            "gateway_id",
+                            "names a reporting BNG with both copied and direct sessions, and the release would free the"
+                                    + " addresses of both. Release the subscribers whose sessions have ended one by one.")
                     .exception();
         }
         return silent;
