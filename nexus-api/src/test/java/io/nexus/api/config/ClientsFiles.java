@@ -23,6 +23,7 @@ public final class ClientsFiles {
             entry.append(", %1$s: %1$s".formatted(secret.getKey()));
         }
         Path file = Files.writeString(dir.resolve("radius.yaml"), entry + "}");
-        return RadiusClientsFile.read(new RadiusConfig(null, new HostPort("127.0.0.1", 1813), file), List.of());
+        return RadiusClientsFile.read(
+                new RadiusConfig(null, new HostPort("127.0.0.1", 1813), file), List.of("User-Name"));
     }
 }

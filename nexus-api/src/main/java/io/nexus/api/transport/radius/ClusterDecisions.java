@@ -256,7 +256,7 @@ public final class ClusterDecisions implements RadiusDecisions {
         return Futures.either(
                 call(admission, reportMeters, client, context -> {
                     if (packet.isCopy()) {
-                        logins.observer().copied(packet, futurePools(client, packet), client.space(), context);
+                        observeCopy(client, packet, context);
                     }
                     return reports.report(packet, client.space(), client.ignoresAccountingOn(), context);
                 }),
@@ -285,17 +285,20 @@ public final class ClusterDecisions implements RadiusDecisions {
         reports.dropped().record();
     }
 
-    /** Returns the pools of the proxy entry for a copy's NAS address, or else those of the shadow entry. */
-    private List<String> futurePools(RadiusClient shadow, RadiusPacket copy) {
+    /** Checks the user's next login against the proxy entry for the copy's NAS address, or else the shadow entry. */
+    private void observeCopy(RadiusClient shadow, RadiusPacket copy, CallContext context) {
         RadiusClient future = Stream.of(copy.nasIpv4(), copy.nasIpv6())
                 .filter(address -> !address.isEmpty())
                 .map(address -> clients.get().find(InetAddresses.forString(address)))
                 .filter(entry -> entry != null && entry.mode() == RadiusClient.Mode.PROXY)
                 .findFirst()
                 .orElse(shadow);
-        return future.pools().stream()
-                .map(pool -> Objects.requireNonNullElse(AttributeTemplate.expand(pool, copy.attributes()), pool))
-                .toList();
+        if (future.replyRules().noAddress().stream().noneMatch(rule -> rule.matches(copy::values))) {
+            List<String> pools = future.pools().stream()
+                    .map(pool -> Objects.requireNonNullElse(AttributeTemplate.expand(pool, copy.attributes()), pool))
+                    .toList();
+            logins.observer().copied(copy, pools, shadow.space(), context);
+        }
     }
 
     RadiusPacket reportOf(ClientPacket request) {
