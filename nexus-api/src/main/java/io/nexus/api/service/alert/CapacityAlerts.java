@@ -5,6 +5,7 @@ import io.nexus.api.service.alert.AlertKind.Severity;
 import io.nexus.api.service.alert.ReservedRoom.Reserved;
 import io.nexus.api.service.directory.Capacity;
 import io.nexus.api.service.directory.PoolDirectory;
+import io.nexus.api.service.directory.ShareRoom;
 import io.nexus.api.v1.Alert;
 import io.nexus.api.v1.ListAlertsResponse;
 import io.nexus.statemachine.model.Family;
@@ -45,11 +46,17 @@ final class CapacityAlerts {
         Set<String> full = new TreeSet<>();
         Set<String> nearlyFull = new TreeSet<>();
         Map<String, Reserved> exhausted = reservedRoom.exhausted(capacities);
+        Map<String, ShareRoom> shares = reservedRoom.scarceShares(capacities);
         for (Capacity capacity : capacities) {
             Reserved reserved = exhausted.get(capacity.id());
             long secondsToFull = capacity.forecast(directory).secondsToFull();
             boolean isFullSoon = secondsToFull >= 0 && secondsToFull < FULL_SOON.toSeconds();
-            if (reserved != null || capacity.mayBeFull() || isFullSoon || isHigh(capacity)) {
+            ShareRoom share = shares.get(capacity.id());
+            if (share != null && reserved == null) {
+                alerts.add(shareAlert(capacity, share));
+                Set<String> ids = share.isFull() ? full : nearlyFull;
+                capacity.pools().forEach(pool -> ids.add(pool.spec().id()));
+            } else if (reserved != null || capacity.mayBeFull() || isFullSoon || isHigh(capacity)) {
                 alerts.add(alert(capacity, reserved, isFullSoon ? forecast(secondsToFull) : ""));
                 Set<String> ids = capacity.isFull() || reserved != null ? full : nearlyFull;
                 capacity.pools().forEach(pool -> ids.add(pool.spec().id()));
@@ -105,6 +112,25 @@ final class CapacityAlerts {
                                         + ". Replace NEW_POOL with its id, and CIDR with unused addresses.")
                                 .addCommands(createLike(last))
                                 .addCommands(extend(group)))
+                .build();
+    }
+
+    private static Alert shareAlert(Capacity capacity, ShareRoom share) {
+        boolean isPool = capacity.group() == null;
+        AlertKind full = isPool ? AlertKind.POOL_FULL : AlertKind.GROUP_FULL;
+        AlertKind nearlyFull = isPool ? AlertKind.POOL_NEARLY_FULL : AlertKind.GROUP_NEARLY_FULL;
+        String summary = "Nexus' share of " + (isPool ? "pool " : "group ") + capacity.id() + " has " + share.free()
+                + " of " + share.size() + " addresses free";
+        return (share.isFull()
+                        ? full.alert(Severity.CRITICAL, capacity.id(), summary)
+                        : nearlyFull.alert(Severity.WARNING, capacity.id(), summary))
+                .setAdvice("Make the old allocator's share smaller, or grow the pool.")
+                .addAllCommands(capacity.pools().stream()
+                        .map(pool -> pool.spec())
+                        .filter(pool -> pool.options().sharedRange() != null)
+                        .map(pool ->
+                                Remedy.nexus("pool share").operand(pool.id()).text())
+                        .toList())
                 .build();
     }
 

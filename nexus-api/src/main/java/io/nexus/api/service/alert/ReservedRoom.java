@@ -6,6 +6,7 @@ import io.nexus.api.service.directory.Capacity;
 import io.nexus.api.service.directory.CatalogueDirectory;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.PoolDirectory.PoolUsage;
+import io.nexus.api.service.directory.ShareRoom;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.FormerRow;
@@ -18,19 +19,22 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
 
 /**
  * Finds each {@link Capacity} whose whole room is reserved, so that it refuses new subscribers although its counters show
  * free addresses. It reads a pool's allocation rows only if reservations and suspect addresses could cover the pool's room.
- * Thread-safe; blocks on disk.
+ * The range of another allocator counts as reserved; see {@link ShareRoom}. Thread-safe; blocks on disk.
  */
 public final class ReservedRoom {
     private final NodeStore store;
     private final PoolDirectory pools;
     private final InstantSource clock;
     private final ThrottledScan<Map<Integer, Reserved>> byInstance;
+    private final ThrottledScan<Map<Integer, ShareRoom>> shares;
 
     /**
      * The unallocated addresses that no new subscriber can get.
@@ -56,14 +60,33 @@ public final class ReservedRoom {
         this.pools = pools;
         this.clock = clock;
         this.byInstance = new ThrottledScan<>(this::scan, nanos);
+        this.shares = new ThrottledScan<>(() -> ShareRoom.scan(store, pools), nanos);
     }
 
     public void registerGauge(Meters meters, CatalogueDirectory catalogue) {
-        meters.family(
-                MetricNames.CAPACITY_RESERVED,
-                samples -> exhausted(Capacity.all(pools, catalogue.groups()))
-                        .keySet()
-                        .forEach(id -> samples.add(1, "pool", id)));
+        meters.family(MetricNames.CAPACITY_RESERVED, samples -> {
+            List<Capacity> all = Capacity.all(pools, catalogue.groups());
+            Set<String> ids = new TreeSet<>(exhausted(all).keySet());
+            scarceShares(all).forEach((id, share) -> {
+                if (share.isFull()) {
+                    ids.add(id);
+                }
+            });
+            ids.forEach(id -> samples.add(1, "pool", id));
+        });
+    }
+
+    /** Returns, by id, Nexus' shares that are full or nearly full, although their pool or group has room. */
+    Map<String, ShareRoom> scarceShares(List<Capacity> capacities) {
+        Map<Integer, ShareRoom> scanned = shares.get();
+        Map<String, ShareRoom> scarce = new HashMap<>();
+        for (Capacity capacity : capacities) {
+            ShareRoom share = ShareRoom.of(capacity, scanned, pools);
+            if (share != null && !capacity.isFull() && (share.isFull() || share.isNearlyFull())) {
+                scarce.put(capacity.id(), share);
+            }
+        }
+        return scarce;
     }
 
     /** Returns the reservations of the capacities that they exhaust, by the id of the pool or group. */

@@ -3,6 +3,8 @@ package io.nexus.api.transport.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.net.InetAddresses;
+import io.nexus.api.config.ClientsFiles;
 import io.nexus.api.config.RadiusClient;
 import io.nexus.api.config.RadiusClients;
 import io.nexus.api.config.SharedSecret;
@@ -12,6 +14,8 @@ import io.nexus.api.transport.radius.UdpCaller;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.Role;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -21,6 +25,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Moves BNGs from an old allocator to Nexus and back. Like pppd, they send no MAC address and report every minute. */
 final class CutOverHttpTest {
@@ -90,6 +95,19 @@ final class CutOverHttpTest {
     }
 
     @Test
+    void exemptUser_needsNoPool(@TempDir Path dir) throws IOException {
+        shadow = ClientsFiles.oneEntry(
+                        dir,
+                        "networks: 203.0.113.9, mode: shadow, no_address: [ann]",
+                        Map.of("secret_file", "a-long-enough-test-secret"))
+                .find(InetAddresses.forString("203.0.113.9"));
+        copy(SECOND, "ann", START, "10.0.0.5");
+        assertThat(steps().get(0)).doesNotContain("NO_POOL");
+        copy(SECOND, "bob", START, "10.0.0.6");
+        assertThat(steps().get(0)).contains("NO_POOL");
+    }
+
+    @Test
     void loginsWithoutAnAddress_areCounted_unlessTheyNeedNone() {
         http.cluster.radiusCounters.allocators().register(http.cluster.meters, CompletableFuture::new);
         proxy = entry(RadiusClient.Mode.PROXY);
@@ -120,6 +138,32 @@ final class CutOverHttpTest {
         assertThat(http.get("/api/v1/bngs").json().findValuesAsText("state")).containsExactly("REPORTING");
         assertThat(alerts()).contains("BNG_PATH_SILENT").doesNotContain("BNG_SILENT", ALERT);
         assertThat(RadiusLine.holder(http, "10.0.0.5")).isEqualTo("ann");
+
+        String release = "/api/v1/gateways/" + FIRST + "/release";
+        assertThat(http.post(release, "{}").body()).contains("both copied and direct");
+        assertThat(RadiusLine.holder(http, address)).isEqualTo("bob");
+        http.cluster.passSeconds(600);
+        assertThat(http.post(release, "{}").status())
+                .as("once the BNG is silent")
+                .isEqualTo(200);
+    }
+
+    @Test
+    void shareWithoutRoom_alertsAndBlocksTheCutOver() {
+        share("10.0.0.0/24");
+        copy(SECOND, "ann", START, "10.0.0.200");
+        assertThat(alerts() + steps()).doesNotContain("_FULL");
+
+        share("10.0.0.22-10.0.0.255");
+        for (int user = 0; user < 19; user++) {
+            dial(FIRST, "user" + user);
+        }
+        assertThat(alerts() + steps()).contains("POOL_NEARLY_FULL", "1 of 20").doesNotContain("SHARE_FULL");
+        http.post("/api/v1/pools/homes/reservations", "{\"ip\":\"10.0.0.21\",\"subscriber_id\":\"static\"}");
+        assertThat(alerts() + steps()).contains("POOL_FULL", "nexus pool share homes", "SHARE_FULL");
+
+        share("10.0.0.0/24");
+        assertThat(steps().get(0)).contains("MOVED", "SHARE_FULL");
     }
 
     @Test

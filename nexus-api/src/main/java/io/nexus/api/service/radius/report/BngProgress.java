@@ -6,6 +6,8 @@ import io.nexus.api.service.bng.BngStatus;
 import io.nexus.api.v1.RadiusBngStep;
 import io.nexus.api.v1.RadiusObstacle;
 import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.Family;
+import io.nexus.statemachine.model.PoolEntry;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -75,6 +77,16 @@ record BngProgress(String name, @Nullable BngStatus status, BngLogins logins) {
             return copiedSessions() > 0 ? Step.MOVING : Step.MOVED;
         }
         return directSessions() > 0 ? Step.MOVING_BACK : Step.SHADOW;
+    }
+
+    /** Returns the IPv4 pools of a BNG whose logins come to Nexus. Many BNGs assign IPv6 themselves. */
+    Stream<PoolEntry> neededPools() {
+        if (status == null || step() == Step.SHADOW || step() == Step.MOVING_BACK) {
+            return Stream.empty();
+        }
+        return status.pools().stream()
+                .map(BngStatus.InPool::pool)
+                .filter(pool -> pool.spec().cidr().family() == Family.IPV4);
     }
 
     RadiusBngStep describe(List<RadiusObstacle> obstacles) {

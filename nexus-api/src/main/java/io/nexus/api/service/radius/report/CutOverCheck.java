@@ -70,6 +70,7 @@ final class CutOverCheck {
         NO_POOL("Some users would get no address at their next login, because no pool applies", POOL_ADVICE),
         LOGINS_WITHOUT_ADDRESS("Nexus passed logins without an address, because no pool applies", POOL_ADVICE),
         TWO_ALLOCATORS("Nexus and the old allocator draw from the same addresses", " Divide these pools."),
+        SHARE_FULL("Nexus has no free address in its share of some pools", " See `nexus pool share POOL`."),
         COPY_NEEDED("Some sessions of moved BNGs still depend on the copied accounting", " Keep copying it."),
         NODES_NEEDED("Some sessions of BNGs that went back still report to the nodes", " Keep their proxy entries.");
 
@@ -103,6 +104,7 @@ final class CutOverCheck {
             Set<String> lateOrForeignPools,
             List<BngProgress> bngs,
             List<TwoAllocators.Overlap> overlaps,
+            List<String> fullShares,
             long nowMillis) {
         CutOverCheck check = new CutOverCheck();
         check.nodes(report.getNodesList());
@@ -113,6 +115,7 @@ final class CutOverCheck {
         check.add(
                 Obstacle.TWO_ALLOCATORS,
                 overlaps.stream().map(overlap -> overlap.pool().spec().id()));
+        check.add(Obstacle.SHARE_FULL, fullShares.stream());
         for (Obstacle obstacle : EnumSet.of(Obstacle.NO_POOL, Obstacle.LOGINS_WITHOUT_ADDRESS)) {
             check.add(
                     obstacle,

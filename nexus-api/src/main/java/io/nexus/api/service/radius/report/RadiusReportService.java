@@ -7,17 +7,23 @@ import io.nexus.api.peer.v1.NodeCounters;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.bng.BngQueryService;
+import io.nexus.api.service.directory.Capacity;
 import io.nexus.api.service.directory.PoolDirectory;
+import io.nexus.api.service.directory.ShareRoom;
 import io.nexus.api.service.history.UnitReader;
 import io.nexus.api.v1.RadiusObstacle;
 import io.nexus.api.v1.RadiusReport;
+import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.storage.NodeStore;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
 
 /**
  * Builds the RADIUS report from the counters of all nodes and this node's replicas. The counters mix all tenants, so only
@@ -107,6 +113,7 @@ public final class RadiusReportService {
                 uncovered.lateOrForeignPools(),
                 progress,
                 TwoAllocators.find(nodes, store, directory, now),
+                fullShares(progress, context),
                 now);
         return RadiusReport.newBuilder()
                 .setSafeToCutOver(obstacles.isEmpty())
@@ -128,6 +135,29 @@ public final class RadiusReportService {
                         id -> directory.byId(id) != null || context.resolver().localGroup(id) != null)))
                 .addAllConflicts(first(whole.getConflictsList()))
                 .build();
+    }
+
+    /** Returns the pools and groups in which Nexus' share is full, or is empty although a moved BNG needs it. */
+    private List<String> fullShares(List<BngProgress> progress, CallContext context) {
+        PoolDirectory directory = context.directory();
+        Map<Integer, ShareRoom> scanned = ShareRoom.scan(store, directory);
+        if (scanned.isEmpty()) {
+            return List.of();
+        }
+        Set<Integer> needed = progress.stream()
+                .flatMap(BngProgress::neededPools)
+                .map(PoolEntry::instance)
+                .collect(Collectors.toSet());
+        List<String> ids = new ArrayList<>();
+        for (Capacity capacity : Capacity.all(
+                directory, context.resolver().ispPools().catalogue().groups())) {
+            ShareRoom share = ShareRoom.of(capacity, scanned, directory);
+            boolean isNeeded = capacity.pools().stream().anyMatch(pool -> needed.contains(pool.instance()));
+            if (share != null && (share.isFull() || (share.size() == 0 && isNeeded))) {
+                ids.add(capacity.id());
+            }
+        }
+        return ids;
     }
 
     private static <T> List<T> first(List<T> rows) {

@@ -113,6 +113,7 @@ final class RadiusCountersTest {
                         Set.of(),
                         List.of(),
                         List.of(),
+                        List.of(),
                         nowMillis))
                 .map(RadiusObstacle::getMessage)
                 .containsExactly(
