@@ -3,6 +3,10 @@ package io.nexus.api.transport.radius;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.nexus.api.access.AccessControl;
 import io.nexus.api.config.InterimInterval;
 import io.nexus.api.config.LoginExemption;
@@ -40,6 +44,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** Tests the rules that only the UDP endpoint has. Attributes are given as {@code NAME=VALUE}. */
 class ClusterDecisionsTest {
@@ -292,6 +297,44 @@ class ClusterDecisionsTest {
         assertThat(repeatLogin(8, "User-Name=guest", "NAS-Identifier=vpn"))
                 .hasSize(8)
                 .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void habitNetmask_causesOneWarning() {
+        String habit = "reply:Framed-IP-Netmask=255.255.255.0";
+
+        assertThat(warnings(() -> address("User-Name=a", habit)))
+                .singleElement()
+                .asString()
+                .contains("Set netmask to route");
+        assertThat(warnings(() -> address("User-Name=b", habit))).isEmpty();
+    }
+
+    @Test
+    void nameThatGathersLeases_causesOneWarning() {
+        assertThat(warnings(() -> repeatLogin(4, "User-Name=nagios", "NAS-Port=0")))
+                .isEmpty();
+        assertThat(warnings(() -> repeatLogin(4, "User-Name=nagios", "NAS-Port=0")))
+                .singleElement()
+                .asString()
+                .contains("gathers leases without a Start");
+    }
+
+    /** Returns the warnings that the RADIUS services log during these logins. */
+    private static List<String> warnings(Runnable logins) {
+        Logger logger = (Logger) LoggerFactory.getLogger("io.nexus.api.service.radius");
+        Level level = logger.getLevel();
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.setLevel(Level.WARN);
+        logger.addAppender(log);
+        try {
+            logins.run();
+        } finally {
+            logger.detachAppender(log);
+            logger.setLevel(level);
+        }
+        return log.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
     }
 
     /** Logs in every 15 seconds without a session id, and returns the addresses of the Access-Accepts. */
