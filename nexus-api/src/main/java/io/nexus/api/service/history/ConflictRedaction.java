@@ -14,7 +14,7 @@ public final class ConflictRedaction {
 
     private ConflictRedaction() {}
 
-    /** Keeps each period, because the holder was not the only user of the address then. */
+    /** Keeps each period, because the address was in use then. */
     public static List<HistoryEntry> apply(List<HistoryEntry> entries, Scope reader) {
         if (reader.isUnlimited()) {
             return entries;
@@ -30,10 +30,9 @@ public final class ConflictRedaction {
                 .toList();
     }
 
-    /** Without a holder there was no conflict, as in the time before Nexus learned of a session. */
     private static boolean isShown(String user, Set<String> holders, Scope reader) {
         String realm = Ids.realm(user);
-        return (holders.isEmpty() || holders.contains(user)) ? reader.allowsRealm(realm) : reader.isOwnRealm(realm);
+        return holders.contains(user) ? reader.allowsRealm(realm) : reader.isOwnRealm(realm);
     }
 
     private static HistoryEntry hide(HistoryEntry entry) {

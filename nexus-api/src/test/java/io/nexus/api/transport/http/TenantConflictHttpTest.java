@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.Role;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -36,6 +37,21 @@ final class TenantConflictHttpTest {
         assertThat(conflictWith("stranger@red.example"))
                 .filteredOn(path -> !path.endsWith("alerts"))
                 .allSatisfy(path -> assertThat(asTenant(path)).as(path).contains("stranger"));
+    }
+
+    @Test
+    void historyRangeWithoutAHolder_hidesTheReporterToo() {
+        http.pool("v4", "10.0.0.0/24", "\"ttl\":180");
+        http.cluster.passSeconds(600);
+        Instant before = Instant.ofEpochMilli(http.cluster.clockMillis.get());
+        http.cluster.passSeconds(60);
+        String ip = new RadiusLine(http, "jane", 1).up().ip();
+        new RadiusLine(http, "stranger", 2)
+                .accounting("Interim-Update", "Framed-IP-Address", ip, "Acct-Session-Time", "300");
+        String path = "/api/v1/history/" + ip + "?at=" + before;
+
+        assertThat(http.get(path).body()).contains("stranger").doesNotContain("jane");
+        assertThat(asTenant(path)).contains("(hidden)").doesNotContain("stranger");
     }
 
     /** Returns the paths that tell of the refusal or the conflict. */
