@@ -9,7 +9,7 @@ package io.nexus.statemachine.model;
  * @param leaseSeconds how long the login counts as a session without a report
  * @param rejectsSecondLine the user name may have only one line
  * @param featureLevel selects the rules that compare lines: 1 to 3
- * @param takesOver the login gets its static address even if another line of the user name has it; needs feature level 3
+ * @param takesOver the login gets its static address from another line of the user name that has missed a report; needs feature level 3
  */
 public record LoginAttempt(
         LeaseUsage.Binding binding,

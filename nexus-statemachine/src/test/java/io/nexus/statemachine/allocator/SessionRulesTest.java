@@ -58,7 +58,7 @@ final class SessionRulesTest {
             OTHER_PORT          | up mac=1 portId=1; login mac=1 portId=2
             TWIN_DEVICES        | up mac=1 id=s; wait seconds=9; up mac=1 id=t; wait seconds=60; update mac=1 id=t; update mac=1 id=s; login mac=1
             NO_PROOF            | up mac=1; login mac=1 bng=b
-            NEWER_LOGIN         | up mac=1; login mac=2 static takeover
+            NEWER_LOGIN         | up mac=1 id=s; update mac=1 id=s; wait seconds=50; login name=bob; wait seconds=50; login mac=2 static takeover
             SIMILAR_LINE        | up mac=1; login mac=1 bng=b level=1
             """;
     /** {@link LineLimitTest} has the thousands of logins that TOO_MANY_LINES needs. */

@@ -58,7 +58,7 @@ public final class LineLeaseService {
     private final AllocationMeter allocationMeter;
     private volatile TakeoverListener takeoverListener = (lease, session, context) -> {};
 
-    /** Learns of each running session whose static address a newer login has taken over. Must not block. */
+    /** Learns of each running session whose static address a newer login claims. Must not block. */
     public interface TakeoverListener {
         void replaced(StoredUnit lease, AccountingSession session, CallContext context);
     }

@@ -99,11 +99,13 @@ record LineLogin(LineLeaseService leases, RadiusSessions sessions, LoginPlan.Req
     public CompletableFuture<Granted> allocate(LeaseSource source, CallContext context) {
         StoredUnit earlier = plan.staticLease(source);
         if (earlier != null) {
-            return Futures.either(
-                    askSource(source, context),
-                    CompletableFuture::completedFuture,
-                    problem -> CompletableFuture.failedFuture(
-                            OwnSessionRefusal.explain(problem, earlier).exception()));
+            return Futures.either(askSource(source, context), CompletableFuture::completedFuture, problem -> {
+                if (problem.reason() == Reason.ADDRESS_TAKEN) {
+                    disconnectReplaced(source, context); // the Stop frees the address for the next login
+                }
+                return CompletableFuture.failedFuture(
+                        OwnSessionRefusal.explain(problem, earlier).exception());
+            });
         }
         StoredUnit own = plan.leaseWithSharedIdentity(source);
         if (own == null) {
@@ -121,6 +123,14 @@ record LineLogin(LineLeaseService leases, RadiusSessions sessions, LoginPlan.Req
                                 || problem.reason() == Reason.POOL_DRAINING
                         ? askSource(source, context)
                         : CompletableFuture.failedFuture(problem.exception()));
+    }
+
+    private void disconnectReplaced(LeaseSource source, CallContext context) {
+        StoredUnit earlier = plan.staticLease(source);
+        if (earlier != null) {
+            plan.replacedSessions(source, earlier)
+                    .forEach(session -> leases.takeoverListener().replaced(earlier, session, context));
+        }
     }
 
     private CompletableFuture<Granted> askSource(LeaseSource source, CallContext context) {
@@ -154,13 +164,7 @@ record LineLogin(LineLeaseService leases, RadiusSessions sessions, LoginPlan.Req
     public CompletableFuture<String> commit(List<GrantedLease> granted, CallContext context) {
         List<Allocation> allocations = new ArrayList<>();
         granted.forEach(lease -> allocations.add(lease.view().allocation()));
-        for (LeaseSource source : request.policy().takeovers()) {
-            StoredUnit earlier = plan.staticLease(source);
-            if (earlier != null) {
-                plan.replacedSessions(source, earlier)
-                        .forEach(session -> leases.takeoverListener().replaced(earlier, session, context));
-            }
-        }
+        request.policy().takeovers().forEach(source -> disconnectReplaced(source, context));
         return sessions.loggedIn(request.packet(), request.identity(), granted, context)
                 .thenApply(recorded -> granted.isEmpty()
                         ? ""

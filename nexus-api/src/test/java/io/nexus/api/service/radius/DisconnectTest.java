@@ -151,8 +151,9 @@ final class DisconnectTest {
         cluster.catalogue.isps().put(isp, null, Idempotency.NONE, admin()).join();
         report("Start", "jane@red.example", "s1", BNG, "10.0.0.7", "NAS-Port", "1");
 
-        node.loginByRealm(
-                packet("jane@red.example", "s2", BNG, "NAS-Port", "2", "reply:Framed-IP-Address", "10.0.0.7"));
+        assertThatThrownBy(() -> node.loginByRealm(
+                        packet("jane@red.example", "s2", BNG, "NAS-Port", "2", "reply:Framed-IP-Address", "10.0.0.7")))
+                .hasMessageContaining("earlier session s1");
 
         await().untilAsserted(() ->
                 assertThat(sent).map(DisconnectPlan.Request::sessionId).containsExactly("s1"));

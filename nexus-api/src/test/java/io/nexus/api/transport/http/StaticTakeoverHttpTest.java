@@ -52,9 +52,10 @@ final class StaticTakeoverHttpTest {
 
     @ParameterizedTest
     @EnumSource
-    void newerLogin_wins_andOnlyAFurtherReportOfTheEarlierSessionIsAConflict(Change change) {
+    void newerLogin_winsAfterAMissedReport_andOnlyAFurtherReportOfTheEarlierSessionIsAConflict(Change change) {
         assertThat(setPolicy("acme", "takeover").text("second_line")).isEqualTo("takeover");
-        RadiusLine earlier = connect(line(change, 1));
+        RadiusLine earlier = connect(line(change, 1)).report("Interim-Update");
+        missReport();
         assertThat(line(change, 3).access("User-Name", "joe").body()).contains("ADDRESS_TAKEN");
 
         RadiusLine newer = connect(line(change, 2)).report("Interim-Update");
@@ -70,10 +71,34 @@ final class StaticTakeoverHttpTest {
         assertThat(RadiusLine.holder(http, ADDRESS)).isEmpty();
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void sessionThatReports_isDisconnected_andKeepsTheAddressUntilItsStop(Change change) {
+        setPolicy("acme", "takeover");
+        RadiusLine earlier = connect(line(change, 1)).report("Interim-Update");
+        http.cluster.passSeconds(60);
+
+        assertThat(line(change, 2).access().body()).contains("ADDRESS_TAKEN");
+        assertThat(replaced).containsExactly("S1");
+
+        earlier.report("Stop");
+        assertThat(line(change, 2).access().status()).isEqualTo(200);
+    }
+
+    @Test
+    void sessionAtABngWithoutInterimUpdates_missesNoReport() {
+        setPolicy("acme", "takeover");
+        connect(line(Change.ROUTER, 1));
+        missReport();
+
+        assertThat(line(Change.ROUTER, 2).access().body()).contains("ADDRESS_TAKEN");
+    }
+
     @Test
     void lateDuplicateOfTheEarlierLogin_andADynamicLogin_replaceNoSession() {
         setPolicy("acme", "takeover");
-        RadiusLine earlier = connect(line(Change.ROUTER, 1));
+        RadiusLine earlier = connect(line(Change.ROUTER, 1)).report("Interim-Update");
+        missReport();
         connect(line(Change.ROUTER, 2));
 
         earlier.access("Acct-Session-Id", "", "Packet-Authentication-Vector", "0x01");
@@ -86,7 +111,8 @@ final class StaticTakeoverHttpTest {
     void sharedPool_needsThePolicyOfEachIsp() {
         setPolicy("acme", "takeover");
         setPolicy("other", "allow");
-        connect(line(Change.ROUTER, 1));
+        connect(line(Change.ROUTER, 1)).report("Interim-Update");
+        missReport();
 
         assertThat(line(Change.ROUTER, 2).access().body()).contains("ADDRESS_TAKEN");
     }
@@ -96,6 +122,22 @@ final class StaticTakeoverHttpTest {
         http.cluster.router.featureLevel(FeatureLevel.LEVEL_2);
 
         assertThat(setPolicy("acme", "takeover").body()).contains("UPGRADE_REQUIRED");
+    }
+
+    @Test
+    void outageOfTheCluster_isNoMissedReport() {
+        setPolicy("acme", "takeover");
+        connect(line(Change.ROUTER, 1)).report("Interim-Update");
+        http.cluster.passSeconds(100);
+
+        assertThat(line(Change.ROUTER, 2).access().body()).contains("ADDRESS_TAKEN");
+    }
+
+    /** Lets more than 1.5 intervals pass. Without a log entry in between, that time would count as an outage. */
+    private void missReport() {
+        http.cluster.passSeconds(50);
+        new RadiusLine(http, "neighbour", 9).up();
+        http.cluster.passSeconds(50);
     }
 
     private HttpFixture.Answer setPolicy(String isp, String policy) {

@@ -83,6 +83,7 @@ public class LineMatcher {
                         && acceptsLikely
                         && rule.isOtherLine()
                         && liveness.foreignSessions(lease).isEmpty()
+                        && all(liveness.ownSessions(lease), liveness::isReportOverdue)
                 ? LineRule.NEWER_LOGIN
                 : rule;
     }

@@ -47,7 +47,7 @@ public enum LineRule {
     TWIN_DEVICES(Verdict.OTHER),
     /** Nothing shows the line. The lack of a difference does not prove a redial. */
     NO_PROOF(Verdict.OTHER),
-    /** The login is on another line, but the ISP lets it take over the static address. This overrides the other rules. */
+    /** The other line has missed a report, and the ISP lets the login take over the static address. This overrides the other rules. */
     NEWER_LOGIN(Verdict.LIKELY),
     /** Only at feature level 1, which takes a line without a difference for the same. */
     SIMILAR_LINE(Verdict.PROVEN);

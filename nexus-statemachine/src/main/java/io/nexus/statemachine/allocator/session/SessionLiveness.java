@@ -126,6 +126,23 @@ public class SessionLiveness {
         return 2 * intervalMillis + intervalMillis / 2;
     }
 
+    /**
+     * True if the session has been silent for 1.5 intervals in which the cluster could take reports. No report is due from a
+     * started session until it or its BNG has sent an Interim-Update.
+     */
+    boolean isReportOverdue(AccountingSession session) {
+        BngRow bng = bngs.apply(session.bng());
+        if (bng == null || guard.limits().isSuspended()) {
+            return false;
+        }
+        boolean isDue = session.isPending() || session.timing().hasUpdated() || bng.observedMillis() > 0;
+        long requested = (session.expiresAtMillis() - session.seenAtMillis()) / REPORTS_PER_LEASE;
+        long interval = Math.max(
+                Math.max(requested, bng.expectedMillis()), session.timing().intervalMillis());
+        long since = Math.max(session.seenAtMillis(), Math.max(guard.resumedMillis(), guard.outageEndedMillis()));
+        return isDue && nowMillis - since > interval + interval / 2;
+    }
+
     /** True if the session's BNG has stopped reporting. */
     boolean isAtSilentBng(AccountingSession session) {
         BngRow bng = bngs.apply(session.bng());

@@ -4,8 +4,10 @@ import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
 import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.radius.LogLimiter;
 import io.nexus.api.service.read.StoredUnit;
 import io.nexus.statemachine.model.AccountingSession;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +26,7 @@ public final class DisconnectService {
     private final SessionFinder finder;
     private final DisconnectPlanner planner;
     private final Sender sender;
+    private final LogLimiter unsentLog = new LogLimiter(Duration.ofSeconds(10));
 
     /** Exchanges a Disconnect-Request with a BNG. */
     @FunctionalInterface
@@ -102,7 +105,7 @@ public final class DisconnectService {
                 .thenApply(result -> log(key, result));
     }
 
-    /** Disconnects in the background a session whose address a newer login has taken over. */
+    /** Disconnects in the background a session whose address a newer login claims. */
     public void disconnectReplaced(StoredUnit lease, AccountingSession entry, CallContext context) {
         LeaseSession.SessionKey key = new LeaseSession(
                         lease.pool(), lease.prefix(), lease.row().holder().subscriber(), entry, true)
@@ -110,7 +113,7 @@ public final class DisconnectService {
         var unused = Futures.guarded(
                         () -> disconnect(key, context.withDeadline(System.nanoTime() + BACKGROUND_TIMEOUT_NANOS)))
                 .whenComplete((result, thrown) -> {
-                    if (thrown != null || result.status == Status.NOT_SENT) {
+                    if ((thrown != null || result.status == Status.NOT_SENT) && unsentLog.tryAcquire()) {
                         LOG.atWarn()
                                 .addKeyValue("address", key.ip())
                                 .addKeyValue("session", key.sessionId())
@@ -120,7 +123,7 @@ public final class DisconnectService {
                                                 ? result.detail
                                                 : Problems.of(thrown).message())
                                 .log(
-                                        "A newer login has taken an address over, and its earlier session got no Disconnect-Request");
+                                        "A newer login claims a static address, but the earlier session got no Disconnect-Request");
                     }
                 });
     }

@@ -299,11 +299,12 @@ public class LoginPlan {
         return found.isEmpty() ? null : found.get(0);
     }
 
-    /** Returns the running sessions from which the login takes this lease. A late duplicate of a listed login replaces none. */
+    /** Returns the running sessions that must give this lease up to the login. A late duplicate of a listed login replaces none. */
     public List<AccountingSession> replacedSessions(LeaseSource source, StoredUnit unit) {
         AllocationRow lease = Objects.requireNonNull(unit.lineLease());
         List<AccountingSession> sessions = lease.usage().sessions();
         boolean replaces = takesOver(source)
+                && liveness(unit).foreignSessions(lease).isEmpty()
                 && rules.matcher()
                         .match(lease, isNameShared, true, liveness(unit))
                         .isOtherLine()
