@@ -20,6 +20,7 @@ final class BngIndex {
 
     private final Map<Bng, RoaringBitmap> units = new HashMap<>();
     private final Map<Bng, Map<Long, Integer>> sessionsByPath = new HashMap<>(); // never iterated
+    private final Map<Bng, IntervalHistogram> intervals = new HashMap<>(); // never iterated
 
     /** Counts the BNG's reporting sessions with this {@link SessionTiming#path}. */
     long sessionsOn(Bng bng, long path) {
@@ -35,8 +36,20 @@ final class BngIndex {
         return units.keySet().stream().sorted().toList();
     }
 
-    private void count(@Nullable UnitRow row, int by) {
+    /** Returns the longest report interval among the BNG's leases. */
+    long longestIntervalMillis(Bng bng) {
+        return intervals.getOrDefault(bng, new IntervalHistogram()).longestMillis();
+    }
+
+    private void count(@Nullable UnitRow row, List<Bng> bngs, int by) {
         if (row instanceof AllocationRow lease) {
+            for (Bng bng : bngs) {
+                IntervalHistogram histogram = intervals.computeIfAbsent(bng, key -> new IntervalHistogram());
+                histogram.count(lease.usage(), by);
+                if (histogram.isEmpty()) {
+                    intervals.remove(bng);
+                }
+            }
             for (AccountingSession session : lease.usage().sessions()) {
                 if (session.isReporting()) {
                     Map<Long, Integer> paths = sessionsByPath.computeIfAbsent(session.bng(), bng -> new HashMap<>());
@@ -51,10 +64,10 @@ final class BngIndex {
 
     /** Returns true if the unit has joined or left a BNG. */
     boolean changed(long unit, @Nullable UnitRow before, @Nullable UnitRow after) {
-        count(after, 1);
-        count(before, -1);
         List<Bng> was = bngsOf(before);
         List<Bng> is = bngsOf(after);
+        count(after, is, 1);
+        count(before, was, -1);
         if (was.equals(is)) {
             return false;
         }

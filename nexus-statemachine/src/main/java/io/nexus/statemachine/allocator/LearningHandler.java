@@ -8,10 +8,8 @@ import io.nexus.statemachine.allocator.session.SessionLiveness;
 import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.Outcome;
-import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.FeatureLevel;
-import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.Doubt;
 import io.nexus.statemachine.rows.LearningRow;
@@ -48,8 +46,6 @@ final class LearningHandler {
     private static final long MINUTE_MILLIS = TimeUnit.MINUTES.toMillis(1);
     private static final long HOUR_MILLIS = TimeUnit.HOURS.toMillis(1);
     private static final long DAY_MILLIS = TimeUnit.DAYS.toMillis(1);
-    /** The number of a BNG's leases from which its interval is taken. */
-    private static final int SAMPLE = 256;
 
     /** A BNG with more leases in the pool rarely pauses for half an interval, unless its reports get lost. */
     private static final int BUSY_LEASES = 64;
@@ -170,7 +166,7 @@ final class LearningHandler {
         if (progress.isDone() || progress.firstMillis() == 0 || !pool.bngs().hasReports(progress.bng())) {
             return progress;
         }
-        long interval = intervalOf(pool, progress.bng());
+        long interval = pool.bngs().longestIntervalMillis(progress.bng());
         return ReportInterval.exceeds(progress.intervalMillis(), interval)
                 ? new BngProgress(progress.bng(), interval, progress.firstMillis(), progress.lastMillis())
                 : progress;
@@ -320,7 +316,7 @@ final class LearningHandler {
         }
         for (Bng bng : pool.bngs().all()) {
             if (!bngs.containsKey(bng) && bngs.size() < LearningRow.BNGS_MAX) {
-                long interval = intervalOf(pool, bng);
+                long interval = pool.bngs().longestIntervalMillis(bng);
                 if (pool.bngs().hasReports(bng)) {
                     bngs.put(bng, new BngProgress(bng, interval, 0, 0));
                 } else { // only logins, which may have come by another path than reports do
@@ -329,31 +325,6 @@ final class LearningHandler {
             }
         }
         learn(pool, until, List.copyOf(bngs.values()));
-    }
-
-    /**
-     * Returns the longest interval of the BNG's sessions. An unmeasured one counts the interval that was configured for its login.
-     * Unless most are measured, it counts a third of its lease.
-     */
-    private long intervalOf(PoolState pool, Bng bng) {
-        long known = ReportInterval.STANDARD_MILLIS_MIN;
-        long assumed = 0;
-        int majority = 0;
-        for (long unit : pool.bngs().unitsFrom(bng, 0, SAMPLE)) {
-            LeaseUsage usage = transaction.unit(pool, unit).row().usage();
-            LeaseUsage.Binding binding = usage.binding();
-            long configured = binding == null
-                    ? 0
-                    : TimeUnit.SECONDS.toMillis(binding.leaseSecondsMin()) / SessionLiveness.REPORTS_PER_LEASE;
-            for (AccountingSession session : usage.sessions()) {
-                long longest = (session.expiresAtMillis() - session.seenAtMillis()) / SessionLiveness.REPORTS_PER_LEASE;
-                long interval = session.timing().intervalMillis();
-                known = Math.max(known, interval > 0 ? Math.min(interval, longest) : configured);
-                assumed = Math.max(assumed, interval > 0 ? 0 : longest);
-                majority += interval > 0 ? 1 : -1;
-            }
-        }
-        return majority > 0 ? known : Math.max(known, assumed);
     }
 
     private void learn(PoolState pool, long untilMillis, List<BngProgress> bngs) {

@@ -267,8 +267,11 @@ class RadiusLearningHttpTest extends RadiusHttpTestBase {
 
     @Test
     void unmeasuredMinorityWithALongerInterval_prolongsTheWait() {
-        pool("rotate");
+        http.pool("p", "10.1.0.0/23", "\"ttl\":180", "\"policy\":\"lowest\"");
         RadiusLine[] majority = {user(1).up(), user(2).up()};
+        IntStream.range(10, 270)
+                .forEach(number ->
+                        user(number).query("pool_id=p&interim_interval=200").login());
         user(3).query("pool_id=p&interim_interval=300").up();
         loseWrites(0);
 
