@@ -122,6 +122,7 @@ final class ReportDelivery {
                 : plan.report().unnamed();
         named.byPool().keySet().forEach(poolId -> send(poolId, naming));
         named.taggedPoolIds().forEach(poolId -> send(poolId, plan.report()));
+        boolean namesAPool = !sent.isEmpty();
         return matches()
                 .thenCompose(anchors -> holder(subscriber, anchors)
                         .thenCompose(holder -> awaitLeasesOfLogin(holder, anchors))
@@ -135,7 +136,7 @@ final class ReportDelivery {
                             plan.otherLeases(holder, anchors).forEach(this::send);
                             return matches();
                         }))
-                .thenCompose(this::sendToUnseenPools);
+                .thenCompose(found -> sendToUnseenPools(found, namesAPool));
     }
 
     private CompletableFuture<Subscriber> holder(Subscriber reported, List<LeaseMatch> anchors) {
@@ -165,8 +166,8 @@ final class ReportDelivery {
     }
 
     /** A failed lookup is ignored: the lease keeps its login until a later report reaches it. */
-    private CompletableFuture<?> sendToUnseenPools(List<LeaseMatch> found) {
-        if (!plan.mayHaveUnseenLeases(found, !sent.isEmpty())) {
+    private CompletableFuture<?> sendToUnseenPools(List<LeaseMatch> found, boolean namesAPool) {
+        if (!plan.mayHaveUnseenLeases(found, !sent.isEmpty(), namesAPool)) {
             return CompletableFuture.completedFuture(null);
         }
         SessionReport report = found.isEmpty() ? plan.report() : plan.resolved(found.get(0));

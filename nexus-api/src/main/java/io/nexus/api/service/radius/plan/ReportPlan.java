@@ -212,10 +212,16 @@ public class ReportPlan {
         return null;
     }
 
-    /** True if the line may have leases that the replica does not show, given those that the report has reached. */
-    public boolean mayHaveUnseenLeases(List<LeaseMatch> found, boolean hasReachedAPool) {
+    /**
+     * True if the line may have leases that the replica does not show, given those that the report has reached. From feature
+     * level 3 on, only a pool that the packet names ends the search without a match. In another pool, the replica may have
+     * shown only the suspect address of an earlier login.
+     */
+    public boolean mayHaveUnseenLeases(List<LeaseMatch> found, boolean hasReachedAPool, boolean namesAPool) {
         if (found.isEmpty()) {
-            return !hasReachedAPool
+            boolean endsSearch =
+                    packet.report.requiredFeatureLevel() >= FeatureLevel.LEVEL_3 ? namesAPool : hasReachedAPool;
+            return !endsSearch
                     && (packet.addresses.entries().isEmpty() || packet.sessionSeconds < NEW_SESSION_SECONDS)
                     && !packet.report.subscriber().isEmpty();
         }
