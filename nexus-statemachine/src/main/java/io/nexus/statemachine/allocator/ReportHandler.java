@@ -63,7 +63,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>If the lease is the session's ({@link ReportMatcher}), a Start or Interim-Update extends it and a Stop ends the
  *       session. A Stop of an earlier session with the same id changes nothing, because the address is in use again.
  *   <li>If the session's lease has ended by inference, the report resumes it, and a Stop confirms the end.
- *   <li>If the packet does not name the address, nothing happens.
+ *   <li>If the packet does not name the address, the session gets no lease. A suspect address of its line stays in doubt.
  *   <li>If the address has no lease, the report gets one, so that no other line gets the address. A report that is older
  *       than a lease time, or follows its Stop, shows no use and gets none.
  *   <li>If the lease is {@linkplain LostWrites unverified} after a restore or recovery, the report replaces it.
@@ -306,7 +306,7 @@ final class ReportHandler {
                 resumeSuspect(commandId, unitState, reference);
             }
         } else if (reference != Reference.NAMED) {
-            return;
+            noteFurtherSession(unitState, reference);
         } else if (!unitState.isAllocated()) {
             reclaim(commandId, unitState);
         } else if (supersedes(unitState)) {
@@ -492,6 +492,27 @@ final class ReportHandler {
 
     private boolean isInDoubt(LeaseUsage usage) {
         return transaction.guard().liveness(pool).isInDoubt(usage);
+    }
+
+    /**
+     * Notes a session of the line that may use a suspect address but cannot resume its lease, such as an IPv4 session that began
+     * after the prefix became suspect. The Stop of another session then proves no end.
+     */
+    private void noteFurtherSession(UnitState unit, Reference reference) {
+        Suspicion suspicion = unit.suspicion();
+        if (suspicion == null || report.is(Flag.STOP) || !showsUse(unit)) {
+            return;
+        }
+        LeaseUsage usage = suspicion.lease().usage();
+        Reference refined = matcher.refine(suspicion.lease(), reference);
+        if (refined != Reference.REPLACED
+                && !isInDoubt(usage)
+                && matcher.match(suspicion.lease(), refined).matches()) {
+            LeaseUsage inDoubt = new LeaseUsage(usage.binding(), usage.sessions(), transaction.clockMillis());
+            transaction
+                    .suspects()
+                    .update(unit, before -> before.withUsage(inDoubt, transaction.incarnation(), transaction.seq()));
+        }
     }
 
     private void stopSuspect(UnitState unit, Reference reference) {

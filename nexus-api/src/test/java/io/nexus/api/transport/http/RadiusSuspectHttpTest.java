@@ -186,6 +186,24 @@ class RadiusSuspectHttpTest extends RadiusSessionTestBase {
         assertThat(churn("p")).contains(address);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void ipv6SessionThatBeganDuringTheSuspicion_keepsTheAddressSuspectAfterAStop(boolean resumesLease) {
+        RadiusLine live = user(1, "p,pd").up();
+        accountingOn(DELAY, "0");
+        http.cluster.passSeconds(20);
+        live.report("Start", ID, "ipv6", "Framed-IP-Address", "");
+        assertThat(live.leased()).containsExactly(false, true);
+
+        if (resumesLease) {
+            live.report("Interim-Update");
+        }
+        live.report("Stop");
+
+        assertThat(live.leased()).containsExactly(false, true);
+        assertThat(churn("p")).doesNotContain(live.ip());
+    }
+
     @Test
     void suspicion_endsAfterTheLimitForASilentBng() {
         RadiusLine gone = user(1, "p").up();
