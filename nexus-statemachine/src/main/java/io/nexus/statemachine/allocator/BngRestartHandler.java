@@ -90,7 +90,7 @@ final class BngRestartHandler {
                     && session.isAt(command.bng())
                     && isBeforeRestart(session, command));
             if (suspicion != null) {
-                sessions.take(session -> isLeftBehind(session, ended));
+                sessions.take(session -> isLeftBehind(session, ended, lease.row()));
             }
         }
         writer.write(lease, sessions.toUsage(lease.row().usage().binding()));
@@ -98,9 +98,12 @@ final class BngRestartHandler {
     }
 
     /** True for an overdue session or login at the line's former BNG, which would keep the address from the line itself. */
-    private boolean isLeftBehind(AccountingSession session, List<AccountingSession> ended) {
+    private boolean isLeftBehind(AccountingSession session, List<AccountingSession> ended, AllocationRow lease) {
+        // The session of the later login may have stopped, while another of the line went on.
+        boolean hasMovedSince = lease.attachedAtMillis() > session.seenAtMillis()
+                && ended.get(0).bng().hasLabel(lease.attachment().gateway());
         boolean isEarlier = session.isPending()
-                ? any(ended, later -> later.loginAtMillis() > session.seenAtMillis())
+                ? hasMovedSince || any(ended, later -> later.loginAtMillis() > session.seenAtMillis())
                 : session.timing().path() == SessionTiming.SUPERSEDED;
         return isEarlier && session.hasLapsed(transaction.clockMillis());
     }

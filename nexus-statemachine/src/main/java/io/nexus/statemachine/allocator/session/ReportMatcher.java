@@ -120,17 +120,18 @@ public class ReportMatcher {
     }
 
     /**
-     * True if the BNG, NAS-Port, circuit and device are the line's. An ISP may change the remote id during a connection, and an
-     * outage may hide the re-authentication that shows it. Needs feature level 3.
+     * True if only the remote id differs, and the lease lists the session, or its BNG, NAS-Port and device. An ISP may change
+     * the remote id during a connection, and a pool may miss the re-authentication that shows it. Needs feature level 3.
      */
-    private boolean hasOnlyNewRemoteId(AccessLine line, List<AccountingSession> own) {
+    public boolean hasOnlyNewRemoteId(AccessLine line, List<AccountingSession> own) {
         return AccessLine.differ(line.agentRemote(), report.line().agentRemote())
                 && report.requiredFeatureLevel() >= FeatureLevel.LEVEL_3
-                && line.mac() != 0
                 && line.agentCircuit() != 0
-                && line.nasPort() != 0
                 && line.isSameButForRemoteId(report.line())
-                && any(own, session -> session.isAt(report.bng()));
+                && any(
+                        own,
+                        session -> session.isAt(report.bng())
+                                && (hasSameId(session) || (line.mac() != 0 && line.nasPort() != 0)));
     }
 
     private boolean hasSameId(AccountingSession session) {

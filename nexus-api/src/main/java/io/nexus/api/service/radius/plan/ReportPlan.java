@@ -159,9 +159,12 @@ public class ReportPlan {
         Set<String> poolsOfLine = new HashSet<>();
         AccessLine reported = packet.report.line();
         for (StoredUnit unit : holder.leases()) {
-            for (AccessLine line :
-                    Objects.requireNonNull(unit.lineLease()).usage().lines()) {
+            LeaseUsage usage = Objects.requireNonNull(unit.lineLease()).usage();
+            for (AccessLine line : usage.lines()) {
                 SessionReport report = reportFor(line, anchors);
+                if (report == null && new ReportMatcher(packet.report).hasOnlyNewRemoteId(line, usage.sessions())) {
+                    report = reportFor(reported, anchors);
+                }
                 if (report != null) {
                     reportsByPool.putIfAbsent(unit.pool().spec().id(), report);
                     // A cloned MAC address on another port does not make the lease the line's.
