@@ -85,7 +85,7 @@ public class ReportMatcher {
         boolean isContradicted = line.isContradictedBy(other);
         boolean isAtBng = own.isEmpty()
                 ? report.bng().hasLabel(lease.attachment().gateway())
-                : any(own, session -> session.isAt(report.bng()));
+                : any(own, session -> session.isAt(report.bng())) || (isNamed && wasTakenForEnded(lease, line));
         for (ReportRule rule : ORDER) {
             boolean applies = switch (rule) {
                 case SAME_CLASS -> report.login() != 0 && any(own, session -> session.login() == report.login());
@@ -100,7 +100,7 @@ public class ReportMatcher {
                 case OTHER_CIRCUIT -> AccessLine.differ(line.agentCircuit(), other.agentCircuit());
                 case OTHER_LINE -> isContradicted;
                 case LINE_OF_OTHER_LEASE ->
-                    !isNamed && isResolved && line.equals(other) && (isAtBng || line.mac() != 0);
+                    !isNamed && isResolved && line.equals(other) && (isAtBng || mayBeAtStandby(line));
                 case SAME_LINE -> isAtBng && line.isConfirmedBy(other);
                 case ONLY_LEASE ->
                     isAtBng
@@ -132,6 +132,18 @@ public class ReportMatcher {
                         own,
                         session -> session.isAt(report.bng())
                                 && (hasSameId(session) || (line.mac() != 0 && line.nasPort() != 0)));
+    }
+
+    /** True if an inference has dropped this device's sessions at the lease's BNG, and left only those at a former one. */
+    private boolean wasTakenForEnded(AllocationRow lease, AccessLine line) {
+        return lease.usage().inferredAtMillis() != 0 // never below feature level 3
+                && line.hasSameDevice(report.line())
+                && report.bng().hasLabel(lease.attachment().gateway());
+    }
+
+    /** A standby BNG continues a session without a login. A login that this lease does not list is a clone's. */
+    private boolean mayBeAtStandby(AccessLine line) {
+        return line.mac() != 0 && (report.login() == 0 || report.requiredFeatureLevel() < FeatureLevel.LEVEL_3);
     }
 
     private boolean hasSameId(AccountingSession session) {

@@ -117,9 +117,18 @@ public final class SessionTracker {
                 && session.seenAtMillis() <= login.seenAtMillis()
                 && session.timing().measuredAtMillis() != 0
                 && (login.login() == 0 || session.login() != login.login())
+                && !mayBeOfOtherFamily(session, login)
                 && !matcher.isRelative(session))) {
             sessions.replace(earlier, earlier.withTiming(earlier.timing().superseded()));
         }
+    }
+
+    /** Without a session id, a re-authentication and the Start of the line's IPv6 session look like a redial. */
+    private static boolean mayBeOfOtherFamily(AccountingSession earlier, AccountingSession login) {
+        return login.id().isEmpty()
+                && earlier.isAt(login.bng())
+                && !earlier.timing().namesAddress()
+                && !earlier.isDisplaced();
     }
 
     /** Ends the session that {@link #open} listed. A member of a bundle stays in the list to be counted. */

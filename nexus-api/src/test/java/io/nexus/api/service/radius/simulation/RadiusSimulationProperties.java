@@ -63,7 +63,10 @@ class RadiusSimulationProperties {
 
     @ParameterizedTest
     @ValueSource(
-            longs = {590370, 590584, 590674, 601926, 610369, 740071, 750365, 750484, 840594, 841110, 851310, 851725})
+            longs = {
+                590370, 590584, 590674, 601926, 610369, 740071, 750365, 750484, 840594, 841110, 851310, 851725, 860170,
+                860493, 860730
+            })
     void impatientModel_holdsInRareRuns(long seed) {
         assertThat(ImpatientSimulation.run(seed, FeatureLevel.HIGHEST).violations())
                 .isEmpty();
