@@ -48,7 +48,8 @@ final class HeldRequests implements AutoCloseable {
                 method.toBuilder()
                         .setType(MethodDescriptor.MethodType.CLIENT_STREAMING)
                         .build(),
-                CallOptions.DEFAULT);
+                // The default deadline of five seconds may end during a revocation.
+                CallOptions.DEFAULT.withDeadlineAfter(2L * TIMEOUT_SECONDS, TimeUnit.SECONDS));
         CompletableFuture<Status.Code> code = new CompletableFuture<>();
         call.start(
                 new ClientCall.Listener<>() {

@@ -157,6 +157,11 @@ class RevocationSystemTest {
     @Test
     @Order(1) // The other faults make the victim lose its leaderships.
     void nodeThatAcceptsNoPeerConnections_writesNothingForARevokedKey_notEvenAsALeader() throws Exception {
+        // Balancing may have moved the victim's leadership during the setup.
+        for (int attempt = 0; attempt < 3 && !leadsAPoolButNotTheMetaGroup(victim); attempt++) {
+            spreadLeaders();
+            chooseVictimAndCreateKey();
+        }
         Target led = replicated.stream()
                 .filter(pool -> leads(victim, admin.getPool(pool.pool()).join().getSegment()))
                 .findFirst()
