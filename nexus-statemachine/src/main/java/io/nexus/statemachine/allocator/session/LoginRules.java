@@ -216,6 +216,13 @@ public class LoginRules {
         LineRule rule = matcher.match(lease, isNameShared, false, liveness.withoutInference());
         boolean isOnlyLine = !isNameShared && lease.holder().iaid() == 0;
         AccessLine line = lease.usage().lines().get(0);
+        if (rule == LineRule.SAME_SESSION_ID
+                && suspicion.cause() == Suspicion.Cause.RESTART
+                && AccessLine.differ(line.portId(), login.line().portId())
+                && !line.hasSameDevice(login.line())
+                && !AccessLine.agree(line.agentCircuit(), login.line().agentCircuit())) {
+            return SuspectClaim.OTHER_LINE; // a restarted BNG numbers its sessions and NAS-Ports anew
+        }
         boolean isAlike = rule == LineRule.NO_PROOF
                 && line.equals(login.line())
                 && suspicion.bng().mayBe(login.bng());

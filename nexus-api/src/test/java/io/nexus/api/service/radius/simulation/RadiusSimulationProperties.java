@@ -65,7 +65,7 @@ class RadiusSimulationProperties {
     @ValueSource(
             longs = {
                 590370, 590584, 590674, 601926, 610369, 740071, 750365, 750484, 840594, 841110, 851310, 851725, 860170,
-                860493, 860730
+                860493, 860730, 870261
             })
     void impatientModel_holdsInRareRuns(long seed) {
         assertThat(ImpatientSimulation.run(seed, FeatureLevel.HIGHEST).violations())
