@@ -31,6 +31,7 @@ final class SpaceNetworks {
             Prefix covering = network.addresses().coveringPrefix();
             switch (network.kind()) {
                 case GATEWAY -> gatewayOrder.putIfAbsent(covering, gatewayOrder.size());
+                case RESTRICTED, ROUTED -> {}
                 case RANGE -> {
                     ranges.add(network);
                     configured.add(covering.family());

@@ -58,6 +58,9 @@ public interface RowSink {
     /** Receives the binding of a block to a BNG from a Nexus export, which is no row. The values are not yet validated. */
     default void block(RowPosition position, String poolId, String prefix, String gatewayId) {}
 
-    /** Receives a subnet, range or default gateway that the file states, which is no row. */
+    /** Receives a statement about a network, which is no row. */
     void network(NetworkFact fact);
+
+    /** Receives the name of the pool that the other system uses when another is full, which is no row. */
+    default void nextPool(String name, String next) {}
 }

@@ -18,7 +18,6 @@ import java.util.Set;
  * @param grantedAt when the server granted or last renewed the lease, in Unix seconds; 0 if the file does not say
  * @param guessedFields the fields whose column has only a secondary name, such as {@code type}, and may mean something else
  * @param addressColumn the column of {@code ip} if the table has several address columns; otherwise empty
- * @param isOpenSession whether an accounting table shows the address in use
  */
 public record SourceRow(
         RowPosition position,
@@ -27,12 +26,23 @@ public record SourceRow(
         long grantedAt,
         Set<String> guessedFields,
         String addressColumn,
-        boolean isOpenSession) {
+        RowOrigin origin,
+        PrefixUse prefixUse) {
     public SourceRow(RowPosition position, RowKind kind, Map<String, String> cells, long grantedAt) {
-        this(position, kind, cells, grantedAt, Set.of(), "", false);
+        this(position, kind, cells, grantedAt, Set.of(), "", RowOrigin.OTHER, PrefixUse.UNSTATED);
     }
 
     public SourceRow(RowPosition position, RowKind kind, Map<String, String> cells) {
         this(position, kind, cells, 0);
+    }
+
+    /** Returns a row that shares this row's cells. */
+    public SourceRow with(RowOrigin newOrigin, PrefixUse newUse) {
+        return new SourceRow(position, kind, cells, grantedAt, guessedFields, addressColumn, newOrigin, newUse);
+    }
+
+    /** Returns whether an accounting table shows the address in use. */
+    public boolean isOpenSession() {
+        return origin == RowOrigin.ACCOUNTING_SESSION;
     }
 }

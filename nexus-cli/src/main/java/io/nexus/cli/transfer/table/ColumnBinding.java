@@ -1,8 +1,10 @@
 package io.nexus.cli.transfer.table;
 
 import io.nexus.cli.transfer.source.InvalidFileException;
+import io.nexus.cli.transfer.source.PrefixUse;
 import io.nexus.cli.transfer.source.ReadOptions;
 import io.nexus.cli.transfer.source.RowKind;
+import io.nexus.cli.transfer.source.RowOrigin;
 import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.cli.transfer.source.RowSink;
 import io.nexus.cli.transfer.source.SourceRow;
@@ -169,7 +171,17 @@ public final class ColumnBinding {
                     cells.remove("prefix_length");
                 }
                 String column = addressColumns.size() > 1 ? address.column() : "";
-                dialect.accept(new SourceRow(row.position(), kind, cells, 0, guessedFields, column, false), sink);
+                dialect.accept(
+                        new SourceRow(
+                                row.position(),
+                                kind,
+                                cells,
+                                0,
+                                guessedFields,
+                                column,
+                                RowOrigin.OTHER,
+                                PrefixUse.UNSTATED),
+                        sink);
             }
         }
         for (int index : ignoredIndexes) {
@@ -210,7 +222,7 @@ public final class ColumnBinding {
             }
             cells.put(entry.getKey(), value);
         }
-        return new SourceRow(position, kind, cells, 0, guessedFields, "", false);
+        return new SourceRow(position, kind, cells, 0, guessedFields, "", RowOrigin.OTHER, PrefixUse.UNSTATED);
     }
 
     private static InvalidFileException ambiguous(RowPosition position, String field, String first, String second) {

@@ -4,6 +4,7 @@ import static io.nexus.cli.transfer.validation.InvalidCellException.require;
 
 import io.nexus.cli.transfer.source.NetworkFact;
 import io.nexus.cli.transfer.source.NetworkFact.Kind;
+import io.nexus.cli.transfer.source.PrefixUse;
 import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.PoolRange;
 import io.nexus.statemachine.model.TypedAddresses;
@@ -15,14 +16,15 @@ import io.nexus.statemachine.model.TypedAddresses;
  * @param name a valid id, or empty
  * @param unitLength the length of each allocation from a range
  */
-public record StatedNetwork(Kind kind, String space, String name, AddressRange addresses, int unitLength) {
+public record StatedNetwork(
+        Kind kind, String space, String name, AddressRange addresses, int unitLength, PrefixUse prefixUse) {
     /** Parses a fact, or throws {@link InvalidCellException}. */
     static StatedNetwork parse(NetworkFact fact, String space) {
         String text = fact.addresses().strip();
         AddressRange addresses = switch (fact.kind()) {
             case SUBNET -> AddressRange.of(require("subnet", TypedAddresses.subnet(text)));
             case GATEWAY -> AddressRange.of(require("gateway", TypedAddresses.address(text)));
-            case RANGE ->
+            case RANGE, RESTRICTED, ROUTED ->
                 require(
                         "range",
                         PoolRange.isRange(text)
@@ -38,7 +40,8 @@ public record StatedNetwork(Kind kind, String space, String name, AddressRange a
                 space,
                 ForeignNames.toId(fact.name()),
                 addresses,
-                fact.unitLength() == 0 ? bits : fact.unitLength());
+                fact.unitLength() == 0 ? bits : fact.unitLength(),
+                fact.prefixUse());
     }
 
     public String targetSpace() {

@@ -2,7 +2,9 @@ package io.nexus.cli.transfer.reader.freeradius;
 
 import io.nexus.cli.common.TerminalText;
 import io.nexus.cli.transfer.source.InvalidFileException;
+import io.nexus.cli.transfer.source.PrefixUse;
 import io.nexus.cli.transfer.source.RowKind;
+import io.nexus.cli.transfer.source.RowOrigin;
 import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.cli.transfer.source.RowSink;
 import io.nexus.cli.transfer.source.SourceRow;
@@ -15,7 +17,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +37,8 @@ final class OpenSessions {
             for (int i = 0; i < fields.size(); i++) {
                 cells.put(fields.get(i), parts[i]);
             }
-            return new SourceRow(RowPosition.ofLine(line), RowKind.ALLOCATION, cells, 0, Set.of(), "", true);
+            return new SourceRow(RowPosition.ofLine(line), RowKind.ALLOCATION, cells)
+                    .with(RowOrigin.ACCOUNTING_SESSION, PrefixUse.UNSTATED);
         }
 
         boolean isBefore(Session other) {
