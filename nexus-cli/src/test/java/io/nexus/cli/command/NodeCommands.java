@@ -13,13 +13,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Runs commands in this JVM against one node. {@code connection} holds the options that select the node and the key. */
-record NodeCommands(List<String> connection) {
-    static NodeCommands of(String server) {
+public record NodeCommands(List<String> connection) {
+    public static NodeCommands of(String server) {
         return new NodeCommands(List.of("--server", server, "--timeout", "30"));
     }
 
     /** Returns standard output and standard error. The operands, such as paths, may contain spaces. */
-    String run(ExitCode expected, String command, Object... operands) {
+    public String run(ExitCode expected, String command, Object... operands) {
         List<String> arguments = new ArrayList<>(List.of(command.split(" ")));
         for (Object operand : operands) {
             arguments.add(operand.toString());
@@ -35,7 +35,7 @@ record NodeCommands(List<String> connection) {
         return out.toString() + err;
     }
 
-    String ok(String command, Object... operands) {
+    public String ok(String command, Object... operands) {
         return run(ExitCode.OK, command, operands);
     }
 
