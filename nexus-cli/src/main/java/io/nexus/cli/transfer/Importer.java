@@ -45,6 +45,7 @@ public final class Importer {
     /** Addresses that are allocated before they are reserved, because the reservation would quarantine them. */
     private final Set<ImportRow.Unit> afterAllocation = new HashSet<>();
 
+    private PoolChanges poolChanges = PoolChanges.NONE;
     private long allocationsToRead;
     private long allocationsRead;
     private long replaceableCount;
@@ -88,6 +89,11 @@ public final class Importer {
             existing.put(pool.getSpec().getId(), pool.getSpec());
         }
         return existing;
+    }
+
+    /** Makes the import change pools and pool groups too. Call this before it runs. */
+    public void setPoolChanges(PoolChanges changes) {
+        poolChanges = changes;
     }
 
     /** Runs the import of a file without blocks. */
@@ -157,7 +163,11 @@ public final class Importer {
                     .setConsistency(ReadAt.OWNER.consistency())
                     .build()));
             allocationsToRead += pool.getAllocated();
-            targets.put(id, new TargetPool(pool));
+            targets.put(
+                    id,
+                    new TargetPool(pool.toBuilder()
+                            .setSpec(poolChanges.revised(pool.getSpec()))
+                            .build()));
         }
         reserved.compare(client, toRead);
         reserved.compare(targets);
@@ -210,12 +220,14 @@ public final class Importer {
 
     private void apply(PoolPlan pools, BlockPlan blocks, ReservationPlan reserved, List<ImportRow> rows) {
         pools.create(client);
+        poolChanges.applyBeforeRows(client);
         blocks.apply(settings.maxInFlight); // before a login can bind one of them to another BNG
         reserved.removePlaceholders(client);
         reserved.apply(client, unit -> !afterAllocation.contains(unit));
         replacements.forEach(replacement -> replacement.apply(settings.maxInFlight));
         allocate(rows);
         reserved.apply(client);
+        poolChanges.applyAfterRows(client);
         pools.drain(client);
     }
 

@@ -25,10 +25,7 @@ public final class NewPoolIds {
      * @param name the preferred id, or empty to derive one from the pool's first address or prefix
      */
     public String next(String name, Prefix first) {
-        Prefix block = Prefix.masked(first.family(), first.hi(), first.lo(), Math.max(0, first.length() - BLOCK_BITS));
-        String base = !name.isEmpty() && Character.isLetterOrDigit(name.charAt(0))
-                ? name
-                : "pool-" + block.address().replaceAll("[.:]+", "-").replaceAll("-$", "");
+        String base = !name.isEmpty() && Character.isLetterOrDigit(name.charAt(0)) ? name : derived(first);
         String id = base;
         while (exists.test(id) || !chosen.add(id)) {
             id = base + "-" + (suffixes.merge(base, 1, Integer::sum) + 1);
@@ -36,13 +33,9 @@ public final class NewPoolIds {
         return id;
     }
 
-    /** Keeps {@link #next} from choosing an id. */
-    public void reserve(String id) {
-        chosen.add(id);
-    }
-
-    /** Returns whether the id exists or was chosen. */
-    public boolean isTaken(String id) {
-        return exists.test(id) || chosen.contains(id);
+    /** Returns the name of a pool that has none, from its first address or prefix. */
+    public static String derived(Prefix first) {
+        Prefix block = Prefix.masked(first.family(), first.hi(), first.lo(), Math.max(0, first.length() - BLOCK_BITS));
+        return "pool-" + block.address().replaceAll("[.:]+", "-").replaceAll("-$", "");
     }
 }

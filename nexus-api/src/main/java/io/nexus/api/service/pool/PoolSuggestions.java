@@ -127,6 +127,7 @@ public final class PoolSuggestions {
         if (pool.getDefaultTtlSeconds() > 0) {
             addOption(words, "--ttl", Long.toString(pool.getDefaultTtlSeconds()));
         }
+        new TreeMap<>(pool.getMetadataMap()).forEach((key, value) -> addOption(words, "--meta", key + "=" + value));
         return words;
     }
 

@@ -15,14 +15,17 @@ import io.nexus.cli.transfer.ImportResult;
 import io.nexus.cli.transfer.ImportRow;
 import io.nexus.cli.transfer.ImportRow.State;
 import io.nexus.cli.transfer.Importer;
+import io.nexus.cli.transfer.PoolContents;
 import io.nexus.cli.transfer.PoolPlan;
 import io.nexus.cli.transfer.proposal.PoolProposal;
 import io.nexus.cli.transfer.report.ImportReport;
 import io.nexus.cli.transfer.report.PoolAdvice;
 import io.nexus.cli.transfer.validation.ImportFile;
+import io.nexus.statemachine.model.GroupEntry;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -81,16 +84,23 @@ public final class ImportCommand implements Callable<Integer> {
                 ImportSource source = new ImportSource(file, reading, applying.createPools)) {
             Importer importer = new Importer(client, applying.settings(), cluster.rawErr());
             Map<String, PoolSpec> existing = importer.existingPools();
-            Map<String, List<String>> groups = poolGroups(client);
+            Map<String, List<String>> groups = new HashMap<>(poolGroups(client));
             ImportFile input = new ImportFile(settings, existing, groups);
             String encoding = source.readInto(input);
             // An invalid line may be the definition of a missing pool.
-            PoolProposal proposal = input.problemCount() == 0 ? PoolProposal.of(input) : PoolProposal.NONE;
-            if (applying.createPools && !proposal.pools().isEmpty()) {
+            PoolProposal proposal = input.problemCount() == 0
+                    ? PoolProposal.of(input, id -> PoolContents.read(client, id))
+                    : PoolProposal.NONE;
+            if (applying.createPools
+                    && input.problemCount() == 0
+                    && !(proposal.isEmpty() && input.uncovered().isEmpty())) {
+                existing.replaceAll((id, pool) -> proposal.changes().revised(pool));
+                proposal.changes().groups().forEach(group -> groups.put(group.id(), group.pools()));
+                importer.setPoolChanges(proposal.changes());
                 // Rows are validated against their pool, and no cells are retained, so the file is read again.
                 input = new ImportFile(settings, existing, groups);
                 input.addProposedPools(proposal.pools());
-                requireCreatable(proposal, existing);
+                requireCreatable(proposal, existing, client);
                 encoding = source.readInto(input);
             }
             ImportReport report = new ImportReport(input, encoding);
@@ -103,8 +113,11 @@ public final class ImportCommand implements Callable<Integer> {
         }
     }
 
-    private static void requireCreatable(PoolProposal proposal, Map<String, PoolSpec> existing) {
-        List<String> conflicts = new PoolPlan(proposal.pools(), existing, false).conflicts();
+    private static void requireCreatable(PoolProposal proposal, Map<String, PoolSpec> existing, NexusClient client) {
+        List<String> conflicts = proposal.changes().refusals(GroupEntry.POOLS_MAX);
+        if (conflicts.isEmpty()) {
+            conflicts = new PoolPlan(proposal.pools(), existing, false).conflicts();
+        }
         if (!conflicts.isEmpty()) {
             throw new CommandException(
                     ExitCode.USAGE,

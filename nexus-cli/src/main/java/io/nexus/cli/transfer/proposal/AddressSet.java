@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A set of addresses, stored as ranges that neither overlap nor touch. */
@@ -60,9 +61,24 @@ public final class AddressSet {
         return gaps;
     }
 
-    /** Returns the addresses between a range and a later one that does not overlap it, or null if they touch. */
-    static @Nullable AddressRange between(AddressRange lower, AddressRange upper) {
-        return joins(lower, upper) ? null : new AddressRange(next(lower.last()), previous(upper.first()));
+    /** Returns whether a later range begins at most 2^bits prefixes of a length after the end of another. */
+    static boolean areNear(AddressRange lower, AddressRange upper, int length, int bits) {
+        Prefix from = lower.last();
+        Prefix to = upper.first();
+        long high = to.hi() - from.hi() - (Long.compareUnsigned(to.lo(), from.lo()) < 0 ? 1 : 0);
+        int distanceBits = high != 0
+                ? 2 * Long.SIZE - Long.numberOfLeadingZeros(high)
+                : Long.SIZE - Long.numberOfLeadingZeros(to.lo() - from.lo());
+        return from.family() == to.family() && distanceBits <= bits + to.length() - length;
+    }
+
+    /** Returns the prefixes of a length that lie wholly in this set. */
+    AddressSet wholePrefixes(int length) {
+        AddressSet whole = new AddressSet();
+        ranges().stream()
+                .flatMap(range -> Stream.ofNullable(wholePrefixes(range, length)))
+                .forEach(whole::add);
+        return whole;
     }
 
     /** Returns the part of a range that consists of whole prefixes of a length, or null if there is none. */
@@ -82,7 +98,8 @@ public final class AddressSet {
         return Prefix.masked(address.family(), address.hi(), address.lo(), Math.max(0, length));
     }
 
-    private static boolean joins(AddressRange lower, AddressRange upper) {
+    /** Returns whether a range overlaps or touches a later one. */
+    static boolean joins(AddressRange lower, AddressRange upper) {
         return lower.overlaps(upper)
                 || (lower.last().family() == upper.first().family()
                         && next(lower.last()).equals(upper.first()));

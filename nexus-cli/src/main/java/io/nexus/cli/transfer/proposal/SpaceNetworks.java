@@ -2,17 +2,13 @@ package io.nexus.cli.transfer.proposal;
 
 import io.nexus.cli.transfer.validation.StatedNetwork;
 import io.nexus.statemachine.model.AddressRange;
-import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.Prefix;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -24,49 +20,58 @@ final class SpaceNetworks {
     private final Map<Prefix, String> subnetNames = new HashMap<>();
     private final List<StatedNetwork> ranges = new ArrayList<>();
     private final NavigableMap<Prefix, Integer> gatewayOrder = new TreeMap<>();
-    private final Set<Family> configured = EnumSet.noneOf(Family.class);
+    private final List<AddressRange> withheld = new ArrayList<>();
 
     SpaceNetworks(List<StatedNetwork> networks) {
         for (StatedNetwork network : networks) {
             Prefix covering = network.addresses().coveringPrefix();
             switch (network.kind()) {
                 case GATEWAY -> gatewayOrder.putIfAbsent(covering, gatewayOrder.size());
-                case RESTRICTED, ROUTED -> {}
-                case RANGE -> {
-                    ranges.add(network);
-                    configured.add(covering.family());
-                }
+                case RESTRICTED, ROUTED -> withheld.add(network.addresses());
+                case RANGE -> ranges.add(network);
                 case SUBNET -> {
                     if (covering.length() >= SUBNET_LENGTH_MIN) {
                         subnetNames.putIfAbsent(covering, network.name());
-                        configured.add(covering.family());
                     }
                 }
             }
         }
     }
 
-    /** Returns whether the file states a subnet or range of the family, and so says which addresses are dynamic. */
-    boolean configures(Family family) {
-        return configured.contains(family);
+    /** Returns whether the file states the subnet, and dynamic ranges anywhere, so that a subnet without one has none. */
+    boolean describes(Prefix subnet) {
+        return !ranges.isEmpty() && subnetNames.containsKey(subnet);
     }
 
     List<StatedNetwork> ranges() {
         return ranges;
     }
 
-    Set<Prefix> subnets() {
-        return subnetNames.keySet();
+    /** Returns the routed blocks and the restricted ranges. */
+    List<AddressRange> withheld() {
+        return withheld;
     }
 
-    Collection<Prefix> gateways() {
-        return gatewayOrder.keySet();
+    /** Returns the default gateways, and the network and broadcast addresses of the subnets. */
+    List<Prefix> infrastructure() {
+        List<Prefix> addresses = new ArrayList<>(gatewayOrder.keySet());
+        for (Prefix subnet : subnetNames.keySet()) {
+            if (subnet.hasNetworkAddress() || subnet.hasRouterAddress()) {
+                addresses.add(subnet.firstAddress());
+            }
+            if (subnet.hasNetworkAddress()) {
+                addresses.add(subnet.lastAddress());
+            }
+        }
+        return addresses;
     }
 
     /** Returns the longest subnet that contains the addresses, or null. */
     @Nullable
     Prefix subnetOf(AddressRange addresses) {
-        for (int length = addresses.coveringPrefix().length(); length >= SUBNET_LENGTH_MIN; length--) {
+        for (int length = addresses.coveringPrefix().length();
+                length >= SUBNET_LENGTH_MIN && !subnetNames.isEmpty();
+                length--) {
             Prefix subnet = AddressSet.widened(addresses.first(), length);
             if (subnetNames.containsKey(subnet)) {
                 return subnet;

@@ -3,6 +3,7 @@ package io.nexus.cli.transfer.report;
 import io.nexus.api.common.ShellWords;
 import io.nexus.api.service.pool.PoolSuggestions;
 import io.nexus.cli.common.Plurals;
+import io.nexus.cli.transfer.PoolChanges;
 import io.nexus.cli.transfer.proposal.AddressSet;
 import io.nexus.cli.transfer.proposal.PoolProposal;
 import io.nexus.cli.transfer.validation.ImportFile;
@@ -39,7 +40,7 @@ public final class PoolAdvice {
     /** Returns the lines that say how to create the missing pools, or none. */
     public List<String> missingPools(PoolProposal proposal) {
         if (proposal.pools().isEmpty()) {
-            return List.of();
+            return proposal.notes();
         }
         List<UncoveredAddress> uncovered = file.uncovered();
         List<String> lines = new ArrayList<>();
@@ -53,23 +54,44 @@ public final class PoolAdvice {
                                         : "")
                                 + ". These commands create pools that cover the file:");
         addCommands(
-                lines, proposal.pools().stream().map(PoolSuggestions::command).toList());
+                lines,
+                Stream.concat(proposal.pools().stream().map(PoolSuggestions::command), groupCommands(proposal))
+                        .toList());
         lines.addAll(proposal.notes());
         lines.add("Add --create-pools to let the import create the pools. Without --apply, it lists them all.");
         return lines;
     }
 
-    /** Returns the lines that list every pool of {@code --create-pools}, or none. */
+    /** Returns the lines that list every change of {@code --create-pools}, or none. */
     public List<String> createdPools(PoolProposal proposal, boolean isApplied) {
-        if (proposal.pools().isEmpty()) {
-            return List.of();
-        }
         List<String> lines = new ArrayList<>();
-        lines.add((isApplied ? "The import created " : "With --apply, the import creates ")
-                + Plurals.count(proposal.pools().size(), "pool") + ", equivalent to:");
-        proposal.pools().forEach(pool -> lines.add(line(PoolSuggestions.command(pool))));
+        if (!proposal.pools().isEmpty()) {
+            lines.add((isApplied ? "The import created " : "With --apply, the import creates ")
+                    + Plurals.count(proposal.pools().size(), "pool") + ", equivalent to:");
+            proposal.pools().forEach(pool -> lines.add(line(PoolSuggestions.command(pool))));
+        }
+        PoolChanges changes = proposal.changes();
+        if (!changes.equals(PoolChanges.NONE)) {
+            lines.add(isApplied ? "The import made these changes:" : "With --apply, the import makes these changes:");
+            Stream.concat(changes.beforeRows().stream(), changes.afterRows().stream())
+                    .map(PoolChanges.Update::to)
+                    .forEach(pool -> lines.add("  Pool " + pool.getId() + " has the range " + pool.getRange()
+                            + (pool.getExclusionsCount() == 0
+                                    ? ""
+                                    : " without " + String.join(",", pool.getExclusionsList()))
+                            + "."));
+            groupCommands(proposal).forEach(command -> lines.add(line(command)));
+        }
         lines.addAll(proposal.notes());
         return lines;
+    }
+
+    private static Stream<List<String>> groupCommands(PoolProposal proposal) {
+        return proposal.changes().groups().stream()
+                .map(group -> Stream.concat(
+                                Stream.of("group", group.isNew() ? "create" : "update", group.id()),
+                                group.pools().stream())
+                        .toList());
     }
 
     /** Returns warnings about the gateways and withheld addresses of the file that Nexus may allocate, with the remedy. */

@@ -40,6 +40,7 @@ public final class ImportFile {
     private final ValidRows valid;
     private final List<PoolSpec> proposed = new ArrayList<>();
     private final SourceSummary summary = new SourceSummary();
+    private boolean hasProposal;
 
     /**
      * The options for reading a file.
@@ -145,7 +146,8 @@ public final class ImportFile {
     }
 
     RowValidator validator(boolean isGeneric) {
-        return new RowValidator(settings, isGeneric, Instant.now().getEpochSecond(), directory, valid, summary);
+        return new RowValidator(
+                settings, isGeneric, Instant.now().getEpochSecond(), directory, valid, summary, this::mayRevise);
     }
 
     /** Returns the pools that the file defines, by id. */
@@ -155,8 +157,23 @@ public final class ImportFile {
 
     /** Lets rows go to pools that the import is going to create for them. Call this before {@link #read}. */
     public void addProposedPools(List<PoolSpec> pools) {
+        hasProposal = true;
         proposed.addAll(pools);
         pools.forEach(pool -> directory.add(KnownPool.of(pool)));
+    }
+
+    /** Returns whether the import may still change a pool for this file. The rows of such a pool count as uncovered. */
+    public boolean mayRevise(KnownPool pool) {
+        return settings.createsPools
+                && !hasProposal
+                && !hasChosenPool()
+                && pool.mark() != null
+                && !pools().containsKey(pool.id());
+    }
+
+    /** Returns, by pool name, the name that the other system overflows to. */
+    public Map<String, String> nextPools() {
+        return valid.nextPools();
     }
 
     public List<PoolSpec> proposedPools() {

@@ -25,6 +25,7 @@ public final class ImportPoolIndex {
     private final BitSet coveringLengths = new BitSet();
     private final Set<String> spaces = new HashSet<>();
     private final Map<String, List<String>> groups;
+    private final Map<String, Set<String>> memberSets = new HashMap<>();
 
     /**
      * Indexes the cluster's pools.
@@ -33,6 +34,7 @@ public final class ImportPoolIndex {
      */
     ImportPoolIndex(Collection<PoolSpec> pools, Map<String, List<String>> groups) {
         this.groups = groups;
+        groups.forEach((id, members) -> memberSets.put(id, Set.copyOf(members)));
         pools.forEach(pool -> add(KnownPool.of(pool)));
     }
 
@@ -52,13 +54,18 @@ public final class ImportPoolIndex {
         return byId.values();
     }
 
+    /** Returns the pool ids of each of the cluster's pool groups. */
+    public Map<String, List<String>> groups() {
+        return groups;
+    }
+
     /** Returns whether a pool or a pool group has this id. */
     public boolean has(String id) {
         return byId.containsKey(id) || groups.containsKey(id);
     }
 
     /** Returns the pool with this id, or the members of the pool group with this id. */
-    List<KnownPool> members(String id) {
+    public List<KnownPool> members(String id) {
         return (byId.containsKey(id) ? List.of(id) : groups.getOrDefault(id, List.of()))
                 .stream().map(byId::get).filter(Objects::nonNull).toList();
     }
@@ -72,13 +79,16 @@ public final class ImportPoolIndex {
     @Nullable
     KnownPool namedContaining(String id, Prefix address) {
         KnownPool pool = byId.get(id);
-        for (String member : pool != null ? List.of(id) : groups.getOrDefault(id, List.of())) {
-            KnownPool candidate = byId.get(member);
-            if (candidate != null && candidate.contains(address)) {
-                return candidate;
-            }
+        if (pool != null) {
+            return pool.contains(address) ? pool : null;
         }
-        return null;
+        Set<String> members = memberSets.get(id);
+        return members == null
+                ? null
+                : containing(address, "").stream()
+                        .filter(found -> members.contains(found.id()))
+                        .findFirst()
+                        .orElse(null);
     }
 
     /** Returns the pool with this id, or the member of a pool group that contains the address, or throws. */

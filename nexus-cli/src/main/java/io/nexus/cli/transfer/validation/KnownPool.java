@@ -15,13 +15,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A pool of the cluster or of the file, with its addresses parsed.
  *
  * @param unitLength the length of each allocation
+ * @param mark null unless an import created the pool and may change it
  */
-public record KnownPool(PoolSpec spec, AddressRange addresses, int unitLength, AddressPlan plan) {
+public record KnownPool(
+        PoolSpec spec,
+        AddressRange addresses,
+        int unitLength,
+        AddressPlan plan,
+        RadiusAttribute attribute,
+        @Nullable ImportMark mark) {
     public static final String DEFAULT_SPACE = "default";
 
     /** Parses the addresses of a pool, or throws {@link InvalidCellException}. */
@@ -50,7 +58,13 @@ public record KnownPool(PoolSpec spec, AddressRange addresses, int unitLength, A
                             pool.getId(), DEFAULT_SPACE, cidr, length, gateway, exclusions, List.of(), 0, Map.of())
                     .withOptions(new PoolOptions(attribute, pool.getAllAddresses()));
             AddressPlan plan = AddressPlan.of(range == null ? spec : spec.withRange(PoolRange.of(range, cidr)));
-            return new KnownPool(pool, range == null ? AddressRange.of(cidr) : range, length, plan);
+            return new KnownPool(
+                    pool,
+                    range == null ? AddressRange.of(cidr) : range,
+                    length,
+                    plan,
+                    RadiusAttribute.of(spec),
+                    ImportMark.of(pool));
         } catch (IllegalArgumentException e) {
             throw new InvalidCellException("cidr", String.valueOf(e.getMessage()));
         }

@@ -19,7 +19,7 @@ record LeaseEnd(AllocType type, long expiresAt, long ttlSeconds, boolean isAbove
     static final String TTL = "ttl_seconds";
 
     private static final int LAST_SECOND = 59;
-    private static final LeaseEnd PERMANENT = new LeaseEnd(AllocType.ALLOC_TYPE_PERMANENT, 0, 0, false);
+    static final LeaseEnd PERMANENT = new LeaseEnd(AllocType.ALLOC_TYPE_PERMANENT, 0, 0, false);
     private static final LeaseEnd ABOVE_LIMIT = new LeaseEnd(AllocType.ALLOC_TYPE_PERMANENT, 0, 0, true);
 
     static LeaseEnd parse(Map<String, String> cells, ImportFile.Settings settings, long nowSeconds) {

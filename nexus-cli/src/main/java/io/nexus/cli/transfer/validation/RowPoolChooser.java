@@ -114,10 +114,17 @@ final class RowPoolChooser {
         return !pools.containing(address, settings.space()).isEmpty();
     }
 
-    /** Describes a row for which {@link #resolve} has found no pool. */
-    UncoveredAddress uncovered(SourceRow row, StatedAddress address, boolean isLease) {
+    /**
+     * Describes a row that needs a pool.
+     *
+     * @param around the pool of an earlier import that contains the address, or null
+     */
+    UncoveredAddress uncovered(SourceRow row, StatedAddress address, boolean isLease, @Nullable KnownPool around) {
         KnownPool other = poolOfOtherAddress(row, address.first());
         String space = other != null ? other.space() : space(row);
+        if (around != null && !around.space().equals(KnownPool.DEFAULT_SPACE)) {
+            space = around.space();
+        }
         String name = other != null ? "" : ForeignNames.toId(cell(row, "pool_id"));
         Prefix network = address.network();
         String networkText = cell(row, "network");
@@ -127,8 +134,9 @@ final class RowPoolChooser {
         }
         // In a link's subnet, 2001:db8::/127 is one address and not a delegated prefix of unknown length.
         boolean isHost = address.length() == 0 && network != null && network.length() >= LINK_PREFIX_LENGTH;
-        int length = isHost ? address.first().length() : address.length();
-        var hints = new Hints(space, name, length, network, null);
+        int length =
+                around != null ? around.unitLength() : isHost ? address.first().length() : address.length();
+        var hints = new Hints(space, name, length, network, row.prefixUse().attribute());
         return new UncoveredAddress(
                 row.position(), address.first(), sharedHints.computeIfAbsent(hints, same -> same), isLease);
     }

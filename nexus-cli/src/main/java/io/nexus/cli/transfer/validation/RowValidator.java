@@ -3,6 +3,7 @@ package io.nexus.cli.transfer.validation;
 import static io.nexus.cli.transfer.validation.RowParser.SUBSCRIBER;
 import static io.nexus.cli.transfer.validation.RowParser.cell;
 
+import io.nexus.api.v1.AllocType;
 import io.nexus.api.v1.Block;
 import io.nexus.cli.transfer.ImportRow;
 import io.nexus.cli.transfer.source.NetworkFact;
@@ -21,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Validates each row as a reader delivers it, and passes the rows that count to a {@link ValidRows}. It retains no
@@ -37,6 +39,7 @@ final class RowValidator implements RowSink {
     private final RowPoolChooser resolver;
     private final ValidRows valid;
     private final SourceSummary summary;
+    private final Predicate<KnownPool> mayRevise;
     private final AddressMentions mentions;
     private final ForeignNames foreignNames = new ForeignNames();
     private Map<Prefix, RowOutcome> journal = new LinkedHashMap<>();
@@ -54,7 +57,9 @@ final class RowValidator implements RowSink {
             long nowSeconds,
             ImportPoolIndex pools,
             ValidRows valid,
-            SourceSummary summary) {
+            SourceSummary summary,
+            Predicate<KnownPool> mayRevise) {
+        this.mayRevise = mayRevise;
         this.settings = settings;
         this.isGeneric = isGeneric;
         this.nowSeconds = nowSeconds;
@@ -129,8 +134,21 @@ final class RowValidator implements RowSink {
                     row,
                     address.first(),
                     has(Trait.FOREIGN_POOL_NAMES) || row.guessedFields().contains("pool_id"));
-            if (pool == null) {
-                return new RowOutcome.Uncovered(resolver.uncovered(row, address, end.isTimed()));
+            boolean isLease = !isReservation
+                    && (end.isTimed()
+                            || row.origin().isSession()
+                            || end.type() == AllocType.ALLOC_TYPE_SESSION
+                            || end.type() == AllocType.ALLOC_TYPE_STICKY);
+            if (pool == null || mayRevise.test(pool)) {
+                return new RowOutcome.Uncovered(resolver.uncovered(row, address, isLease, pool));
+            }
+            if (!isLease
+                    && !isReservation
+                    && end.type() == AllocType.ALLOC_TYPE_UNSPECIFIED
+                    && pool.spec().containsMetadata(ImportMark.KEY)) {
+                // The operator has not chosen this pool's lease time, so it must not end a fixed address.
+                end = LeaseEnd.PERMANENT;
+                summary.note("Rows without an end are imported as permanent allocations.");
             }
             if (resolver.hasUnknownPoolName(row)) {
                 summary.warn(
@@ -239,6 +257,11 @@ final class RowValidator implements RowSink {
             summary.warn("Proposed pools ignore the " + invalid.field() + " in " + fact.position() + ": "
                     + invalid.getMessage());
         }
+    }
+
+    @Override
+    public void nextPool(String name, String next) {
+        valid.nextPools().put(ForeignNames.toId(name), ForeignNames.toId(next));
     }
 
     @Override

@@ -30,6 +30,7 @@ final class ValidRows {
     private final List<UncoveredAddress> uncovered = new ArrayList<>();
     private final List<Prefix> withheld = new ArrayList<>();
     private final Set<StatedNetwork> networks = new LinkedHashSet<>();
+    private final Map<String, String> nextPools = new HashMap<>();
     private final List<Block> blocks = new ArrayList<>();
     private final RowCounts counts = new RowCounts();
     private final InvalidRows problems = new InvalidRows();
@@ -57,6 +58,10 @@ final class ValidRows {
         if (networks.add(network) && networks.size() > NETWORKS_MAX) {
             throw new InvalidFileException("The file states more than 200,000 subnets, ranges and gateways. Split it.");
         }
+    }
+
+    Map<String, String> nextPools() {
+        return nextPools;
     }
 
     Set<StatedNetwork> networks() {

@@ -1,0 +1,90 @@
+package io.nexus.cli.transfer;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import io.nexus.api.client.NexusClient;
+import io.nexus.api.error.ProblemException;
+import io.nexus.api.v1.PoolSpec;
+import io.nexus.api.v1.UpdateGroupRequest;
+import io.nexus.api.v1.UpdatePoolRequest;
+import io.nexus.cli.common.Responses;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The changes to pools and pool groups that {@code --create-pools} makes besides creating pools.
+ *
+ * @param beforeRows the updates that fit the pools of earlier imports to the file
+ * @param afterRows the updates that exclude the addresses which a pool needed only to take a running lease
+ */
+public record PoolChanges(List<Update> beforeRows, List<Update> afterRows, List<GroupChange> groups) {
+    public static final PoolChanges NONE = new PoolChanges(List.of(), List.of(), List.of());
+
+    /** The settings of one pool before and after an update. */
+    public record Update(PoolSpec from, PoolSpec to) {
+        /** Returns the names of the fields that differ. */
+        public List<String> fields() {
+            return PoolSpec.getDescriptor().getFields().stream()
+                    .filter(field -> field.isMapField()
+                            ? !from.getMetadataMap().equals(to.getMetadataMap())
+                            : !from.getField(field).equals(to.getField(field)))
+                    .map(FieldDescriptor::getName)
+                    .toList();
+        }
+
+        private void apply(NexusClient client) {
+            Responses.await(client.updatePool(UpdatePoolRequest.newBuilder()
+                    .setSpec(to)
+                    .addAllFields(fields())
+                    .build()));
+        }
+    }
+
+    /** A pool group with all the pools that it is going to have. */
+    public record GroupChange(String id, List<String> pools, boolean isNew) {}
+
+    /** Returns a sentence for each change that the cluster would refuse. */
+    public List<String> refusals(int groupPoolsMax) {
+        List<String> refusals = new ArrayList<>();
+        Stream.concat(beforeRows.stream(), afterRows.stream()).forEach(update -> {
+            try {
+                TargetPool.validate(update.to);
+            } catch (ProblemException invalid) {
+                refusals.add("Pool " + update.to.getId() + " cannot be changed: " + invalid.getMessage());
+            }
+        });
+        groups.stream()
+                .filter(group -> group.pools.size() > groupPoolsMax)
+                .forEach(group -> refusals.add("Pool group " + group.id + " would need " + group.pools.size()
+                        + " pools, but the limit at the cluster's feature level is " + groupPoolsMax + "."));
+        return refusals;
+    }
+
+    /** Returns a pool of the cluster as it is while the import writes the rows. */
+    public PoolSpec revised(PoolSpec pool) {
+        return beforeRows.stream()
+                .map(Update::to)
+                .filter(to -> to.getId().equals(pool.getId()))
+                .findFirst()
+                .orElse(pool);
+    }
+
+    void applyBeforeRows(NexusClient client) {
+        beforeRows.forEach(update -> update.apply(client));
+    }
+
+    /** Changes the groups last, so that no login through a group takes the address of a row. Blocks. */
+    void applyAfterRows(NexusClient client) {
+        afterRows.forEach(update -> update.apply(client));
+        for (GroupChange group : groups) {
+            Responses.await(
+                    group.isNew
+                            ? client.catalogue().createGroup(group.id, group.pools)
+                            : client.catalogue()
+                                    .updateGroup(UpdateGroupRequest.newBuilder()
+                                            .setId(group.id)
+                                            .addAllPools(group.pools)
+                                            .build()));
+        }
+    }
+}

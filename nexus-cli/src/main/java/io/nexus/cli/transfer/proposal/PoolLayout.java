@@ -1,0 +1,202 @@
+package io.nexus.cli.transfer.proposal;
+
+import io.nexus.cli.transfer.proposal.Part.Use;
+import io.nexus.statemachine.model.AddressRange;
+import io.nexus.statemachine.model.Family;
+import io.nexus.statemachine.model.Prefix;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Divides the parts of one address space among pools. Pools cannot overlap, and an allocation cannot move to another pool. A part
+ * inside a pool of an earlier import therefore goes to that pool, and any other part joins a neighbour of the same name if it can.
+ */
+final class PoolLayout {
+    /** A pool has at most 2^32 addresses or prefixes. */
+    static final int UNIT_BITS_MAX = 32;
+
+    private static final int NEAR_BITS = 8;
+    private static final int FAR_BITS = 16;
+    private static final int WIDE_GAPS_MAX = 256;
+    /** A pool whose id is the name cannot become a group, so it grows across up to a /10 of IPv4. */
+    private static final int SOLE_POOL_BITS = 22;
+
+    private static final int GUESSED_POOLS_MAX = 32;
+    private static final int GUESSED_IPV4_BITS_MAX = 12;
+
+    private final NavigableMap<Prefix, PoolDraft> drafts = new TreeMap<>();
+    private final AddressSet foreign;
+    private final Predicate<String> isInGroup;
+    private final List<Part> unreachable = new ArrayList<>();
+
+    /**
+     * Starts a layout.
+     *
+     * @param foreign the addresses of the pools that the import must leave alone
+     * @param isInGroup whether the pool with an id shares a pool group with others
+     */
+    PoolLayout(List<PoolDraft> earlier, AddressSet foreign, Predicate<String> isInGroup) {
+        earlier.forEach(draft -> drafts.put(draft.span.first(), draft));
+        this.foreign = foreign;
+        this.isInGroup = isInGroup;
+    }
+
+    Collection<PoolDraft> drafts() {
+        return drafts.values();
+    }
+
+    /** Returns the parts of stated names that lie in a pool of another name or shape. */
+    List<Part> unreachable() {
+        return unreachable;
+    }
+
+    Set<String> statedNames() {
+        return drafts().stream()
+                .filter(draft -> draft.isStated)
+                .map(draft -> draft.name)
+                .collect(Collectors.toSet());
+    }
+
+    /** Places ascending parts of names whose ranges the file states. A guessed pool takes the name of its first such part. */
+    void placeStated(List<Part> parts) {
+        AddressSet spans = new AddressSet();
+        drafts().forEach(draft -> spans.add(draft.span));
+        int wideGaps = 0;
+        Part previous = null;
+        for (Part part : parts) {
+            overlapping(part).forEach(draft -> adopt(draft, part.at(draft.span.intersection(part.addresses()))));
+            for (AddressRange free : spans.gapsIn(part.addresses())) {
+                AddressRange whole = AddressSet.wholePrefixes(free, part.shape().length());
+                if (whole != null && overlapping(part.at(whole)).isEmpty()) {
+                    drafts.put(whole.first(), new PoolDraft(part.at(whole), true));
+                }
+            }
+            if (previous != null
+                    && !AddressSet.areNear(
+                            previous.addresses(), part.addresses(), part.shape().length(), NEAR_BITS)) {
+                wideGaps++;
+            }
+            previous = part;
+        }
+        merge(wideGaps > WIDE_GAPS_MAX ? FAR_BITS : NEAR_BITS, 0);
+    }
+
+    private void adopt(PoolDraft draft, Part part) {
+        // The pools of a group must agree on the RADIUS attribute.
+        if (!draft.isStated
+                && (draft.shape.equals(part.shape())
+                        || (draft.shape.length() == part.shape().length() && !isInGroup.test(draft.id)))) {
+            draft.isStated = true;
+            draft.name = part.name();
+            draft.shape = part.shape();
+        }
+        boolean fits = draft.name.equals(part.name()) && draft.shape.equals(part.shape());
+        if (!fits) {
+            unreachable.add(part);
+        }
+        if (fits || part.use() != Use.DYNAMIC) {
+            draft.add(part);
+        }
+    }
+
+    /** Adds the part of a row to the pool around it, or returns false if there is none. */
+    boolean placeInside(Part part) {
+        List<PoolDraft> around = overlapping(part);
+        around.stream().filter(draft -> draft.span.contains(part.addresses())).forEach(draft -> draft.add(part));
+        return !around.isEmpty();
+    }
+
+    /**
+     * Places the ascending parts of rows that no pool surrounds. A later file may give two neighbouring addresses different names,
+     * so the pools are the smallest aligned blocks of which there are at most {@value #GUESSED_POOLS_MAX}.
+     */
+    void placeGuessed(List<Part> parts) {
+        int[] cutsByBits = new int[UNIT_BITS_MAX + 1];
+        Part previous = null;
+        for (Part part : parts) {
+            if (!placeInside(part)) {
+                drafts.put(part.first(), new PoolDraft(part, false));
+                if (previous != null && previous.shape().equals(part.shape())) {
+                    cutsByBits[
+                            Math.min(UNIT_BITS_MAX, bits(previous.addresses().span(part.addresses()), part.shape()))]++;
+                }
+                previous = part;
+            }
+        }
+        int blockBits = UNIT_BITS_MAX;
+        for (int cuts = 0; blockBits > 0 && cuts + cutsByBits[blockBits] < GUESSED_POOLS_MAX; blockBits--) {
+            cuts += cutsByBits[blockBits];
+        }
+        merge(NEAR_BITS, blockBits);
+    }
+
+    private List<PoolDraft> overlapping(Part part) {
+        Prefix from = Objects.requireNonNullElse(drafts.floorKey(part.first()), part.first());
+        List<PoolDraft> found = new ArrayList<>();
+        for (Map.Entry<Prefix, PoolDraft> entry :
+                drafts.subMap(from, true, part.addresses().last(), true).entrySet()) {
+            if (entry.getValue().span.overlaps(part.addresses())) {
+                found.add(entry.getValue());
+            }
+        }
+        return found;
+    }
+
+    private void merge(int gapBits, int blockBits) {
+        List<PoolDraft> merged = new ArrayList<>();
+        for (PoolDraft next : drafts()) {
+            PoolDraft upper = next;
+            while (!merged.isEmpty() && canMerge(merged.get(merged.size() - 1), upper, gapBits, blockBits)) {
+                PoolDraft lower = merged.remove(merged.size() - 1);
+                if (upper.existing != null) {
+                    upper.absorb(lower);
+                } else {
+                    lower.absorb(upper);
+                    upper = lower;
+                }
+            }
+            merged.add(upper);
+        }
+        drafts.clear();
+        merged.forEach(draft -> drafts.put(draft.span.first(), draft));
+    }
+
+    private boolean canMerge(PoolDraft lower, PoolDraft upper, int gapBits, int blockBits) {
+        if ((lower.existing != null && upper.existing != null)
+                || !lower.name.equals(upper.name)
+                || !lower.shape.equals(upper.shape)
+                || !lower.hasRoomFor(upper)) {
+            return false;
+        }
+        AddressRange span = lower.span.span(upper.span);
+        int bits = bits(span, lower.shape);
+        Prefix subnet = lower.subnet != null ? lower.subnet : upper.subnet;
+        if (bits > UNIT_BITS_MAX
+                || foreign.overlaps(span)
+                || (subnet != null
+                        && !(span.isInside(subnet) && (upper.subnet == null || upper.subnet.equals(subnet))))) {
+            return false;
+        }
+        if (!lower.isStated && !upper.isStated) {
+            return bits
+                    <= (span.first().family() == Family.IPV4 ? Math.min(blockBits, GUESSED_IPV4_BITS_MAX) : blockBits);
+        }
+        boolean isSolePool = lower.id.equals(lower.name) || upper.id.equals(upper.name);
+        return subnet != null
+                || (isSolePool && bits <= SOLE_POOL_BITS && (lower.has(Use.DYNAMIC) || upper.has(Use.DYNAMIC)))
+                || AddressSet.areNear(lower.span, upper.span, lower.shape.length(), gapBits);
+    }
+
+    /** Returns the binary logarithm of the number of allocations in the prefix that covers a range. */
+    private static int bits(AddressRange range, Part.Shape shape) {
+        return shape.length() - range.coveringPrefix().length();
+    }
+}
