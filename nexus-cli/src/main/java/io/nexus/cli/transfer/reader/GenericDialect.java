@@ -13,13 +13,16 @@ import io.nexus.cli.transfer.table.TableDialect;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The columns of Nexus' own exports, with the names that spreadsheets and other tools commonly give them. */
 final class GenericDialect implements TableDialect {
     private static final String STATUS = "status";
+    private static final List<String> HOLDER_FIELDS = List.of("subscriber_id", "mac", "duid");
     private static final Pattern IPV6_LENGTH = Pattern.compile("/?(?:[1-9][0-9]?|1[01][0-9]|12[0-8])");
     private static final Map<String, String> TYPES = Map.of(
             "permanent",
@@ -134,14 +137,41 @@ final class GenericDialect implements TableDialect {
     @Override
     public void accept(SourceRow row, RowSink sink) {
         Map<String, String> cells = row.cells();
-        String status = cells.remove(STATUS);
-        Vacancy vacancy = status == null ? null : Statuses.vacancy(status);
+        String status = Objects.requireNonNullElse(cells.remove(STATUS), "");
+        interpretGuesses(row);
+        boolean hasHolder = HOLDER_FIELDS.stream()
+                .anyMatch(field -> !cells.getOrDefault(field, "").isEmpty());
+        Vacancy vacancy =
+                hasHolder && Statuses.isExpired(status) ? vacancyOfExpired(row, sink) : Statuses.vacancy(status);
+        // Only a table of a pool's addresses has rows for spare ones.
+        boolean isSpare = Statuses.isSpare(status) || (!hasHolder && status.isEmpty());
+        if (row.kind() != RowKind.POOL && (hasHolder || isSpare || vacancy != null)) {
+            sink.member(row, isSpare);
+        }
         if (vacancy != null) {
             sink.vacant(row.position(), cells.getOrDefault("ip", ""), vacancy);
         } else {
-            interpretGuesses(row);
             sink.row(row);
         }
+    }
+
+    /** Returns null for a static address. It has no lease that could expire, so the status is that of the account. */
+    private static @Nullable Vacancy vacancyOfExpired(SourceRow row, RowSink sink) {
+        String type = type(row.cells());
+        if (row.kind() == RowKind.RESERVATION || type.equals("permanent")) {
+            sink.note("Static addresses with the status expired stay with their subscribers.");
+            return null;
+        }
+        if (type.isEmpty()) {
+            sink.warning("Rows with the status expired count as free. If they are static addresses of expired"
+                    + " accounts, add a column type with the value static, or import them with --reservations.");
+        }
+        return Vacancy.FREE;
+    }
+
+    private static String type(Map<String, String> cells) {
+        return TYPES.getOrDefault(
+                ColumnNames.key(cells.getOrDefault("alloc_type", "")).replace("alloctype", ""), "");
     }
 
     /** Translates the values of guessed columns, and removes those that cannot mean the field. */
@@ -159,8 +189,7 @@ final class GenericDialect implements TableDialect {
             cells.remove("prefix_length");
         }
         if (guessed.contains("alloc_type")) {
-            String word = ColumnNames.key(cells.getOrDefault("alloc_type", "")).replace("alloctype", "");
-            String type = TYPES.getOrDefault(word, "");
+            String type = type(cells);
             cells.put("alloc_type", type);
             if (type.equals("permanent")) {
                 cells.remove("expires_at");

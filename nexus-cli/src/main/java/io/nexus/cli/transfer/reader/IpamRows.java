@@ -50,12 +50,17 @@ final class IpamRows {
         }
         String status = cells.getOrDefault(STATUS, "");
         cells.remove(STATUS);
-        Vacancy vacancy = Statuses.vacancy(status);
+        boolean isUnpaid = Statuses.isExpired(status) && !isEmpty(cells, "subscriber_id");
+        Vacancy vacancy = isUnpaid ? null : Statuses.vacancy(status);
         if (vacancy != null) {
             sink.vacant(row.position(), address, vacancy);
             return;
         }
         countStatus(status);
+        if (ColumnNames.key(status).equals("dhcp")) {
+            sink.warning("Nexus gives no newcomer an address with the status DHCP, because the file does not say who"
+                    + " leases it. Delete those rows, and import the DHCP server's files.");
+        }
         if (isEmpty(cells, "subscriber_id")) {
             unnamed++;
             Parsed<byte[]> mac = Macs.parse(cells.getOrDefault("mac", ""));

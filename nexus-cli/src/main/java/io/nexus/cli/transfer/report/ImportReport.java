@@ -90,7 +90,10 @@ public final class ImportReport {
         List<String> lines = new ArrayList<>();
         StringJoiner total = new StringJoiner(", ", "Read " + Plurals.count(counts.read(), "row") + ": ", ".");
         parts.forEach((outcome, count) -> total.add(count + " " + outcome));
-        lines.add(counts.read() == 0 ? "The file is empty: it has no rows." : total.toString());
+        String withoutRows = file.networks().isEmpty()
+                ? "The file is empty: it has no rows."
+                : "The file describes networks, and has no leases or fixed addresses.";
+        lines.add(counts.read() == 0 ? withoutRows : total.toString());
         long withoutSubscriber = counts.skipped().getOrDefault(ImportFile.NO_SUBSCRIBER, 0L);
         if (withoutSubscriber > 0) {
             lines.add("Skipped " + Plurals.count(withoutSubscriber, "row") + " without a subscriber.");

@@ -19,4 +19,20 @@ public enum PrefixUse {
             case DELEGATED -> RadiusAttribute.DELEGATED_IPV6_PREFIX;
         };
     }
+
+    /**
+     * Returns the use that an attribute or column states for its value.
+     *
+     * @param key the name in lower case without punctuation
+     */
+    public static PrefixUse of(String key, String value) {
+        if (value.indexOf(':') < 0 || value.endsWith("/128")) {
+            return UNSTATED;
+        }
+        return switch (key) {
+            case "framedipv6prefix", "remoteipv6prefix" -> FRAMED;
+            case "delegatedipv6prefix", "delegatedprefix", "ipv6pd", "ip6dp" -> DELEGATED;
+            default -> UNSTATED;
+        };
+    }
 }

@@ -61,6 +61,14 @@ public interface RowSink {
     /** Receives a statement about a network, which is no row. */
     void network(NetworkFact fact);
 
+    /**
+     * Receives a row whose address, held or not, belongs to the pool that the row names. The reader also reports the row
+     * in one of the usual ways.
+     *
+     * @param isListComplete whether the row shows that the file lists all addresses of that pool
+     */
+    default void member(SourceRow row, boolean isListComplete) {}
+
     /** Receives the name of the pool that the other system uses when another is full, which is no row. */
     default void nextPool(String name, String next) {}
 }

@@ -21,6 +21,8 @@ public record SourceLayout(
         SEVERAL_PER_SUBSCRIBER,
         /** {@code pool_id} is the other system's name for a pool, and counts only if that pool contains the address. */
         FOREIGN_POOL_NAMES,
+        /** The reader infers {@code pool_id} from other entries, such as a PPP profile, so {@code --pool} overrides it. */
+        INFERRED_POOL_NAMES,
         /** The rows accompany the file's main table, so one that no pool contains is skipped unless pools are created. */
         OPTIONAL_POOL
     }

@@ -3,6 +3,7 @@ package io.nexus.cli.transfer.table;
 import io.nexus.cli.transfer.source.InvalidFileException;
 import io.nexus.cli.transfer.source.PrefixUse;
 import io.nexus.cli.transfer.source.ReadOptions;
+import io.nexus.cli.transfer.source.RoutedBlocks;
 import io.nexus.cli.transfer.source.RowKind;
 import io.nexus.cli.transfer.source.RowOrigin;
 import io.nexus.cli.transfer.source.RowPosition;
@@ -22,6 +23,12 @@ import java.util.stream.IntStream;
 
 /** Assigns the columns of one header to fields, by {@code --map} and then by the dialect's names. */
 public final class ColumnBinding {
+    /** Matches the key of a column with the blocks that are routed to the row's subscriber. */
+    private static final Pattern ROUTE_COLUMN =
+            Pattern.compile("(?:framed)?(?:ipv[46])?routes?|routed(?:block|network|prefix|subnet)(?:e?s)?");
+
+    private static final Pattern ROUTE_SEPARATOR = Pattern.compile("[,;\\n]");
+
     /** A remark after a name, as in {@code Expires (UTC)}. */
     private static final Pattern REMARK = Pattern.compile("[(\\[][^()\\[\\]]*[)\\]]$");
 
@@ -40,6 +47,7 @@ public final class ColumnBinding {
     private final Map<String, int[]> alternatives = new LinkedHashMap<>();
 
     private final int[] ignoredIndexes;
+    private final int[] routeIndexes;
     private final TableDialect dialect;
     /** Whether a row may lack an address, because the table has further address columns, used or not. */
     private boolean hasOptionalAddress;
@@ -82,6 +90,14 @@ public final class ColumnBinding {
             used.set(addressColumns.get(i).index());
             usedColumns.putIfAbsent(
                     i == 0 ? "ip" : "ip " + (i + 1), addressColumns.get(i).name());
+        }
+        routeIndexes = matching(i -> kind != RowKind.POOL
+                && !used.get(i)
+                && !taken.get(i)
+                && ROUTE_COLUMN.matcher(keys.get(i)).matches());
+        for (int i = 0; i < routeIndexes.length; i++) {
+            used.set(routeIndexes[i]);
+            usedColumns.put(i == 0 ? "route" : "route " + (i + 1), header.get(routeIndexes[i]));
         }
         ignoredIndexes = matching(i -> !used.get(i) && !header.get(i).isEmpty());
     }
@@ -180,7 +196,7 @@ public final class ColumnBinding {
                                 guessedFields,
                                 column,
                                 RowOrigin.OTHER,
-                                PrefixUse.UNSTATED),
+                                PrefixUse.of(ColumnNames.key(address.column()), address.text())),
                         sink);
             }
         }
@@ -188,6 +204,14 @@ public final class ColumnBinding {
             String text = cell(values, index);
             if (text.indexOf('.') >= 0 || text.indexOf(':') >= 0) {
                 sink.unused(row.position(), "column " + header.get(index), text);
+            }
+        }
+        for (int index : routeIndexes) {
+            sink.unused(row.position(), "column " + header.get(index), cell(values, index));
+            for (String route : ROUTE_SEPARATOR.split(cell(values, index), -1)) {
+                if (route.indexOf('.') >= 0 || route.indexOf(':') >= 0) {
+                    RoutedBlocks.reportRoute(row.position(), row.cells().getOrDefault("space", ""), route, sink);
+                }
             }
         }
     }
@@ -222,7 +246,9 @@ public final class ColumnBinding {
             }
             cells.put(entry.getKey(), value);
         }
-        return new SourceRow(position, kind, cells, 0, guessedFields, "", RowOrigin.OTHER, PrefixUse.UNSTATED);
+        int address = indexOf("ip");
+        PrefixUse use = address < 0 ? PrefixUse.UNSTATED : PrefixUse.of(keys.get(address), cell(values, address));
+        return new SourceRow(position, kind, cells, 0, guessedFields, "", RowOrigin.OTHER, use);
     }
 
     private static InvalidFileException ambiguous(RowPosition position, String field, String first, String second) {

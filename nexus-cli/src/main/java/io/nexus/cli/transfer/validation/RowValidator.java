@@ -5,6 +5,7 @@ import static io.nexus.cli.transfer.validation.RowParser.cell;
 
 import io.nexus.api.v1.AllocType;
 import io.nexus.api.v1.Block;
+import io.nexus.cli.common.Plurals;
 import io.nexus.cli.transfer.ImportRow;
 import io.nexus.cli.transfer.source.NetworkFact;
 import io.nexus.cli.transfer.source.RowKind;
@@ -29,6 +30,7 @@ import java.util.function.Predicate;
  * cells. The rows of a journal wait until {@link #finish}, because a later row may replace them.
  */
 final class RowValidator implements RowSink {
+    private static final int LISTED_BLOCKS_MAX = 20;
     private static final RowOutcome ENDED = new RowOutcome.Omitted(Omission.ENDED);
     private static final RowOutcome FREE = new RowOutcome.Omitted(Omission.FREE);
     private static final RowOutcome WITHHELD = new RowOutcome.Omitted(Omission.WITHHELD);
@@ -42,6 +44,7 @@ final class RowValidator implements RowSink {
     private final Predicate<KnownPool> mayRevise;
     private final AddressMentions mentions;
     private final ForeignNames foreignNames = new ForeignNames();
+    private final PoolMembers members = new PoolMembers();
     private Map<Prefix, RowOutcome> journal = new LinkedHashMap<>();
     private SourceLayout layout = new SourceLayout("", Map.of(), List.of(), Set.of());
     private int pendingProblems;
@@ -83,6 +86,9 @@ final class RowValidator implements RowSink {
     public void row(SourceRow row) {
         mentions.row(row.position(), row.cells().values());
         valid.counts().countRead();
+        if (!settings.poolId().isEmpty() && has(Trait.INFERRED_POOL_NAMES)) {
+            row.cells().remove("pool_id");
+        }
         String space = cell(row, "space");
         String collision = space.isEmpty() ? null : foreignNames.spaceCollision(space);
         if (collision != null) {
@@ -212,6 +218,17 @@ final class RowValidator implements RowSink {
     }
 
     @Override
+    public void member(SourceRow row, boolean isListComplete) {
+        try {
+            StatedAddress address = StatedAddress.parse(cell(row, "ip"), cell(row, "prefix_length"));
+            members.add(
+                    resolver.space(cell(row, "space")), cell(row, "pool_id"), address, row.prefixUse(), isListComplete);
+        } catch (InvalidCellException ignored) {
+            // The validation of the row itself reports a faulty address.
+        }
+    }
+
+    @Override
     public void skipped(RowPosition position, String reason) {
         valid.counts().countRead();
         valid.counts().countSkipped(reason);
@@ -250,7 +267,9 @@ final class RowValidator implements RowSink {
 
     @Override
     public void network(NetworkFact fact) {
-        mentions.row(fact.position(), List.of(fact.addresses()));
+        if (fact.kind() != NetworkFact.Kind.ROUTED) { // A pool that may allocate a routed block needs a warning.
+            mentions.row(fact.position(), List.of(fact.addresses()));
+        }
         try {
             valid.addNetwork(StatedNetwork.parse(fact, resolver.space(fact.space())));
         } catch (InvalidCellException invalid) {
@@ -286,7 +305,23 @@ final class RowValidator implements RowSink {
     void finish() {
         journal.forEach(valid::add);
         journal = Map.of();
+        warnOfRoutedBlocks();
+        valid.addMemberRanges(members.ranges());
         valid.checkDuplicates(this::problem, nowSeconds);
+    }
+
+    private void warnOfRoutedBlocks() {
+        List<String> blocks = valid.networks().stream()
+                .filter(network -> network.kind() == NetworkFact.Kind.ROUTED)
+                .map(network -> network.addresses().coveringPrefix().toString())
+                .toList();
+        if (!blocks.isEmpty()) {
+            summary.warn(
+                    "A route or netmask gives " + Plurals.count(blocks.size(), "block") + " to subscribers: "
+                            + String.join(", ", blocks.subList(0, Math.min(blocks.size(), LISTED_BLOCKS_MAX)))
+                            + (blocks.size() > LISTED_BLOCKS_MAX ? ", ..." : ".")
+                            + " The pools that this import creates leave routed blocks out. Exclude them from every other pool.");
+        }
     }
 
     private boolean has(Trait trait) {

@@ -64,6 +64,11 @@ final class ValidRows {
         return nextPools;
     }
 
+    /** Adds the ranges of pool tables. They need no limit of their own, because each stands for at least one row. */
+    void addMemberRanges(List<StatedNetwork> ranges) {
+        networks.addAll(ranges);
+    }
+
     Set<StatedNetwork> networks() {
         return networks;
     }

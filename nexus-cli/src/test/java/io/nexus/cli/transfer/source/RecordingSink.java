@@ -17,6 +17,7 @@ public final class RecordingSink implements RowSink {
     public final List<String> notes = new ArrayList<>();
     public final List<String> warnings = new ArrayList<>();
     public final List<String> unused = new ArrayList<>();
+    public final List<String> nextPools = new ArrayList<>();
     public final List<NetworkFact> networks = new ArrayList<>();
 
     public static RecordingSink read(SourceReader reader, String text) throws IOException {
@@ -78,5 +79,10 @@ public final class RecordingSink implements RowSink {
     @Override
     public void network(NetworkFact fact) {
         networks.add(fact);
+    }
+
+    @Override
+    public void nextPool(String name, String next) {
+        nextPools.add(name + " " + next);
     }
 }

@@ -3,6 +3,7 @@ package io.nexus.cli.transfer.reader.dhcp;
 import io.nexus.cli.transfer.reader.dhcp.LeaseMapper.Use;
 import io.nexus.cli.transfer.source.InvalidFileException;
 import io.nexus.cli.transfer.source.LineReader;
+import io.nexus.cli.transfer.source.PrefixUse;
 import io.nexus.cli.transfer.source.ReadOptions;
 import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.cli.transfer.source.RowSink;
@@ -121,7 +122,11 @@ public final class AccelPppReader implements SourceReader {
             sink.skipped(position, "session without an address");
         }
         for (String address : addresses) {
-            mapper.emit(position, PppUsers.session(address, values.apply(USERNAME), values.apply(CALLER)), values);
+            boolean isDelegated = address.equals(Prefixes.containing(values.apply("ip6-dp")));
+            PrefixUse use = !LeaseCells.isPrefix(address)
+                    ? PrefixUse.UNSTATED
+                    : isDelegated ? PrefixUse.DELEGATED : PrefixUse.FRAMED;
+            mapper.emit(position, PppUsers.session(address, use, values.apply(USERNAME), values.apply(CALLER)), values);
         }
         for (int i = 0; i < columns.size(); i++) {
             if (!ADDRESSES.contains(columns.get(i)) && !columns.get(i).equals(USERNAME)) {

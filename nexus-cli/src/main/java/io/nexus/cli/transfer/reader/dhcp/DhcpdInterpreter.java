@@ -11,6 +11,7 @@ import io.nexus.cli.transfer.source.SourceLayout.Trait;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -37,6 +38,7 @@ final class DhcpdInterpreter {
     private final RowSink sink;
     private final LeaseMapper mapper;
     private final DhcpdHosts hosts;
+    private final DynamicRanges ranges;
     private final IncludedFiles includes;
     private final SourceFile file;
     private ByteOrder order = ByteOrder.LITTLE_ENDIAN;
@@ -49,6 +51,7 @@ final class DhcpdInterpreter {
         this.mapper =
                 new LeaseMapper("ISC dhcpd configuration", Set.of(Trait.SEVERAL_PER_SUBSCRIBER), USES, options, sink);
         this.hosts = new DhcpdHosts(mapper, sink);
+        this.ranges = new DynamicRanges(sink);
         this.includes = new IncludedFiles(file, sink);
     }
 
@@ -59,7 +62,8 @@ final class DhcpdInterpreter {
         } else {
             mapper.reportLayout();
         }
-        readStatements(file, "");
+        readStatements(file, "", new RangeScope(null));
+        ranges.finish();
         hosts.finish();
         includes.report();
         mapper.requireMappedColumns();
@@ -72,11 +76,15 @@ final class DhcpdInterpreter {
         }
     }
 
-    private void readStatements(SourceFile source, String name) throws IOException {
+    private void readStatements(SourceFile source, String name, RangeScope outermost) throws IOException {
+        List<RangeScope> scopes = new ArrayList<>(List.of(outermost));
         DhcpdParser parser = new DhcpdParser(new LineReader(source.text(), name), !isJournal);
         for (DhcpdStatement statement = parser.next(); statement != null; statement = parser.next()) {
             hasStatements = true;
-            interpret(statement);
+            scopes.subList(parser.depth() + 1, scopes.size()).clear();
+            RangeScope scope = DhcpdScopes.read(statement, scopes.get(parser.depth()));
+            scopes.add(scope);
+            interpret(statement, scope);
         }
         RowPosition truncated = parser.truncated();
         if (truncated == null) {
@@ -94,7 +102,7 @@ final class DhcpdInterpreter {
                 + " it; copy the file again after stopping dhcpd.");
     }
 
-    private void interpret(DhcpdStatement statement) throws IOException {
+    private void interpret(DhcpdStatement statement, RangeScope scope) throws IOException {
         String keyword = statement.keyword(0);
         boolean isBlock = statement.block() != null;
         if (keyword.equals("authoring-byte-order")) {
@@ -112,12 +120,12 @@ final class DhcpdInterpreter {
             if (isJournal && !declaresHosts) {
                 sink.skipped(statement.position(), isBlock ? "block that is not a lease" : "statement outside a lease");
             }
-            readDeclaration(statement, false);
+            readDeclaration(statement, scope, false);
         }
     }
 
     /** Reads a statement of the configuration. Every branch of a conditional counts, since any may apply to a client. */
-    private void readDeclaration(DhcpdStatement statement, boolean isInHost) throws IOException {
+    private void readDeclaration(DhcpdStatement statement, RangeScope scope, boolean isInHost) throws IOException {
         boolean isHost = statement.keyword(0).equals("host") && statement.block() != null;
         if (isHost) {
             if (DhcpdHosts.isJournalEntry(statement)) {
@@ -129,18 +137,18 @@ final class DhcpdInterpreter {
                 hosts.report(statement);
             }
         } else if (statement.keyword(0).equals("include")) {
-            include(statement, isInHost);
-        } else if (!DhcpdNetworks.report(statement, sink)) {
+            include(statement, scope, isInHost);
+        } else if (!DhcpdNetworks.report(statement, scope, ranges, sink)) {
             statement.reportUnused(sink);
         }
         for (DhcpdStatement child : statement.children()) {
             if (!isHost || !DhcpdHosts.isImported(child)) {
-                readDeclaration(child, isInHost || isHost);
+                readDeclaration(child, DhcpdScopes.read(child, scope), isInHost || isHost);
             }
         }
     }
 
-    private void include(DhcpdStatement statement, boolean isInHost) throws IOException {
+    private void include(DhcpdStatement statement, RangeScope scope, boolean isInHost) throws IOException {
         String name = statement.word(1).replace("\"", "");
         if (isInHost) {
             sink.warning(
@@ -151,7 +159,7 @@ final class DhcpdInterpreter {
         SourceFile included = includes.open(statement.position(), name);
         if (included != null) {
             try {
-                readStatements(included, includes.name());
+                readStatements(included, includes.name(), scope);
             } finally {
                 includes.close(included);
             }

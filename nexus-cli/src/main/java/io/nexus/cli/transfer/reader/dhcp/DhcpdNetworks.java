@@ -15,7 +15,7 @@ final class DhcpdNetworks {
     private DhcpdNetworks() {}
 
     /** Returns whether the statement was reported in full. */
-    static boolean report(DhcpdStatement statement, RowSink sink) {
+    static boolean report(DhcpdStatement statement, RangeScope scope, DynamicRanges ranges, RowSink sink) {
         RowPosition position = statement.position();
         List<String> operands = statement.operands();
         switch (statement.keyword(0)) {
@@ -37,10 +37,10 @@ final class DhcpdNetworks {
                     return false;
                 }
                 String range = isPrefix ? String.join("", ends) : range(ends, statement.keyword(0));
-                sink.network(NetworkFact.of(position, Kind.RANGE, range));
+                ranges.add(position, range, 0, scope);
             }
             case "prefix6" -> {
-                return reportDelegation(statement, sink);
+                return reportDelegation(statement, scope, ranges);
             }
             case "option" -> {
                 if (!statement.keyword(1).equals("routers") || operands.size() < 2) {
@@ -72,13 +72,13 @@ final class DhcpdNetworks {
     }
 
     /** Reports {@code prefix6 FIRST LAST /LENGTH}, in which LAST is the start of the last delegated prefix. */
-    private static boolean reportDelegation(DhcpdStatement statement, RowSink sink) {
+    private static boolean reportDelegation(DhcpdStatement statement, RangeScope scope, DynamicRanges ranges) {
         String[] parts = String.join(" ", statement.operands()).split("[ /]++", -1);
         if (parts.length != 3 || !parts[2].matches("[1-9][0-9]{0,2}")) {
             return false;
         }
         String range = parts[0] + "-" + parts[1];
-        sink.network(new NetworkFact(statement.position(), Kind.RANGE, "", "", range, Integer.parseInt(parts[2])));
+        ranges.addDelegated(statement.position(), range, Integer.parseInt(parts[2]), scope);
         return true;
     }
 }

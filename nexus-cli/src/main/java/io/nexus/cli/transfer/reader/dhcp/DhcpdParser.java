@@ -28,6 +28,7 @@ final class DhcpdParser {
     private String line = "";
     private int index;
     private int length;
+    private int statementDepth;
     private @Nullable RowPosition start;
 
     DhcpdParser(LineReader lines, boolean allowsMultilineStrings) {
@@ -42,13 +43,19 @@ final class DhcpdParser {
         while (skipSpace()) {
             if (scopes.isEmpty() || line.charAt(index) != '}') {
                 start = lines.position();
-                return statement(scopes.size());
+                statementDepth = scopes.size();
+                return statement(statementDepth);
             }
             index++;
             scopes.pop();
         }
         start = scopes.peek();
         return null;
+    }
+
+    /** Returns the number of scopes around the statement that {@link #next} has returned. */
+    int depth() {
+        return statementDepth;
     }
 
     /** After {@link #next} has returned null, returns the start of the statement in which the file ended, if any. */

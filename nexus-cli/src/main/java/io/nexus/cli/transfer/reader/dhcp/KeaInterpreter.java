@@ -3,12 +3,9 @@ package io.nexus.cli.transfer.reader.dhcp;
 import io.nexus.api.service.radius.packet.AttributeText;
 import io.nexus.cli.transfer.reader.dhcp.LeaseMapper.Use;
 import io.nexus.cli.transfer.source.InvalidFileException;
-import io.nexus.cli.transfer.source.NetworkFact;
-import io.nexus.cli.transfer.source.NetworkFact.Kind;
 import io.nexus.cli.transfer.source.ReadOptions;
 import io.nexus.cli.transfer.source.RowSink;
 import io.nexus.cli.transfer.source.SourceLayout.Trait;
-import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Ids;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -68,12 +65,14 @@ final class KeaInterpreter {
 
     private final LeaseMapper mapper;
     private final RowSink sink;
+    private final KeaNetworks networks;
     private boolean hasKnownContent;
     private boolean hasOpenPage;
 
     KeaInterpreter(String description, ReadOptions options, RowSink sink) {
         this.mapper = new LeaseMapper(description, Set.of(Trait.SEVERAL_PER_SUBSCRIBER), USES, options, sink);
         this.sink = sink;
+        this.networks = new KeaNetworks(sink);
         mapper.reportLayout();
     }
 
@@ -98,6 +97,7 @@ final class KeaInterpreter {
             sink.warning("The file ends with a page of Kea's list, and the addresses of further pages stay free."
                     + " Append every page up to the empty one.");
         }
+        networks.finish();
         mapper.requireMappedColumns();
     }
 
@@ -106,17 +106,13 @@ final class KeaInterpreter {
         return switch (object.key()) {
             case "leases" -> readLease(object);
             case "reservations", "hosts" -> readReservation(object);
-            case "subnet4", "subnet6" -> readNetwork(object, Kind.SUBNET, "subnet");
-            case "pools" -> readNetwork(object, Kind.RANGE, "pool");
-            case "pd-pools" -> readDelegation(object);
-            case "option-data" -> readRouters(object);
             case "hosts-database", "hosts-databases" -> {
                 sink.warning("The reservations in Kea's hosts-database (" + object.position() + ") are not in this"
                         + " file. Import the output of reservation-get-all too.");
                 yield Set.of();
             }
             case "", "arguments" -> readEnvelope(object);
-            default -> Set.of();
+            default -> networks.read(object);
         };
     }
 
@@ -201,51 +197,5 @@ final class KeaInterpreter {
             return value;
         }
         return isOpaque ? Identifiers.agentId(octets) : Identifiers.withColons(octets);
-    }
-
-    private Set<String> readNetwork(KeaObject object, Kind kind, String member) {
-        if (object.has(member)) {
-            // Kea accepts a subnet with host bits, such as 10.0.0.1/24.
-            String text = object.value(member).replaceAll("\\s", "");
-            sink.network(
-                    NetworkFact.of(object.position(), kind, kind == Kind.SUBNET ? Prefixes.containing(text) : text));
-        }
-        return Set.of(member);
-    }
-
-    private Set<String> readDelegation(KeaObject pool) {
-        long length = KeaRow.number(pool.value("delegated-len"));
-        if (length < 1 || length > 128) {
-            return Set.of();
-        }
-        String prefix = pool.value("prefix") + "/" + pool.value("prefix-len");
-        sink.network(new NetworkFact(pool.position(), Kind.RANGE, "", "", prefix, (int) length));
-        return Set.of("prefix");
-    }
-
-    /** Reads option 3 of DHCPv4 (RFC 2132), whose data is a list of addresses, or hex digits. */
-    private Set<String> readRouters(KeaObject option) {
-        boolean isRouters =
-                option.value("name").equals("routers") || option.value("code").equals("3");
-        if (!isRouters || (option.has("space") && !option.value("space").equals("dhcp4"))) {
-            return Set.of();
-        }
-        List<String> routers = new ArrayList<>();
-        byte[] octets = option.value("csv-format").equals("false")
-                ? Identifiers.octets(option.value("data").replace(' ', ':'))
-                : null;
-        for (int at = 0; octets != null && at + 4 <= octets.length; at += 4) {
-            routers.add((octets[at] & 0xff) + "." + (octets[at + 1] & 0xff) + "." + (octets[at + 2] & 0xff) + "."
-                    + (octets[at + 3] & 0xff));
-        }
-        if (octets == null) {
-            routers.addAll(List.of(option.value("data").split("[\\s,]++", -1)));
-        }
-        if (!routers.stream()
-                .allMatch(router -> AddressText.parseAddress(router).isOk())) {
-            return Set.of();
-        }
-        routers.forEach(router -> sink.network(NetworkFact.of(option.position(), Kind.GATEWAY, router)));
-        return Set.of("data");
     }
 }

@@ -43,6 +43,7 @@ final class KeaJson {
     private final JsonParser parser;
     private final KeaText text;
     private final KeaInterpreter interpreter;
+    private RangeScope scope = new RangeScope(null);
 
     private KeaJson(JsonParser parser, KeaText text, KeaInterpreter interpreter) {
         this.parser = parser;
@@ -122,6 +123,8 @@ final class KeaJson {
     private void readObject(String key) throws IOException {
         RowPosition position = position();
         Map<String, List<String>> members = new LinkedHashMap<>();
+        RangeScope enclosing = scope;
+        scope = new RangeScope(enclosing);
         int chars = 0;
         while (parser.nextToken() == JsonToken.FIELD_NAME) {
             String name = parser.currentName();
@@ -129,7 +132,8 @@ final class KeaJson {
             List<String> scalars = members.computeIfAbsent(name, unused -> new ArrayList<>(1));
             chars = readValue(name, scalars, checked(chars + name.length() + 1));
         }
-        interpreter.accept(new KeaObject(position, key, members));
+        interpreter.accept(new KeaObject(position, key, members, scope));
+        scope = enclosing;
     }
 
     private String objectText() throws IOException {

@@ -9,8 +9,9 @@ import java.util.Map;
  *
  * @param key the name of the member whose value is the object or its array; empty at the top level
  * @param members each scalar as one value, each array as its scalars, and {@code user-context} as JSON text
+ * @param scope receives the settings that apply to the ranges inside the object
  */
-record KeaObject(RowPosition position, String key, Map<String, List<String>> members) {
+record KeaObject(RowPosition position, String key, Map<String, List<String>> members, RangeScope scope) {
     static final String CONTEXT = "user-context";
 
     boolean has(String name) {

@@ -1,6 +1,11 @@
 package io.nexus.cli.transfer.reader.dhcp;
 
 import io.nexus.api.service.radius.packet.AttributeText;
+import io.nexus.cli.transfer.source.PrefixUse;
+import io.nexus.cli.transfer.source.RowKind;
+import io.nexus.cli.transfer.source.RowOrigin;
+import io.nexus.cli.transfer.source.RowPosition;
+import io.nexus.cli.transfer.source.SourceRow;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Ids;
 import java.util.HashMap;
@@ -14,11 +19,37 @@ final class LeaseCells {
     static final String TYPE = "alloc_type";
 
     private final Map<String, String> cells = new HashMap<>();
+    private final RowOrigin origin;
+    private final PrefixUse prefixUse;
 
     private long grantedAt;
 
+    /** Begins a DHCP lease or host. DHCPv6 gives out a prefix only by delegation. */
     LeaseCells(String address) {
+        this(address, RowOrigin.OTHER, isPrefix(address) ? PrefixUse.DELEGATED : PrefixUse.UNSTATED);
+    }
+
+    LeaseCells(String address, RowOrigin origin, PrefixUse prefixUse) {
         cells.put("ip", address);
+        this.origin = origin;
+        this.prefixUse = prefixUse;
+    }
+
+    static boolean isPrefix(String address) {
+        return address.indexOf(':') >= 0 && address.indexOf('/') >= 0 && !address.endsWith("/128");
+    }
+
+    SourceRow row(RowPosition position, RowKind kind) {
+        return new SourceRow(position, kind, cells, grantedAt).with(origin, prefixUse);
+    }
+
+    PrefixUse prefixUse() {
+        return prefixUse;
+    }
+
+    /** Names the other system's pool for this holder. */
+    LeaseCells pool(String name) {
+        return put("pool_id", name);
     }
 
     /** Names the holder, such as a PPP user. */
@@ -60,10 +91,6 @@ final class LeaseCells {
     LeaseCells grantedAt(long seconds) {
         grantedAt = seconds;
         return this;
-    }
-
-    long grantedAt() {
-        return grantedAt;
     }
 
     LeaseCells permanent() {

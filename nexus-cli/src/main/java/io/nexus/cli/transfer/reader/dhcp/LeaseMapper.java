@@ -7,7 +7,6 @@ import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.cli.transfer.source.RowSink;
 import io.nexus.cli.transfer.source.SourceLayout;
 import io.nexus.cli.transfer.source.SourceLimits;
-import io.nexus.cli.transfer.source.SourceRow;
 import io.nexus.cli.transfer.table.ColumnBinding;
 import io.nexus.cli.transfer.table.ColumnNames;
 import io.nexus.cli.transfer.table.NexusFields;
@@ -112,15 +111,14 @@ final class LeaseMapper {
      */
     void emit(RowPosition position, LeaseCells lease, UnaryOperator<String> values) {
         Map<String, String> cells = lease.cells();
+        if (options.columns().containsKey("pool_id")) {
+            cells.remove("pool_id"); // A mapped name must exist in Nexus, which an inferred one need not.
+        }
         overrides.forEach((field, column) -> override(cells, field, values.apply(column)));
         if (!lease.hasHolder()) {
             lease.name("unknown-" + cells.get("ip"));
         }
-        sink.row(new SourceRow(
-                position,
-                options.isReservations() ? RowKind.RESERVATION : RowKind.ALLOCATION,
-                cells,
-                lease.grantedAt()));
+        sink.row(lease.row(position, options.isReservations() ? RowKind.RESERVATION : RowKind.ALLOCATION));
     }
 
     private static void override(Map<String, String> cells, String field, String value) {

@@ -1,13 +1,17 @@
 package io.nexus.cli.transfer.reader.dhcp;
 
+import io.nexus.cli.transfer.source.PrefixUse;
+import io.nexus.cli.transfer.source.RowOrigin;
 import io.nexus.statemachine.model.Ids;
 
 /** Names the holder of a PPP user's address as a RADIUS login does, so that the next login finds the address. */
 final class PppUsers {
     private PppUsers() {}
 
-    static LeaseCells fixedAddress(String address, String user) {
-        return new LeaseCells(address).name(subscriber(user)).permanent();
+    static LeaseCells fixedAddress(String address, PrefixUse use, String user) {
+        return new LeaseCells(address, RowOrigin.AAA_STATIC, use)
+                .name(subscriber(user))
+                .permanent();
     }
 
     /**
@@ -15,8 +19,10 @@ final class PppUsers {
      *
      * @param caller the Calling-Station-Id, which is a MAC address for PPPoE and IPoE, and an IP address for a tunnel
      */
-    static LeaseCells session(String address, String user, String caller) {
-        return new LeaseCells(address).client(mac(caller), "").name(subscriber(user));
+    static LeaseCells session(String address, PrefixUse use, String user, String caller) {
+        return new LeaseCells(address, RowOrigin.BNG_SESSION, use)
+                .client(mac(caller), "")
+                .name(subscriber(user));
     }
 
     /** Returns the MAC address in a Calling-Station-Id, or empty. accel-ppp can write {@code INTERFACE:MAC}. */

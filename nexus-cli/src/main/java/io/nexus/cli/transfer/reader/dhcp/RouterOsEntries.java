@@ -2,6 +2,7 @@ package io.nexus.cli.transfer.reader.dhcp;
 
 import io.nexus.cli.transfer.reader.dhcp.LeaseMapper.Use;
 import io.nexus.cli.transfer.source.ReadOptions;
+import io.nexus.cli.transfer.source.RoutedBlocks;
 import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.cli.transfer.source.RowSink;
 import io.nexus.cli.transfer.source.SourceLayout.Trait;
@@ -72,6 +73,7 @@ final class RouterOsEntries {
 
     private final LeaseMapper mapper;
     private final RouterOsUsers users;
+    private final RouterOsPools pools;
     private final RowSink sink;
 
     RouterOsEntries(String description, ReadOptions options, RowSink sink) {
@@ -79,8 +81,12 @@ final class RouterOsEntries {
     }
 
     private RouterOsEntries(String description, List<Use> uses, ReadOptions options, RowSink sink) {
-        this.mapper = new LeaseMapper(description, Set.of(Trait.SEVERAL_PER_SUBSCRIBER), uses, options, sink);
-        this.users = new RouterOsUsers(mapper, sink);
+        Set<Trait> traits = options.columns().containsKey("pool_id")
+                ? Set.of(Trait.SEVERAL_PER_SUBSCRIBER)
+                : Set.of(Trait.SEVERAL_PER_SUBSCRIBER, Trait.FOREIGN_POOL_NAMES, Trait.INFERRED_POOL_NAMES);
+        this.pools = new RouterOsPools(sink);
+        this.mapper = new LeaseMapper(description, traits, uses, options, sink);
+        this.users = new RouterOsUsers(mapper, pools, sink);
         this.sink = sink;
         mapper.reportLayout();
     }
@@ -113,18 +119,29 @@ final class RouterOsEntries {
             case USERS, VERSION_6_USERS -> users.managedUser(position, menu, entry, isDisabled);
             case SESSIONS -> users.session(position, entry);
             default -> {
-                lease(position, entry, flags);
+                lease(position, menu, entry, flags);
                 if (entry.get(ACTIVE_ADDRESS).equals(entry.get(ADDRESS))) { // One row stands for both properties.
                     sink.unused(position, "property " + ACTIVE_ADDRESS, entry.get(ACTIVE_ADDRESS));
                 }
                 yield LEASE_PROPERTIES;
             }
         };
+        for (String property : List.of("routes", "ipv6-routes")) {
+            entry.list(property).forEach(route -> RoutedBlocks.reportRoute(position, "", route, sink));
+        }
+        reportUnused(position, menu, entry, used);
+    }
+
+    /** Reports an entry of a menu of {@link RouterOsPools} or {@link RouterOsNetworks}. */
+    void reportNetwork(RowPosition position, String menu, RouterOsProperties entry) {
+        Set<String> used = RouterOsPools.MENUS.contains(menu)
+                ? pools.read(position, menu, entry)
+                : new RouterOsNetworks(sink).report(position, menu, entry);
         reportUnused(position, menu, entry, used);
     }
 
     /** Passes on the other properties of an entry, if they can contain an address. */
-    void reportUnused(RowPosition position, String menu, RouterOsProperties entry, Set<String> used) {
+    private void reportUnused(RowPosition position, String menu, RouterOsProperties entry, Set<String> used) {
         for (String name : entry.names()) {
             String value = entry.get(name);
             if (!used.contains(name) && (value.indexOf('.') >= 0 || value.indexOf(':') >= 0)) {
@@ -133,7 +150,7 @@ final class RouterOsEntries {
         }
     }
 
-    private void lease(RowPosition position, RouterOsProperties entry, String flags) {
+    private void lease(RowPosition position, String menu, RouterOsProperties entry, String flags) {
         boolean hasOwnAddress = isAddress(entry.get(ADDRESS));
         String address = entry.get(hasOwnAddress ? ADDRESS : ACTIVE_ADDRESS);
         boolean isStatic = hasOwnAddress && !flags.contains("D");
@@ -147,7 +164,8 @@ final class RouterOsEntries {
                 || (!isStatic && CONFLICT.contains(entry.get(STATUS)))) {
             sink.vacant(position, address, Vacancy.WITHHELD);
         } else if (isStatic) {
-            mapper.emit(position, lease(address, entry).permanent(), entry::get);
+            LeaseCells lease = lease(address, entry).permanent();
+            mapper.emit(position, lease.pool(pools.poolOf(menu, entry, lease.prefixUse())), entry::get);
             String active = entry.get(ACTIVE_ADDRESS);
             if (isAddress(active) && !active.equals(address)) { // The client keeps its old address until it renews.
                 dynamicLease(position, active, entry);
@@ -157,8 +175,9 @@ final class RouterOsEntries {
         }
     }
 
-    /** Checks the file after its last entry. */
+    /** Reports the pools and checks the file after its last entry. */
     void finish() {
+        pools.finish();
         mapper.requireMappedColumns();
     }
 

@@ -8,13 +8,11 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reports the subnets, dynamic ranges and gateways of a RouterOS export. The router's own addresses are gateways. */
+/** Reports the subnets and gateways of a RouterOS export. The router's own addresses are gateways. */
 final class RouterOsNetworks {
-    static final Set<String> MENUS =
-            Set.of("ip pool", "ipv6 pool", "ip dhcp-server network", "ip address", "ppp profile");
+    static final Set<String> MENUS = Set.of("ip dhcp-server network", "ip address");
     static final String LOCAL_ADDRESS = "local-address";
 
-    private static final Pattern LENGTH = Pattern.compile("[0-9]{1,3}");
     private static final Pattern WITH_LENGTH = Pattern.compile("([0-9.]+)(?:/([12]?[0-9]|3[0-2]))?");
 
     private final RowSink sink;
@@ -25,35 +23,12 @@ final class RouterOsNetworks {
 
     /** Reports an entry of one of {@link #MENUS}, and returns the names of the properties that it has used. */
     Set<String> report(RowPosition position, String menu, RouterOsProperties entry) {
-        switch (menu) {
-            case "ip pool" -> {
-                for (String range : entry.list("ranges")) {
-                    sink.network(new NetworkFact(position, Kind.RANGE, "", entry.get("name"), range, 0));
-                }
-                return Set.of("ranges");
-            }
-            case "ipv6 pool" -> {
-                String length = entry.get("prefix-length");
-                int unit = LENGTH.matcher(length).matches() ? Integer.parseInt(length) : 0;
-                if (RouterOsEntries.isAddress(entry.get("prefix"))) {
-                    sink.network(
-                            new NetworkFact(position, Kind.RANGE, "", entry.get("name"), entry.get("prefix"), unit));
-                }
-                return Set.of("prefix");
-            }
-            case "ip dhcp-server network" -> {
-                entry.list("gateway").forEach(address -> gateway(position, address));
-                boolean isSubnet = !subnet(position, entry.get("address")).isEmpty();
-                return isSubnet ? Set.of("address", "gateway") : Set.of("gateway");
-            }
-            case "ip address" -> {
-                return entry.isSet("disabled") ? Set.of() : ownAddress(position, entry);
-            }
-            default -> {
-                gateway(position, entry.get(LOCAL_ADDRESS));
-                return Set.of(LOCAL_ADDRESS);
-            }
+        if (menu.equals("ip address")) {
+            return entry.isSet("disabled") ? Set.of() : ownAddress(position, entry);
         }
+        entry.list("gateway").forEach(address -> gateway(position, address));
+        boolean isSubnet = !subnet(position, entry.get("address")).isEmpty();
+        return isSubnet ? Set.of("address", "gateway") : Set.of("gateway");
     }
 
     /** Reports an address of the router. PPP's {@code local-address} may instead name a pool, which states nothing. */

@@ -33,6 +33,7 @@ final class RouterOsProperties {
     }
 
     private final Map<String, String> values = new LinkedHashMap<>();
+    private String target = "";
 
     private RouterOsProperties() {}
 
@@ -57,6 +58,8 @@ final class RouterOsProperties {
             Map<String, String> conditions = ofCommand(selector.group(1)).values;
             conditions.keySet().retainAll(keys);
             conditions.forEach(properties.values::putIfAbsent);
+        } else {
+            properties.target = selector.group().strip();
         }
         return properties;
     }
@@ -98,6 +101,11 @@ final class RouterOsProperties {
                 .map(String::strip)
                 .filter(item -> !item.isEmpty())
                 .toList();
+    }
+
+    /** Returns the number, id or name by which {@code set} selects the entry, or empty. */
+    String target() {
+        return target;
     }
 
     boolean isSet(String name) {

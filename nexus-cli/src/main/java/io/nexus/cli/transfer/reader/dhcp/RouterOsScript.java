@@ -128,11 +128,12 @@ final class RouterOsScript {
 
     /** Returns whether the command could be read as a statement about a network. */
     private boolean network(RowPosition position, String menu, String action, String arguments) {
-        RouterOsProperties entry = RouterOsNetworks.MENUS.contains(menu) ? properties(action, arguments) : null;
+        boolean isKnown = RouterOsNetworks.MENUS.contains(menu) || RouterOsPools.MENUS.contains(menu);
+        RouterOsProperties entry = isKnown ? properties(action, arguments) : null;
         if (entry == null) {
             return false;
         }
-        entries.reportUnused(position, menu, entry, new RouterOsNetworks(sink).report(position, menu, entry));
+        entries.reportNetwork(position, menu, entry);
         return true;
     }
 

@@ -1,8 +1,11 @@
 package io.nexus.cli.transfer.reader.dhcp;
 
+import io.nexus.cli.transfer.source.PrefixUse;
+import io.nexus.cli.transfer.source.RoutedBlocks;
 import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.cli.transfer.source.RowSink;
 import io.nexus.cli.transfer.source.Vacancy;
+import io.nexus.cli.transfer.table.ColumnNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -26,37 +29,57 @@ final class RouterOsUsers {
     /** These values of Framed-IP-Address leave the choice to the BNG or the client (RFC 2865, section 5.8). */
     private static final Set<String> UNASSIGNED = Set.of("255.255.255.254", "255.255.255.255");
 
+    /** The value of a property or attribute that can hold an address. */
+    private record Value(String name, String address) {}
+
     private final LeaseMapper mapper;
     private final RowSink sink;
-    private boolean hasRoutedSubnet;
+    private final RouterOsPools pools;
 
-    RouterOsUsers(LeaseMapper mapper, RowSink sink) {
+    RouterOsUsers(LeaseMapper mapper, RouterOsPools pools, RowSink sink) {
+        this.pools = pools;
         this.mapper = mapper;
         this.sink = sink;
     }
 
     Set<String> secret(RowPosition position, RouterOsProperties entry, boolean isDisabled) {
         new RouterOsNetworks(sink).gateway(position, entry.get(RouterOsNetworks.LOCAL_ADDRESS));
-        fixed(position, "PPP secret", entry, isDisabled, List.of(entry.get(REMOTE_ADDRESS), entry.get(REMOTE_PREFIX)));
+        fixed(
+                position,
+                RouterOsEntries.SECRETS,
+                entry,
+                isDisabled,
+                List.of(
+                        new Value(REMOTE_ADDRESS, entry.get(REMOTE_ADDRESS)),
+                        new Value(REMOTE_PREFIX, entry.get(REMOTE_PREFIX))));
         return Set.of(NAME, REMOTE_ADDRESS, REMOTE_PREFIX, RouterOsNetworks.LOCAL_ADDRESS);
     }
 
     /** Version 6 has {@code ip-address=ADDRESS}, and version 7 has {@code attributes=NAME:VALUE,NAME:VALUE}. */
     Set<String> managedUser(RowPosition position, String menu, RouterOsProperties entry, boolean isDisabled) {
-        List<String> addresses = new ArrayList<>(List.of(entry.get(IP_ADDRESS)));
+        List<Value> addresses = new ArrayList<>(List.of(new Value(IP_ADDRESS, entry.get(IP_ADDRESS))));
+        String netmask = "";
         for (String attribute : entry.list(ATTRIBUTES)) {
             int colon = attribute.indexOf(':');
             String name = attribute.substring(0, Math.max(0, colon)).toLowerCase(Locale.ROOT);
             String value = attribute.substring(colon + 1).strip();
             if (ADDRESS_ATTRIBUTES.contains(name)) {
-                addresses.add(UNASSIGNED.contains(value) ? "" : value);
+                addresses.add(new Value(name, UNASSIGNED.contains(value) ? "" : value));
             } else if (name.equals("framed-ip-netmask")) {
-                netmask(position, value);
+                netmask = RoutedBlocks.checkNetmask(value, sink) ? value : "";
             } else if (!RouterOsProperties.isSecret(name)) {
+                RoutedBlocks.reportAttribute(position, ColumnNames.key(name), value, sink);
                 sink.unused(position, "property attributes of /" + menu, value);
             }
         }
-        fixed(position, "User Manager user", entry, isDisabled, addresses);
+        for (Value value : addresses) {
+            if (!netmask.isEmpty()
+                    && value.name.equals("framed-ip-address")
+                    && RouterOsEntries.isAddress(value.address)) {
+                RoutedBlocks.reportRoute(position, "", value.address + "/" + netmask, sink);
+            }
+        }
+        fixed(position, menu, entry, isDisabled, addresses);
         return Set.of(NAME, USERNAME, IP_ADDRESS, ATTRIBUTES);
     }
 
@@ -65,36 +88,37 @@ final class RouterOsUsers {
         if (RouterOsEntries.isAbsent(address)) {
             sink.skipped(position, "session without an address");
         } else {
-            mapper.emit(position, PppUsers.session(address, entry.get(NAME), entry.get(CALLER)), entry::get);
+            mapper.emit(
+                    position,
+                    PppUsers.session(address, PrefixUse.UNSTATED, entry.get(NAME), entry.get(CALLER)),
+                    entry::get);
         }
         return Set.of(NAME, RouterOsEntries.ADDRESS);
     }
 
     private void fixed(
-            RowPosition position, String kind, RouterOsProperties entry, boolean isDisabled, List<String> values) {
-        List<String> addresses = values.stream()
-                .filter(address -> !RouterOsEntries.isAbsent(address))
+            RowPosition position, String menu, RouterOsProperties entry, boolean isDisabled, List<Value> values) {
+        String kind = menu.equals(RouterOsEntries.SECRETS) ? "PPP secret" : "User Manager user";
+        List<Value> addresses = values.stream()
+                .filter(value -> !RouterOsEntries.isAbsent(value.address))
                 .toList();
         if (addresses.isEmpty()) {
             sink.skipped(position, kind + " without a fixed address");
         }
         String user = entry.get(entry.get(USERNAME).isEmpty() ? NAME : USERNAME);
-        for (String address : addresses) {
+        for (Value value : addresses) {
+            String address = value.address;
             if (!RouterOsEntries.isAddress(address)) {
                 sink.skipped(position, kind + " whose address is the name of a pool");
             } else if (isDisabled) {
                 sink.vacant(position, address, Vacancy.WITHHELD);
             } else {
-                mapper.emit(position, PppUsers.fixedAddress(address, user), entry::get);
+                PrefixUse use = PrefixUse.of(ColumnNames.key(value.name), address);
+                mapper.emit(
+                        position,
+                        PppUsers.fixedAddress(address, use, user).pool(pools.poolOf(menu, entry, use)),
+                        entry::get);
             }
-        }
-    }
-
-    private void netmask(RowPosition position, String mask) {
-        if (!hasRoutedSubnet && !mask.equals("255.255.255.255")) {
-            hasRoutedSubnet = true;
-            sink.warning("Framed-IP-Netmask can route a subnet to a user, first in " + position
-                    + ". Only the user's own address is imported, so exclude the rest of the subnet from its pool.");
         }
     }
 }

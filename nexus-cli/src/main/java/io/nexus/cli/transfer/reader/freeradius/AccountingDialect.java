@@ -1,7 +1,9 @@
 package io.nexus.cli.transfer.reader.freeradius;
 
 import io.nexus.api.common.TimeText;
+import io.nexus.cli.transfer.source.PrefixUse;
 import io.nexus.cli.transfer.source.RowKind;
+import io.nexus.cli.transfer.source.RowOrigin;
 import io.nexus.cli.transfer.source.RowSink;
 import io.nexus.cli.transfer.source.SourceLayout.Trait;
 import io.nexus.cli.transfer.source.SourceRow;
@@ -76,6 +78,8 @@ final class AccountingDialect implements TableDialect {
             sink.skipped(row.position(), "stopped session");
             return;
         }
+        String delegated = cells.getOrDefault("delegated_prefix", "");
+        String framed = cells.getOrDefault("ipv6_prefix", "");
         List<String> addresses = ADDRESS_FIELDS.stream()
                 .map(field -> take(cells, field))
                 .filter(address -> !AddressAttributes.isUnassigned(address))
@@ -96,7 +100,10 @@ final class AccountingDialect implements TableDialect {
                 StoredAttributes.subscriber(!name.isEmpty() ? name : mac.isEmpty() ? addresses.get(0) : mac));
         for (String address : addresses) {
             cells.put("ip", address);
-            sessions.add(row, start, sequence);
+            String key = address.equals(delegated)
+                    ? "delegatedipv6prefix"
+                    : address.equals(framed) ? "framedipv6prefix" : "";
+            sessions.add(row.with(RowOrigin.ACCOUNTING_SESSION, PrefixUse.of(key, address)), start, sequence);
         }
     }
 

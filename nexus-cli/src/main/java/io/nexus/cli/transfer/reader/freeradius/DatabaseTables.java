@@ -29,12 +29,14 @@ final class DatabaseTables implements TableHandler {
     private final RowSink sink;
     private final Set<String> notes;
     private final OpenSessions sessions;
+    private final ReplyItems replies;
     private final Set<String> names = new LinkedHashSet<>();
     /** The fields of {@code --map} whose column no table has had yet. */
     private final Map<String, String> unmatched;
 
     private @Nullable TableMapper mapper;
     private List<String> columns = List.of();
+    private boolean isPool;
     private boolean isAccounting;
     private boolean hasPoolTable;
     private int secretValues;
@@ -45,6 +47,7 @@ final class DatabaseTables implements TableHandler {
         this.sink = sink;
         this.notes = notes;
         this.sessions = new OpenSessions(sink);
+        this.replies = new ReplyItems(ReplyDialect.PLACE, sink);
         this.unmatched = new LinkedHashMap<>(options.columns());
     }
 
@@ -99,18 +102,18 @@ final class DatabaseTables implements TableHandler {
         }
         this.columns = columns;
         Set<String> keys = ColumnNames.keys(columns);
-        boolean isPool = isPoolTable(table, keys);
+        isPool = isPoolTable(table, keys);
         isAccounting = !isPool && AccountingDialect.isAccountingTable(keys);
         Map<String, String> mapped = new LinkedHashMap<>(options.columns());
         mapped.values().removeIf(column -> !isPool && !keys.contains(ColumnNames.key(column)));
         unmatched.keySet().removeAll(mapped.keySet());
         TableDialect dialect;
         if (isPool) {
-            hasPoolTable = true;
-            sessions.yieldToPoolTable();
             dialect = new PoolTableDialect(keys, options, false, notes);
         } else {
-            dialect = isAccounting ? new AccountingDialect(sessions, false) : new ReplyDialect(false, hasPoolTable);
+            dialect = isAccounting
+                    ? new AccountingDialect(sessions, false)
+                    : new ReplyDialect(replies, false, hasPoolTable);
         }
         mapper = new TableMapper(
                 description, position, columns, dialect, new ReadOptions(mapped, options.isReservations()), sink);
@@ -118,6 +121,10 @@ final class DatabaseTables implements TableHandler {
 
     @Override
     public void row(RowPosition position, List<String> cells) {
+        if (isPool && !hasPoolTable) { // The stock schema has a pool table even if the server does not use it.
+            hasPoolTable = true;
+            sessions.yieldToPoolTable();
+        }
         if (cells.size() == columns.size()) {
             Objects.requireNonNull(mapper)
                     .row(position, cells.stream().map(String::strip).toList());
@@ -140,6 +147,7 @@ final class DatabaseTables implements TableHandler {
                     + " the columns.");
         }
         ColumnBinding.checkMappedColumns(columns, new ReadOptions(unmatched, false));
+        replies.finish();
         sessions.finish();
     }
 }

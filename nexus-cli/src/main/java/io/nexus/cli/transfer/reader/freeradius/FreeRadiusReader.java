@@ -67,15 +67,17 @@ public final class FreeRadiusReader implements SourceReader {
         Set<String> keys = ColumnNames.keys(header.map(TableHeader::names).orElse(List.of()));
         boolean hasTabs = header.isPresent() && header.get().separator() == '\t';
         OpenSessions sessions = new OpenSessions(sink);
+        ReplyItems replies = new ReplyItems(ReplyDialect.PLACE, sink);
         TableDialect dialect;
         if (PoolTableDialect.isPoolTable(keys) || !DatabaseTables.isKnown(keys)) {
             dialect = new PoolTableDialect(keys, options, hasTabs, notes);
         } else if (AccountingDialect.isAccountingTable(keys)) {
             dialect = new AccountingDialect(sessions, hasTabs);
         } else {
-            dialect = new ReplyDialect(hasTabs, false);
+            dialect = new ReplyDialect(replies, hasTabs, false);
         }
         DelimitedTable.read("FreeRADIUS table", file, dialect, options, sink);
+        replies.finish();
         sessions.finish();
     }
 

@@ -30,7 +30,7 @@ final class OpenSessions {
     private static final String PLACE = RowSink.SESSIONS_PLACE + "table radacct";
 
     /** @param values the cells of {@code fields} in one string, which saves memory */
-    private record Session(long line, long start, long sequence, List<String> fields, String values) {
+    private record Session(long line, long start, long sequence, List<String> fields, String values, PrefixUse use) {
         SourceRow row() {
             Map<String, String> cells = new LinkedHashMap<>();
             String[] parts = values.split(SEPARATOR, -1);
@@ -38,7 +38,7 @@ final class OpenSessions {
                 cells.put(fields.get(i), parts[i]);
             }
             return new SourceRow(RowPosition.ofLine(line), RowKind.ALLOCATION, cells)
-                    .with(RowOrigin.ACCOUNTING_SESSION, PrefixUse.UNSTATED);
+                    .with(RowOrigin.ACCOUNTING_SESSION, use);
         }
 
         boolean isBefore(Session other) {
@@ -81,7 +81,9 @@ final class OpenSessions {
             fields = names.equals(fields) ? fields : names;
             String values = String.join(SEPARATOR, row.cells().values());
             latest.merge(
-                    address.get(), new Session(row.position().line(), start, sequence, fields, values), this::later);
+                    address.get(),
+                    new Session(row.position().line(), start, sequence, fields, values, row.prefixUse()),
+                    this::later);
         }
     }
 

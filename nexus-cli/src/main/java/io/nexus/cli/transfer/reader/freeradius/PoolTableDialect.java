@@ -118,6 +118,7 @@ final class PoolTableDialect implements TableDialect {
         boolean isReleased = isKeyedByOwner && cells.getOrDefault(POOL_KEY, "").equals("0");
         boolean isNamed = !isReleased && !cells.getOrDefault(SUBSCRIBER, "").isEmpty();
         boolean isHeld = nameHolder(cells, address) && !isReleased;
+        sink.member(row, true);
         if (address.isEmpty() && !isHeld) {
             sink.skipped(row.position(), "empty row");
         } else if (status.equals("declined") || status.equals("disabled") || (isStatic && !isHeld)) {

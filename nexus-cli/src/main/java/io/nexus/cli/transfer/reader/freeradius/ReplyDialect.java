@@ -16,14 +16,18 @@ import java.util.regex.Pattern;
 
 /** The meaning of a row of {@code radreply}, which is one reply item of one user. */
 final class ReplyDialect implements TableDialect {
+    static final String PLACE = "table radreply";
+
     private static final String SUBSCRIBER = "subscriber_id";
     private static final String ATTRIBUTE = "attribute";
     private static final Pattern QUOTED = Pattern.compile("([\"'])(.*)\\1");
 
+    private final ReplyItems items;
     private final boolean hasBackslashEscapes;
     private final boolean isBesidePoolTable;
 
-    ReplyDialect(boolean hasBackslashEscapes, boolean isBesidePoolTable) {
+    ReplyDialect(ReplyItems items, boolean hasBackslashEscapes, boolean isBesidePoolTable) {
+        this.items = items;
         this.isBesidePoolTable = isBesidePoolTable;
         this.hasBackslashEscapes = hasBackslashEscapes;
     }
@@ -61,7 +65,6 @@ final class ReplyDialect implements TableDialect {
         String attribute = Objects.requireNonNull(cells.remove(ATTRIBUTE));
         String value = Objects.requireNonNull(cells.remove("ip"));
         Matcher quoted = QUOTED.matcher(value);
-        AddressAttributes.reportReply(
-                row, attribute, quoted.matches() ? quoted.group(2) : value, "table radreply", sink);
+        items.report(row, attribute, quoted.matches() ? quoted.group(2) : value);
     }
 }

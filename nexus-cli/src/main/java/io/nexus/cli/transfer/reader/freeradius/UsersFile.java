@@ -45,10 +45,12 @@ final class UsersFile {
                     + OPERATOR);
 
     private final RowSink sink;
+    private final ReplyItems replies;
     private final IncludedFiles includes;
 
     private UsersFile(SourceFile file, RowSink sink) {
         this.sink = sink;
+        this.replies = new ReplyItems("the reply items", sink);
         this.includes = new IncludedFiles(file, sink);
     }
 
@@ -67,6 +69,7 @@ final class UsersFile {
                 new SourceLayout("FreeRADIUS users file", Map.of(), List.of(), Set.of(Trait.SEVERAL_PER_SUBSCRIBER)));
         UsersFile users = new UsersFile(file, sink);
         users.readEntries(new LineReader(file.text(), ""));
+        users.replies.finish();
         users.includes.report();
     }
 
@@ -126,7 +129,7 @@ final class UsersFile {
             if (isReply) {
                 SourceRow holder =
                         new SourceRow(position, RowKind.ALLOCATION, new HashMap<>(Map.of("subscriber_id", user)));
-                AddressAttributes.reportReply(holder, each.group(1), value, "the reply items", sink);
+                replies.report(holder, each.group(1), value);
             } else {
                 AddressAttributes.reportUnused(position, each.group(1), value, "the check items", sink);
             }

@@ -49,7 +49,7 @@ class DhcpdConfigurationTest {
         assertThat(column(sink, "alloc_type")).containsOnly("permanent");
         assertThat(sink.networks)
                 .extracting(fact -> fact.kind() + " " + fact.addresses() + " " + fact.unitLength())
-                .containsExactly(
+                .containsExactlyInAnyOrder(
                         "SUBNET 10.0.0.0/23 0",
                         "GATEWAY 10.0.0.1 0",
                         "GATEWAY 10.0.0.2 0",

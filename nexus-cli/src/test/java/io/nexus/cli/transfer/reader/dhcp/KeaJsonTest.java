@@ -54,7 +54,7 @@ class KeaJsonTest {
         assertThat(sink.skipped).containsExactly("line 4: reservation without an address");
         assertThat(sink.networks)
                 .extracting(fact -> fact.kind() + " " + fact.addresses() + " " + fact.unitLength())
-                .containsExactly(
+                .containsExactlyInAnyOrder(
                         "RANGE 10.0.0.50-10.0.0.99 0",
                         "GATEWAY 10.0.0.1 0",
                         "GATEWAY 10.0.0.2 0",

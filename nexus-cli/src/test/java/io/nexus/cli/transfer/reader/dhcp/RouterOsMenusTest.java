@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexus.cli.transfer.reader.ImportFormat;
+import io.nexus.cli.transfer.source.NetworkFact;
 import io.nexus.cli.transfer.source.RecordingSink;
 import java.io.IOException;
 import java.util.List;
@@ -54,7 +55,7 @@ class RouterOsMenusTest {
                         "10.0.0.5 ed permanent");
         assertThat(sink.vacant).containsExactly("line 4: 10.0.0.2 WITHHELD");
         assertThat(sink.unused).contains("line 5, property attributes of /user-manager user: 10.0.1.0/29");
-        assertThat(sink.warnings).singleElement().asString().contains("Framed-IP-Netmask", "line 6");
+        assertThat(sink.networks).map(NetworkFact::addresses).containsExactly("10.0.1.0/29", "10.0.0.4/30");
     }
 
     @Test

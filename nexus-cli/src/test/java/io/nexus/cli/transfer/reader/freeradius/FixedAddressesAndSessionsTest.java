@@ -99,6 +99,7 @@ final class FixedAddressesAndSessionsTest {
         assertThat(held(file)).isEmpty();
         assertThat(file.warnings())
                 .satisfiesExactly(
+                        warning -> assertThat(warning).contains("route", "10.7.0.64/29"),
                         warning -> assertThat(warning).contains("table radreply", "10.7.0.64/29"),
                         warning -> assertThat(warning).contains("table radgroupreply", "10.7.0.8"),
                         warning -> assertThat(warning).contains("table customers", "10.7.0.9 "));
