@@ -23,6 +23,7 @@ import io.nexus.statemachine.model.PoolOptions;
 import io.nexus.statemachine.model.PoolRange;
 import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.StaticOrigin;
 import java.util.Objects;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +64,8 @@ public final class PoolMapper {
                 request.getSubscriberId(),
                 request.getMac(),
                 request.getDuid(),
-                request.getIaid());
+                request.getIaid(),
+                request.getStaticOrigin());
     }
 
     public static Pool pool(PoolView view) {
@@ -139,6 +141,7 @@ public final class PoolMapper {
                 .setPrefixLength(reservation.prefix().length())
                 .setKind(reservation.claimant().kind().name())
                 .setName(reservation.claimant().shownName())
+                .setStaticOrigin(StaticOrigin.text(reservation.origin()))
                 .build();
     }
 

@@ -245,6 +245,7 @@ final class Services implements AutoCloseable {
         poolEvents = new PoolEvents(eventTable, base.pools(), gate.cluster()::stalenessMillis, wallClock);
         radiusCounters.onConflict(poolEvents::conflict);
         radiusCounters.onRestart(poolEvents::restarted);
+        allocations.lineLeases().statics().onMove(poolEvents::staticMoved);
         clusterObserver = new ClusterObserver(
                 eventTable,
                 new ClusterObserver.Sources(

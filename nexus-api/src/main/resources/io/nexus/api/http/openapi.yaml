@@ -3013,7 +3013,7 @@ components:
       required: [at_ms, kind, message, node, pool_id, bng, address, segments, seen_by]
       properties:
         at_ms: {type: integer, description: 'Unix milliseconds, by the clock of the first node that saw it.'}
-        kind: {type: string, description: 'LEADER_CHANGED, NODE_DOWN, NODE_UP, NODE_STARTED, NODE_STOPPED, NODE_JOINED, NODE_REMOVED, WARNING_RAISED, WARNING_CLEARED, THRESHOLD_EXCEEDED, THRESHOLD_CLEARED, ADDRESS_CONFLICT, BNG_SILENT, BNG_REPORTING or BNG_RESTARTED.'}
+        kind: {type: string, description: 'LEADER_CHANGED, NODE_DOWN, NODE_UP, NODE_STARTED, NODE_STOPPED, NODE_JOINED, NODE_REMOVED, WARNING_RAISED, WARNING_CLEARED, THRESHOLD_EXCEEDED, THRESHOLD_CLEARED, ADDRESS_CONFLICT, STATIC_ADDRESS_MOVED, BNG_SILENT, BNG_REPORTING or BNG_RESTARTED.'}
         message: {type: string}
         node: {type: string, description: The name of the node that the event is about.}
         pool_id: {type: string}
@@ -3595,6 +3595,7 @@ components:
         prefix_length: {type: integer}
         kind: {type: string}
         name: {type: string}
+        static_origin: {type: string, description: 'For a static address: reply, file or file_allocation.'}
 
     Block:
       type: object
@@ -3684,6 +3685,7 @@ components:
         mac: {type: string}
         duid: {type: string}
         iaid: {type: integer}
+        static_origin: {type: string, description: 'Makes it a static address: reply, file or file_allocation.'}
 
     ReservedTimeV1:
       type: object

@@ -186,6 +186,7 @@ public final class LocalCluster implements AutoCloseable {
         CommandIds ids = new CommandIds();
         catalogueDirectory = new StorePoolDirectory(store, SEGMENTS);
         catalogueDirectory.start();
+        directory.takeStaticsFrom(catalogueDirectory);
         router.steps(catalogueDirectory::onStep);
         PoolResolver poolResolver =
                 new PoolResolver(directory, catalogueDirectory.catalogueDirectory(), router, ids, nanoClock::get);
@@ -252,6 +253,7 @@ public final class LocalCluster implements AutoCloseable {
         catalogueDirectory.onCrossing(poolEvents);
         radiusCounters.onConflict(poolEvents::conflict);
         radiusCounters.onRestart(poolEvents::restarted);
+        allocations.lineLeases().statics().onMove(poolEvents::staticMoved);
         lookupService = new LookupService(lookups, NODE, meters);
         catalogue = new CatalogueServices(
                 new PoolGroupService(catalogueDirectory.catalogueDirectory(), ages, router),

@@ -19,11 +19,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Pools as the outcomes tell of them; can lag, as a node does whose copy of the catalogue is behind. */
 public final class LocalDirectory implements PoolDirectory {
     private final NodeStore store;
     private final int segments;
+    private volatile @Nullable PoolDirectory statics;
     private final Map<String, PoolEntry> byId = new TreeMap<>();
     private final AllocationRateTracker pace = new AllocationRateTracker(System::nanoTime);
     private volatile boolean lagging;
@@ -131,6 +133,20 @@ public final class LocalDirectory implements PoolDirectory {
             });
         }
         return found;
+    }
+
+    void takeStaticsFrom(PoolDirectory real) {
+        statics = real;
+    }
+
+    @Override
+    public List<PoolUnit> staticsOf(String subscriber) {
+        return statics == null ? List.of() : statics.staticsOf(subscriber);
+    }
+
+    @Override
+    public @Nullable String staticHolder(PoolUnit unit) {
+        return statics == null ? null : statics.staticHolder(unit);
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.nexus.cli.transfer.TargetPool.Refusal;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Macs;
+import io.nexus.statemachine.model.StaticOrigin;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -80,14 +81,23 @@ public final class ReservationPlan {
                 placeholders.add(row);
             } else {
                 byUnit.put(row.unit(), row);
-                byClaim.put(row.claim(), row);
+                if (!row.isStatic()) {
+                    byClaim.put(row.claim(), row);
+                }
                 poolSizes.merge(row.unit().poolId(), 1, Integer::sum);
             }
         }
         for (ReservedRow row : pending) {
             ReservedRow sameUnit = byUnit.get(row.unit());
-            ReservedRow sameClaim = byClaim.get(row.claim());
-            if (sameUnit != null && sameUnit.claimant().equals(row.claimant())) {
+            if (sameUnit != null
+                    && StaticOrigin.ofText(sameUnit.staticOrigin()) == StaticOrigin.REPLY
+                    && !row.staticOrigin().equals(sameUnit.staticOrigin())) {
+                sameUnit = null; // the file replaces what only a reply has named
+            }
+            ReservedRow sameClaim = row.isStatic() ? null : byClaim.get(row.claim());
+            if (sameUnit != null
+                    && (sameUnit.claimant().equals(row.claimant())
+                            || sameUnit.isStaticOf(row.claimant().name()))) {
                 unchanged++;
             } else if (sameUnit != null) {
                 conflict(row, "is reserved for " + sameUnit.claimant());
@@ -97,7 +107,9 @@ public final class ReservationPlan {
                 conflict(row, "cannot be reserved: a pool has at most " + RESERVATIONS_MAX + " reservations");
             } else {
                 byUnit.put(row.unit(), row);
-                byClaim.put(row.claim(), row);
+                if (!row.isStatic()) {
+                    byClaim.put(row.claim(), row);
+                }
                 accepted.put(row.unit(), row);
             }
         }
@@ -128,7 +140,7 @@ public final class ReservationPlan {
             byte[] mac = held.getMac().isEmpty()
                     ? new byte[0]
                     : Macs.parse(held.getMac()).get();
-            if (!row.claimant().is(holder, mac)) {
+            if (!row.claimant().is(holder, mac) && !row.isStaticOf(holder.subscriber())) {
                 withdraw(row, "the address is held by " + held.getSubscriberId());
             }
         }

@@ -3,13 +3,22 @@ package io.nexus.cli.transfer;
 import io.nexus.api.v1.Reservation;
 import io.nexus.api.v1.ReserveRequest;
 import io.nexus.cli.transfer.source.RowPosition;
+import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Claimant;
 import java.util.HexFormat;
 
-/** A reservation from an import file or from the cluster, in a form that can be compared. */
-public record ReservedRow(RowPosition position, ImportRow.Unit unit, Claimant claimant) {
+/**
+ * A reservation from an import file or from the cluster, in a form that can be compared.
+ *
+ * @param staticOrigin as in {@link ReserveRequest}; empty unless the address follows billing
+ */
+public record ReservedRow(RowPosition position, ImportRow.Unit unit, Claimant claimant, String staticOrigin) {
     private static final HexFormat OCTETS = HexFormat.ofDelimiter(":");
+
+    public ReservedRow(RowPosition position, ImportRow.Unit unit, Claimant claimant) {
+        this(position, unit, claimant, "");
+    }
 
     /** Identifies a claimant within a pool. */
     record Claim(String poolId, Claimant claimant) {}
@@ -24,12 +33,15 @@ public record ReservedRow(RowPosition position, ImportRow.Unit unit, Claimant cl
                         poolId,
                         AddressText.parsePrefix(reservation.getIp() + "/" + reservation.getPrefixLength())
                                 .get()),
-                new Claimant(kind, kind == Claimant.Kind.MAC ? name.replace(":", "") : name));
+                new Claimant(kind, kind == Claimant.Kind.MAC ? name.replace(":", "") : name),
+                reservation.getStaticOrigin());
     }
 
     ReserveRequest request() {
-        ReserveRequest.Builder request =
-                ReserveRequest.newBuilder().setPoolId(unit.poolId()).setIp(address());
+        ReserveRequest.Builder request = ReserveRequest.newBuilder()
+                .setPoolId(unit.poolId())
+                .setIp(address())
+                .setStaticOrigin(staticOrigin);
         String name = claimant.name();
         int slash = name.indexOf('/');
         return switch (claimant.kind()) {
@@ -43,12 +55,21 @@ public record ReservedRow(RowPosition position, ImportRow.Unit unit, Claimant cl
         };
     }
 
-    /** Returns the claim. A claimant can have only one reservation in a pool. */
+    /** Returns the claim. A claimant can have only one reservation in a pool, apart from static addresses. */
     Claim claim() {
         return new Claim(unit.poolId(), claimant);
     }
 
     String address() {
         return unit.prefix().toString();
+    }
+
+    boolean isStatic() {
+        return !staticOrigin.isEmpty();
+    }
+
+    /** True if this is a static address of the user name, or of a variant with another case or without its realm. */
+    boolean isStaticOf(String subscriber) {
+        return isStatic() && ReportMatcher.areRelated(claimant.name(), subscriber);
     }
 }

@@ -99,6 +99,7 @@ record AddressReclaimer(BatchTransaction transaction, AllocateHandler allocateHa
                 AllocType.SESSION,
                 leaseSeconds,
                 report.attachment());
+        transaction.statics().onReport(unit, allocate.holder().subscriber());
         FormerRow former = unit.former();
         if (former != null
                 && handler.dryRun(allocate, pool) instanceof Rejected rejected

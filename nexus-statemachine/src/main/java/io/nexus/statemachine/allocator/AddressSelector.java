@@ -338,7 +338,9 @@ final class AddressSelector {
     private @Nullable Rejected rejection(PoolState pool, long unit, Identity holder, byte[] mac) {
         Claimant claimant = pool.reservations().claimantOf(unit);
         if (claimant != null && !claimant.is(holder, mac)) {
-            return Rejections.reserved(pool, unit);
+            return pool.reservations().originOf(unit) != null && pool.isAllocated(unit)
+                    ? Rejections.taken(pool, unit)
+                    : Rejections.reserved(pool, unit);
         }
         if (!isForReports && pool.widePrefixes().covers(unit)) {
             return Rejections.inWidePrefix(pool, unit);

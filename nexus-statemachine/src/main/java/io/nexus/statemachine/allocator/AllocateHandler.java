@@ -145,6 +145,14 @@ final class AllocateHandler {
 
     private Outcome allocateNew(long commandId, Request request, @Nullable UnitState unitState, PoolState pool) {
         AddressSelector.Request selectorRequest = toSelectorRequest(request, unitState, pool, commandId);
+        if (request.requested != null
+                && !request.isOffer
+                && !transaction.suspectSelector().isForLogin()) {
+            transaction
+                    .statics()
+                    .followVariant(
+                            transaction.unit(pool, selectorRequest.requestedUnit()), request.holder.subscriber());
+        }
         AddressSelector.Selection selection = selector.select(pool, selectorRequest);
         if (selection instanceof AddressSelector.NotSelected notSelected
                 && notSelected.isFull()

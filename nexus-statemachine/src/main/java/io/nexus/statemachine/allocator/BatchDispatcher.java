@@ -16,6 +16,7 @@ import io.nexus.statemachine.command.RestoreCommand;
 import io.nexus.statemachine.command.SeatCommand;
 import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.command.ShrinkPool;
+import io.nexus.statemachine.command.StaticCommand;
 import io.nexus.statemachine.model.AllocPolicy;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.PoolEntry;
@@ -159,7 +160,13 @@ final class BatchDispatcher {
         } else if (command instanceof Command.Expire expire) {
             return releaseHandler.expire(expire, pools.get(expire.instance()));
         } else if (command instanceof Command.Reserve reserve) {
-            return reserveHandler.reserve(reserve, pools.get(reserve.instance()));
+            return reserveHandler.reserve(reserve, null, pools.get(reserve.instance()));
+        } else if (command instanceof StaticCommand change) {
+            Rejected recovering = recovery.rejectionForPool(change.instance());
+            return recovering != null
+                    ? recovering
+                    : new StaticHandler(transaction, reserveHandler, reports.writer())
+                            .apply(commandId, change, pools.get(change.instance()));
         } else if (command instanceof Command.Unreserve unreserve) {
             return reserveHandler.unreserve(unreserve, pools.get(unreserve.instance()));
         } else if (command instanceof Command.ForgetHistory forget) {

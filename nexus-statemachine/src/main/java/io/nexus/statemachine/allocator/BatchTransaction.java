@@ -283,6 +283,19 @@ final class BatchTransaction implements AutoCloseable {
         pools.touch(unitState.pool());
     }
 
+    /** Reserves a unit, and ends the reservation that it had. */
+    void reserve(PoolState pool, long unit, ReservationRow row) {
+        if (pool.reservations().claimantOf(unit) != null) {
+            unreserve(pool, unit);
+        }
+        pool.reserve(unit, row);
+        pools.put(pool, unit, row);
+    }
+
+    StaticReservations statics() {
+        return new StaticReservations(this);
+    }
+
     /** Ends a reservation and adds its history entry. */
     void unreserve(PoolState pool, long unit) {
         ReservationRow ended = Invariant.present(

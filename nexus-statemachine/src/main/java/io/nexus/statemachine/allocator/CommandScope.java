@@ -18,6 +18,7 @@ import io.nexus.statemachine.command.SeatCommand.GroupView;
 import io.nexus.statemachine.command.SeatCommand.KeepSeat;
 import io.nexus.statemachine.command.SeatCommand.LeaveSeat;
 import io.nexus.statemachine.command.SeatCommand.TakeSeat;
+import io.nexus.statemachine.command.StaticCommand;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Orphan;
 import io.nexus.statemachine.model.Prefix;
@@ -88,6 +89,8 @@ record CommandScope(
             return of(decline.instance(), decline.holder(), NO_MAC, decline.prefix());
         } else if (command instanceof Reserve reserve) {
             return of(reserve.instance(), null, NO_MAC, reserve.prefix());
+        } else if (command instanceof StaticCommand change) {
+            return of(change.instance(), null, NO_MAC, change.prefix());
         } else if (command instanceof Unreserve unreserve) {
             return of(unreserve.instance(), null, NO_MAC, unreserve.prefix());
         } else if (command instanceof Expire expire) {

@@ -24,6 +24,7 @@ import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.EndReason;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Invariant;
 import io.nexus.statemachine.model.LeaseUsage;
@@ -114,6 +115,9 @@ final class LoginHandler {
             return outcome;
         }
         record(lease, before, command.attempt(), rules);
+        if (scopes.get(0).prefix() != null && command.requiredFeatureLevel() >= FeatureLevel.LEVEL_3) {
+            transaction.statics().onReply(lease);
+        }
         return Accepted.of(accepted.changed(), lease.allocation());
     }
 
@@ -202,7 +206,7 @@ final class LoginHandler {
         for (UnitState lease : filter(rows, ReportHandler::isLineLease)) {
             PoolState pool = lease.pool();
             boolean isFixed = lease.row().type() == AllocType.PERMANENT
-                    || pool.reservations().claimantOf(lease.unit()) != null;
+                    || pool.reservations().isConfigured(lease.unit());
             leases.add(new LoginRules.Lease(
                     lease.row(),
                     pool.plan().prefix(lease.unit()),

@@ -2,7 +2,6 @@ package io.nexus.statemachine.allocator;
 
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AllocPolicy;
-import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Invariant;
 import io.nexus.statemachine.model.PoolEntry;
@@ -11,6 +10,7 @@ import io.nexus.statemachine.model.UnitRange;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.CountersRow;
 import io.nexus.statemachine.rows.FormerRow;
+import io.nexus.statemachine.rows.ReservationRow;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -316,8 +316,8 @@ final class PoolState {
     }
 
     /** Reserves a unit. An allocation or former row of the unit does not change. */
-    void reserve(long unit, Claimant claimant) {
-        reservations.add(unit, claimant);
+    void reserve(long unit, ReservationRow row) {
+        reservations.add(unit, row.claimant(), row.origin());
         reserved.add((int) unit);
         occupy(unit);
     }
@@ -385,9 +385,9 @@ final class PoolState {
     }
 
     /** Loads a stored reservation. Reservations are loaded after the rows of the units. */
-    void load(long unit, Claimant claimant) {
+    void load(long unit, ReservationRow row) {
         Invariant.check(isInside(unit), "unit %d is not in pool %d", unit, instance());
-        reserve(unit, claimant);
+        reserve(unit, row);
     }
 
     private boolean isValidGeneration(int causalLength) {

@@ -138,6 +138,7 @@ final class ReleaseHandler {
         if (request.declines) {
             transaction.end(unitState, Remains.declined(unitState, transaction), EndReason.DECLINED);
         } else {
+            transaction.statics().onRelease(unitState);
             transaction.end(
                     unitState, Remains.released(unitState, transaction.clockMillis(), transaction), EndReason.RELEASED);
         }

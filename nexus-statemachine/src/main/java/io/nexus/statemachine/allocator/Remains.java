@@ -58,7 +58,7 @@ public final class Remains {
         PoolState pool = unit.pool();
         if (!pool.hasCollision(unit.unit())
                 || pool.isSealed()
-                || pool.reservations().claimantOf(unit.unit()) != null) {
+                || pool.reservations().isConfigured(unit.unit())) {
             return null;
         }
         return new FormerRow(

@@ -329,6 +329,7 @@ final class ReportHandler {
         } else if (rules.revealsLine(binding, sessions, reference)) {
             binding = binding.withLine(report.line());
         }
+        transaction.statics().noteUse(lease);
         boolean wasInUse =
                 sessions.has(AccountingSession::isUser) || row.usage().isInUse(sessions::isLive);
         SessionTracker tracker = new SessionTracker(rules, sessions, binding, command.leaseSeconds(), now);
@@ -577,7 +578,7 @@ final class ReportHandler {
                 && isLineLease(lease)
                 && row.type() != AllocType.PERMANENT
                 && row.usage().foreignUseUntilMillis() == 0
-                && pool.reservations().claimantOf(lease.unit()) == null
+                && !pool.reservations().isConfigured(lease.unit())
                 && named.contains(pool.plan().prefix(lease.unit()))
                 && !report.is(Flag.STOP)
                 && showsUse(lease)

@@ -3,10 +3,13 @@ package io.nexus.statemachine.allocator;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Invariant;
+import io.nexus.statemachine.model.StaticOrigin;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Indexes a pool's reservations by unit and by claimant. An empty index costs nothing. Single-threaded. */
@@ -17,21 +20,57 @@ final class ReservationIndex {
     private final Map<Long, Claimant> byUnit = new HashMap<>(); // only iterated after sorting
     private final Map<Claimant, Long> byClaimant = new HashMap<>(); // never iterated
 
+    private final Map<Long, StaticOrigin> origins = new HashMap<>(); // never iterated
+
+    /** The static addresses from files, of which a name may have several. No static address is in {@link #byClaimant}. */
+    private final Map<Claimant, NavigableSet<Long>> imported = new HashMap<>(); // never iterated
+
+    private int fromReplies;
+
+    /** Returns the number of static addresses that only a reply has named. */
+    int fromReplies() {
+        return fromReplies;
+    }
+
+    /** Returns null unless the unit is a static address. */
+    @Nullable
+    StaticOrigin originOf(long unit) {
+        return origins.get(unit);
+    }
+
+    /** True if an operator or an import has reserved the unit. */
+    boolean isConfigured(long unit) {
+        return byUnit.containsKey(unit) && originOf(unit) != StaticOrigin.REPLY;
+    }
+
     int size() {
         return byUnit.size();
     }
 
-    void add(long unit, Claimant claimant) {
+    void add(long unit, Claimant claimant, @Nullable StaticOrigin origin) {
         Invariant.check(
-                byUnit.put(unit, claimant) == null && byClaimant.put(claimant, unit) == null,
+                byUnit.put(unit, claimant) == null && (origin != null || byClaimant.put(claimant, unit) == null),
                 "unit %d or %s is reserved twice",
                 unit,
                 claimant);
+        if (origin == null) {
+            return;
+        }
+        origins.put(unit, origin);
+        if (origin == StaticOrigin.REPLY) {
+            fromReplies++;
+        } else {
+            imported.computeIfAbsent(claimant, first -> new TreeSet<>()).add(unit);
+        }
     }
 
     void remove(long unit) {
         Claimant claimant = Objects.requireNonNull(byUnit.remove(unit), "the unit is not reserved");
-        byClaimant.remove(claimant);
+        byClaimant.remove(claimant, unit);
+        imported.computeIfPresent(claimant, (same, units) -> units.remove(unit) && units.isEmpty() ? null : units);
+        if (origins.remove(unit) == StaticOrigin.REPLY) {
+            fromReplies--;
+        }
     }
 
     /** Returns the claimant for which the unit is reserved, or null. */
@@ -45,7 +84,7 @@ final class ReservationIndex {
         return byUnit.keySet().stream().sorted().toList();
     }
 
-    /** Returns the unit that is reserved for exactly this claimant, or {@link UnitBitmap#NONE}. */
+    /** Returns the unit of exactly this claimant's ordinary reservation, or {@link UnitBitmap#NONE}. */
     long unitOf(Claimant claimant) {
         return byClaimant.getOrDefault(claimant, UnitBitmap.NONE);
     }
@@ -55,7 +94,9 @@ final class ReservationIndex {
         if (byUnit.isEmpty()) {
             return UnitBitmap.NONE;
         }
-        long unit = unitOf(Claimant.subscriber(holder.subscriber()));
+        Claimant name = Claimant.subscriber(holder.subscriber());
+        NavigableSet<Long> statics = imported.get(name);
+        long unit = byClaimant.getOrDefault(name, statics == null ? UnitBitmap.NONE : statics.first());
         if (unit == UnitBitmap.NONE && holder.duid().length > 0) {
             unit = unitOf(Claimant.duid(holder.duid(), holder.iaid()));
         }

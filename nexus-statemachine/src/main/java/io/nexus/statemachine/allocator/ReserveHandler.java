@@ -9,6 +9,7 @@ import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.model.StaticOrigin;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.HistoryRow;
@@ -28,42 +29,45 @@ final class ReserveHandler {
         this.transaction = transaction;
     }
 
-    Outcome reserve(Reserve command, @Nullable PoolState pool) {
+    /** @param origin null unless the address is static */
+    Outcome reserve(Reserve command, @Nullable StaticOrigin origin, @Nullable PoolState pool) {
         Rejected rejection = validate(command.instance(), command.prefix(), pool);
         if (rejection != null || pool == null) {
             return rejection == null ? Rejections.unknownPool(command.instance()) : rejection;
         }
         return pool.plan().isWithheld(pool.plan().unit(command.prefix()).orElseThrow())
                 ? Rejections.withheld(pool, command.prefix())
-                : reserveEvenIfWithheld(command, pool, transaction.clockMillis());
+                : reserveEvenIfWithheld(
+                        command.prefix(), pool, transaction.statics().newRow(command.claimant(), origin));
     }
 
     /**
      * Reserves a unit even if the pool withholds it. Such a reservation takes effect when the unit is no longer
-     * withheld.
-     *
-     * @param sinceMillis now, or the original time of a restored reservation
+     * withheld. It replaces a static address that only a reply has named, or that the same claimant has.
      */
-    Outcome reserveEvenIfWithheld(Reserve command, PoolState pool, long sinceMillis) {
-        long unit = pool.plan().unit(command.prefix()).orElseThrow();
-        Claimant claimant = command.claimant();
+    Outcome reserveEvenIfWithheld(Prefix prefix, PoolState pool, ReservationRow row) {
+        long unit = pool.plan().unit(prefix).orElseThrow();
+        Claimant claimant = row.claimant();
         Claimant existing = pool.reservations().claimantOf(unit);
-        if (claimant.equals(existing)) {
+        StaticOrigin origin = pool.reservations().originOf(unit);
+        boolean replaces = origin != null
+                && (row.origin() == null || row.origin().compareTo(origin) > 0)
+                && (origin == StaticOrigin.REPLY || claimant.equals(existing));
+        if (claimant.equals(existing) && !replaces) {
             return Accepted.of(false, pool.entry());
         }
-        if (existing != null) {
-            return Rejected.because(
-                    Reason.ADDRESS_RESERVED, "%s is already reserved for %s.", command.prefix(), existing);
+        if (existing != null && !replaces) {
+            return Rejected.because(Reason.ADDRESS_RESERVED, "%s is already reserved for %s.", prefix, existing);
         }
         long other = pool.reservations().unitOf(claimant);
-        if (other != UnitBitmap.NONE) {
+        if (other != UnitBitmap.NONE && row.origin() == null) {
             return Rejected.because(
                     Reason.ADDRESS_RESERVED,
                     "%s is already reserved for %s, and a client can have only one reservation in a pool.",
                     pool.plan().prefix(other),
                     claimant);
         }
-        if (pool.reservations().size() >= ReservationIndex.RESERVATIONS_MAX) {
+        if (!replaces && pool.reservations().size() >= ReservationIndex.RESERVATIONS_MAX) {
             return Rejections.invalid(
                     "ip",
                     "cannot be reserved, because the pool has reached the limit of " + ReservationIndex.RESERVATIONS_MAX
@@ -75,8 +79,7 @@ final class ReserveHandler {
             return Rejections.taken(pool, unit);
         }
         clearHold(unitState, claimant);
-        pool.reserve(unit, claimant);
-        transaction.pools().put(pool, unit, new ReservationRow(claimant, sinceMillis));
+        transaction.reserve(pool, unit, row);
         return Accepted.of(true, pool.entry());
     }
 
@@ -147,7 +150,7 @@ final class ReserveHandler {
         return Identity.of(name.substring(0, Math.min(name.length(), AllocationRow.SUBSCRIBER_BYTES_MAX)));
     }
 
-    private static @Nullable Rejected validate(int instance, Prefix prefix, @Nullable PoolState pool) {
+    static @Nullable Rejected validate(int instance, Prefix prefix, @Nullable PoolState pool) {
         if (pool == null) {
             return Rejections.unknownPool(instance);
         }

@@ -4,7 +4,6 @@ import io.nexus.crdt.RowChange;
 import io.nexus.statemachine.allocator.HistoryUpdates.Entry;
 import io.nexus.statemachine.allocator.UnitRestorer.Conflict;
 import io.nexus.statemachine.codec.MalformedBytes;
-import io.nexus.statemachine.command.Command.Reserve;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.Outcome.Rejected;
 import io.nexus.statemachine.command.Outcome.Restored;
@@ -225,10 +224,13 @@ final class RestoreHandler {
             return null; // a sealed pool or a removed unit needs no reservation
         }
         long now = transaction.clockMillis();
-        long since = transaction.history().isUnreservedSince(pool, unit, row.sinceMillis()) ? now : row.sinceMillis();
-        Reserve reserve = new Reserve(pool.instance(), pool.plan().prefix(unit), row.claimant());
-        boolean isRefused =
-                !write || reserveHandler.reserveEvenIfWithheld(reserve, pool, Math.min(since, now)) instanceof Rejected;
+        long since = existing != null || transaction.history().isUnreservedSince(pool, unit, row.sinceMillis())
+                ? now
+                : row.sinceMillis();
+        ReservationRow restored =
+                new ReservationRow(row.claimant(), Math.min(since, now), row.origin(), Math.min(row.usedMillis(), now));
+        boolean isRefused = !write
+                || reserveHandler.reserveEvenIfWithheld(pool.plan().prefix(unit), pool, restored) instanceof Rejected;
         return isRefused ? new Conflict(Why.RESERVED, existing == null ? "" : existing.toString()) : null;
     }
 

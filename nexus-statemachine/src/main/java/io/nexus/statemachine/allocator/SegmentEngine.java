@@ -38,6 +38,7 @@ public final class SegmentEngine implements Engine {
     private final int segment;
     private final SegmentState state;
     private final int releasedPerBatch;
+    private final StaticSweeper staticSweeper = new StaticSweeper();
 
     private volatile @Nullable Rows rows;
     private volatile long clockMillis;
@@ -156,7 +157,9 @@ public final class SegmentEngine implements Engine {
                 || (guarded != null && guarded.graceEndsMillis() != 0 && guarded.graceEndsMillis() <= nowMillis)) {
             due.add(new Command.Tick()); // any entry begins the pause, and ends the grace period
         }
-        due.addAll(state.sweeper.due(rows, nowMillis - state.guard.possibleLeadMillis(clockMillis, nowMillis)));
+        long trustedMillis = nowMillis - state.guard.possibleLeadMillis(clockMillis, nowMillis);
+        due.addAll(state.sweeper.due(rows, trustedMillis));
+        due.addAll(staticSweeper.due(rows, trustedMillis));
         state.poolsWithCutoffs.forEach(instance -> due.add(new Command.FinishRelease(instance)));
         return due;
     }

@@ -82,8 +82,7 @@ final class SegmentState {
             }
             case RowKeys.COUNTERS -> poolOf(key).load(CountersRow.decode(value));
             case RowKeys.ALLOCATION -> loadUnit(poolOf(key), RowKeys.unit(key), UnitRow.decode(value));
-            case RowKeys.RESERVATION ->
-                poolOf(key).load(RowKeys.unit(key), ReservationRow.decode(value).claimant());
+            case RowKeys.RESERVATION -> poolOf(key).load(RowKeys.unit(key), ReservationRow.decode(value));
             case RowKeys.CUTOFFS -> {
                 poolOf(key).gatewayIds().load(CutoffsRow.decode(value));
                 poolsWithCutoffs.add(RowKeys.instance(key));

@@ -9,6 +9,7 @@ import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.CountersRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.PoolRow;
+import io.nexus.statemachine.rows.ReservationRow;
 import io.nexus.statemachine.rows.UnitRow;
 import java.util.HashSet;
 import java.util.Set;
@@ -107,10 +108,11 @@ final class AuditedPool {
      *
      * @param row the unit's ALLOCATION row, or null if it has none
      */
-    void reservation(long unit, Claimant claimant, @Nullable UnitRow row, Findings findings) {
+    void reservation(long unit, ReservationRow reservation, @Nullable UnitRow row, Findings findings) {
+        Claimant claimant = reservation.claimant();
         findings.check(isInside(unit), Kind.POOL, "%s is reserved but outside the pool's range", describe(unit));
         findings.check(
-                claimants.add(claimant),
+                reservation.origin() != null || claimants.add(claimant),
                 Kind.RESERVATION,
                 "%s is the second reservation of %s",
                 describe(unit),

@@ -136,7 +136,7 @@ final class RowAudit {
         if (pool != null) {
             long unit = RowKeys.unit(key);
             byte[] unitRow = snapshot.get(RowKeys.allocation(RowKeys.instance(key), unit));
-            pool.reservation(unit, row.claimant(), unitRow == null ? null : UnitRow.decode(unitRow), findings);
+            pool.reservation(unit, row, unitRow == null ? null : UnitRow.decode(unitRow), findings);
         }
     }
 

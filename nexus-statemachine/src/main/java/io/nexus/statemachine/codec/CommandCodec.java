@@ -33,6 +33,7 @@ import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.Reclaim;
 import io.nexus.statemachine.command.RecordBackup;
 import io.nexus.statemachine.command.SessionCommand;
+import io.nexus.statemachine.command.StaticCommand;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Identity;
@@ -99,6 +100,8 @@ public final class CommandCodec {
             SessionCommandCodec.write(writer, session);
         } else if (command instanceof LastResort last) {
             write(writer.u8(DedupCodec.LAST_RESORT), last.command());
+        } else if (command instanceof StaticCommand change) {
+            StaticCommandCodec.write(writer, change);
         } else if (command instanceof LearningCommand learning) {
             LearningCommandCodec.write(writer, learning);
         } else if (command instanceof ExpiryCommand expiry) {
@@ -207,6 +210,8 @@ public final class CommandCodec {
         return switch (type) {
             case DedupCodec.ONCE, DedupCodec.RETRY, DedupCodec.CALLER_RETRY, DedupCodec.PIN ->
                 DedupCodec.read(type, reader);
+            case StaticCommandCodec.ADD, StaticCommandCodec.MOVE, StaticCommandCodec.END ->
+                StaticCommandCodec.read(type, reader);
             case LearningCommandCodec.BEGIN, LearningCommandCodec.END -> LearningCommandCodec.read(type, reader);
             case DedupCodec.LAST_RESORT -> DedupCodec.readLastResort(reader);
             case RECORD_BACKUP -> new RecordBackup(reader.u64(), reader.u64());

@@ -49,6 +49,9 @@ public final class CommandLimits {
             return check(page.part().pools());
         } else if (command instanceof Command.Reserve reserve) {
             return check(reserve.claimant());
+        } else if (command instanceof StaticCommand change) {
+            return check(Claimant.subscriber(
+                    change instanceof StaticCommand.Move move ? move.successor() : change.subscriber()));
         } else if (command instanceof SeatCommand.KeepSeat keep) {
             return keep.attachment().isPossible() ? null : "gateway_id";
         } else if (command instanceof Command.ReplaceNode replace) {

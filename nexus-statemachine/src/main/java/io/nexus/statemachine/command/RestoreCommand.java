@@ -50,6 +50,9 @@ public sealed interface RestoreCommand extends Command.Further {
         private static final byte ALLOCATION_KEY_KIND = 0x03;
         private static final byte BLOCK_KEY_KIND = 0x19;
         private static final byte HISTORY_NOTE_KEY_KIND = 0x1D;
+        private static final int RESERVATION_KEY_KIND = 0x12;
+        private static final int PAST_RESERVATION_KEY_KIND = 0x16;
+        private static final int RESERVATION_VERSION_STATIC = 3;
         private static final int ROW_VERSION_WITH_SESSIONS = 5;
         private static final int ROW_VERSION_WITH_DISPLACED = 7;
 
@@ -57,7 +60,7 @@ public sealed interface RestoreCommand extends Command.Further {
             rows = List.copyOf(rows);
         }
 
-        /** A replica of an earlier release cannot decode a block, a history note, or the later forms of a lease with RADIUS sessions. */
+        /** A replica of an earlier release cannot decode a block, a history note, a static address, or the later forms of a lease with RADIUS sessions. */
         @Override
         public int requiredFeatureLevel() {
             int version = 0;
@@ -65,7 +68,11 @@ public sealed interface RestoreCommand extends Command.Further {
             for (RowChange row : rows) {
                 byte[] key = row.key();
                 byte[] value = row.value();
-                if (key.length > 0 && key[0] == HISTORY_NOTE_KEY_KIND) {
+                boolean isReservation =
+                        key.length > 0 && (key[0] == RESERVATION_KEY_KIND || key[0] == PAST_RESERVATION_KEY_KIND);
+                boolean isStatic =
+                        isReservation && value != null && value.length > 0 && value[0] == RESERVATION_VERSION_STATIC;
+                if (isStatic || (key.length > 0 && key[0] == HISTORY_NOTE_KEY_KIND)) {
                     return FeatureLevel.LEVEL_3;
                 }
                 hasBlock |= key.length > 0 && key[0] == BLOCK_KEY_KIND;

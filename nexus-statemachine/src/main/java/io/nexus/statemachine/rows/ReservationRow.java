@@ -1,8 +1,11 @@
 package io.nexus.statemachine.rows;
 
+import io.nexus.crdt.Internal;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.model.Claimant;
+import io.nexus.statemachine.model.StaticOrigin;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Value of a RESERVATION row: the claimant for which a unit is reserved. When the reservation ends, the same value
@@ -12,22 +15,41 @@ import io.nexus.statemachine.model.Claimant;
  * +---------+----------+--------------------------+----------------+
  * | version | kind: u8 | name: vint length, UTF-8 | since ms: vint |
  * +---------+----------+--------------------------+----------------+
+ * Version 3, for a static address, appends origin: u8 and used ms: vint. It needs feature level 3.
  * </pre>
  *
  * @param sinceMillis the start of the reservation, or 0 if unknown because a version 1 row does not store it
+ * @param origin null unless this is a static address
+ * @param usedMillis when a static address was last used, to within an hour
  */
-public record ReservationRow(Claimant claimant, long sinceMillis) {
+public record ReservationRow(
+        Claimant claimant,
+        long sinceMillis,
+        @Internal @Nullable StaticOrigin origin,
+        @Internal long usedMillis) {
     private static final int VERSION_WITHOUT_SINCE = 1;
     private static final int VERSION = 2;
+    private static final int VERSION_STATIC = 3;
     private static final int NAME_BYTES_MAX = 512;
 
+    @Internal
+    public ReservationRow {}
+
+    /** Creates a reservation that never moves. */
+    public ReservationRow(Claimant claimant, long sinceMillis) {
+        this(claimant, sinceMillis, null, 0);
+    }
+
     public byte[] encode() {
-        return new ByteWriter()
-                .u8(VERSION)
+        ByteWriter out = new ByteWriter()
+                .u8(origin == null ? VERSION : VERSION_STATIC)
                 .u8(claimant.kind().ordinal())
                 .string(claimant.name())
-                .vint(sinceMillis)
-                .toByteArray();
+                .vint(sinceMillis);
+        if (origin != null) {
+            out.u8(origin.ordinal()).vint(usedMillis);
+        }
+        return out.toByteArray();
     }
 
     /**
@@ -36,7 +58,7 @@ public record ReservationRow(Claimant claimant, long sinceMillis) {
     public static ReservationRow decode(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = in.u8();
-        if (version != VERSION && version != VERSION_WITHOUT_SINCE) {
+        if (version < VERSION_WITHOUT_SINCE || version > VERSION_STATIC) {
             throw in.malformed("reservation row has unknown version " + version);
         }
         int kind = in.u8();
@@ -44,8 +66,19 @@ public record ReservationRow(Claimant claimant, long sinceMillis) {
             throw in.malformed("reservation has unknown kind " + kind);
         }
         Claimant claimant = new Claimant(Claimant.Kind.values()[kind], in.string(NAME_BYTES_MAX));
-        long sinceMillis = version == VERSION ? in.vint() : 0;
+        long sinceMillis = version >= VERSION ? in.vint() : 0;
+        ReservationRow row = version == VERSION_STATIC
+                ? new ReservationRow(claimant, sinceMillis, readOrigin(in), in.vint())
+                : new ReservationRow(claimant, sinceMillis);
         in.end();
-        return new ReservationRow(claimant, sinceMillis);
+        return row;
+    }
+
+    private static StaticOrigin readOrigin(ByteReader in) {
+        int code = in.u8();
+        if (code >= StaticOrigin.values().length) {
+            throw in.malformed("reservation has unknown origin " + code);
+        }
+        return StaticOrigin.values()[code];
     }
 }

@@ -84,6 +84,18 @@ record ScopedPoolDirectory(PoolDirectory directory, Scope scope) implements Pool
     }
 
     @Override
+    public List<PoolUnit> staticsOf(String subscriber) {
+        return directory.staticsOf(subscriber).stream()
+                .filter(unit -> byInstance(unit.instance()) != null)
+                .toList();
+    }
+
+    @Override
+    public @Nullable String staticHolder(PoolUnit unit) {
+        return byInstance(unit.instance()) == null ? null : directory.staticHolder(unit);
+    }
+
+    @Override
     public Map<Integer, BngRow> poolsOf(Bng bng) {
         Map<Integer, BngRow> rows = new TreeMap<>(directory.poolsOf(bng));
         rows.keySet().removeIf(instance -> byInstance(instance) == null);

@@ -3,6 +3,7 @@ package io.nexus.api.service.allocation;
 import static io.nexus.api.common.concurrent.Futures.guarded;
 import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
+import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.error.Problems;
@@ -41,6 +42,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -253,7 +255,38 @@ public final class AllocationService {
     }
 
     public CompletableFuture<Released> release(ReleaseRequest request, CallContext context) {
-        return guarded(() -> release(ReleaseSpec.of(request, false, router.featureLevel()), context));
+        return guarded(() -> {
+            ReleaseSpec spec = ReleaseSpec.of(request, false, router.featureLevel());
+            String subscriber = spec.identity().subscriber();
+            boolean namesOneLease = spec.generation() != 0
+                    || !spec.bng().isEmpty()
+                    || !spec.identity().equals(Identity.of(subscriber));
+            CompletableFuture<Released> leases = release(spec, context);
+            return namesOneLease ? leases : withStatics(leases, subscriber, spec.poolId(), spec.ip(), context);
+        });
+    }
+
+    /** Also releases the static addresses that have no lease. The response lists them if the subscriber had no allocation. */
+    private CompletableFuture<Released> withStatics(
+            CompletableFuture<Released> leases,
+            String subscriber,
+            @Nullable String poolId,
+            String ip,
+            CallContext context) {
+        Supplier<CompletableFuture<List<PoolCommands.Result>>> statics =
+                () -> lineLeases().statics().release(subscriber, poolId, ip, context);
+        return Futures.either(
+                leases,
+                released -> statics.get().thenApply(ended -> released),
+                problem -> problem.reason() != Reason.NO_SUCH_ALLOCATION
+                        ? leases
+                        : statics.get().thenApply(ended -> {
+                            Released released = released(ended, subscriber);
+                            if (released.views().isEmpty()) {
+                                throw problem.exception();
+                            }
+                            return released;
+                        }));
     }
 
     public CompletableFuture<Released> decline(ReleaseRequest request, CallContext context) {
@@ -320,26 +353,32 @@ public final class AllocationService {
      */
     public CompletableFuture<Released> releaseAll(
             String subscriber, @Nullable String poolId, Idempotency idempotency, CallContext context) {
-        return guarded(() -> findTargets("release all", subscriber, poolId, all -> all, idempotency, context)
-                .thenCompose(allocations -> MultiSegmentChange.all(allocations.stream()
-                        .map(allocation -> emptyIfGone(commands.submit(
-                                allocation.poolId(),
-                                context.ids()
-                                        .ofAllocation(
-                                                "release all",
-                                                allocation.poolId(),
-                                                allocation.holder(),
-                                                idempotency.requestId()),
-                                idempotency,
-                                pool -> release(allocation),
-                                context)))
-                        .toList()))
-                .thenApply(all -> new Released(
-                                all.stream()
-                                        .flatMap(result -> allViews(result).stream())
-                                        .toList(),
-                                all.size() == 1 ? all.get(0).token() : null)
-                        .requestedAs(subscriber)));
+        CompletableFuture<Released> leases =
+                guarded(() -> findTargets("release all", subscriber, poolId, all -> all, idempotency, context)
+                        .thenCompose(allocations -> MultiSegmentChange.all(allocations.stream()
+                                .map(allocation -> emptyIfGone(commands.submit(
+                                        allocation.poolId(),
+                                        context.ids()
+                                                .ofAllocation(
+                                                        "release all",
+                                                        allocation.poolId(),
+                                                        allocation.holder(),
+                                                        idempotency.requestId()),
+                                        idempotency,
+                                        pool -> release(allocation),
+                                        context)))
+                                .toList()))
+                        .thenApply(all -> released(all, subscriber)));
+        return withStatics(leases, subscriber, poolId, "", context);
+    }
+
+    private Released released(List<PoolCommands.Result> all, String subscriber) {
+        return new Released(
+                        all.stream()
+                                .flatMap(result -> allViews(result).stream())
+                                .toList(),
+                        all.size() == 1 ? all.get(0).token() : null)
+                .requestedAs(subscriber);
     }
 
     private static Command release(Allocation allocation) {

@@ -54,6 +54,7 @@ public final class LineLeaseService {
     private final PoolGroupAccess access;
     private final SilentLeases silentLeases;
     private final Meters meters;
+    private final StaticAddressService statics;
     private final RuleListener ruleLog;
     private final AllocationMeter allocationMeter;
     private volatile TakeoverListener takeoverListener = (lease, session, context) -> {};
@@ -78,6 +79,7 @@ public final class LineLeaseService {
         this.access = access;
         this.silentLeases = silentLeases;
         this.meters = meters;
+        this.statics = new StaticAddressService(access);
         this.ruleLog = new SessionRuleLog(meters);
         this.allocationMeter = allocationMeter;
     }
@@ -254,6 +256,10 @@ public final class LineLeaseService {
                 .addKeyValue("reporter_bng", conflict.reporter().bng())
                 .addKeyValue("reporter_session", conflict.reporter().sessionId())
                 .log("Address conflict: accounting shows two sessions on one address");
+    }
+
+    public StaticAddressService statics() {
+        return statics;
     }
 
     public RuleListener ruleLog() {

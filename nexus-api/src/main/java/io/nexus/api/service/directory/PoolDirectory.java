@@ -104,6 +104,19 @@ public interface PoolDirectory {
         return Long.MAX_VALUE;
     }
 
+    /** An address or prefix, by its index in a pool instance. */
+    record PoolUnit(int instance, long unit) {}
+
+    /** Returns the static addresses of exactly this user name. */
+    default List<PoolUnit> staticsOf(String subscriber) {
+        return List.of();
+    }
+
+    /** Returns the user name whose static address this is, or null. */
+    default @Nullable String staticHolder(PoolUnit unit) {
+        return null;
+    }
+
     /** Returns the tracker of allocation rates. */
     AllocationRateTracker allocationRates();
 

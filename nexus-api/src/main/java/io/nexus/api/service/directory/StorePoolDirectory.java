@@ -33,6 +33,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,6 +54,7 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
             RowKeys.RESTORATION,
             RowKeys.BNG,
             RowKeys.LEARNING,
+            RowKeys.RESERVATION,
             RowKeys.BLOCK_SUMMARY);
 
     private final NodeStore store;
@@ -80,6 +82,7 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     private final PoolAddressIndex addressIndex = new PoolAddressIndex();
     private final CatalogueDirectory catalogueDirectory = new CatalogueDirectory();
     private final BngDirectory bngs = new BngDirectory();
+    private final StaticDirectory statics = new StaticDirectory();
     private final PoolFillRates fillRates = new PoolFillRates();
     private final AllocationRateTracker allocationRates = new AllocationRateTracker(System::nanoTime);
     private volatile CrossingListener crossingListener = (pool, from, to, usage) -> {};
@@ -236,6 +239,16 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     }
 
     @Override
+    public List<PoolUnit> staticsOf(String subscriber) {
+        return statics.unitsOf(subscriber);
+    }
+
+    @Override
+    public @Nullable String staticHolder(PoolUnit unit) {
+        return statics.nameOf(unit);
+    }
+
+    @Override
     public Map<Integer, BngRow> poolsOf(Bng bng) {
         return bngs.ofBng(bng);
     }
@@ -259,6 +272,7 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
                     || kind == RowKeys.RESTORATION
                     || kind == RowKeys.LEARNING
                     || kind == RowKeys.BNG
+                    || kind == RowKeys.RESERVATION
                     || kind == RowKeys.BLOCK_SUMMARY) {
                 apply(changeSet.stream(), change.key(), change.value()); // the common case, which needs no lock
             } else if (kind == RowKeys.POOL || kind == RowKeys.ENTRY) {
@@ -301,7 +315,7 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
         }
     }
 
-    /** Replaces the segment's entries with those in the store. Blocks on disk, but reads only pool-level rows. */
+    /** Replaces the segment's entries with those in the store. Blocks on disk, but reads only pool-level rows and reservations. */
     @Override
     public void onInstalled(int segment) {
         SegmentStore rows = store.segment(segment);
@@ -344,6 +358,7 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
             learning.remove(pool.instance());
             bngs.forget(pool.instance());
         }
+        statics.forget(pools.stream().map(PoolEntry::instance).collect(Collectors.toSet()));
         pools.forEach(pool -> reindex(pool.instance()));
     }
 
@@ -362,6 +377,7 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
                 case RowKeys.RESTORATION -> applyRestoration(instance, value);
                 case RowKeys.LEARNING ->
                     learning.compute(instance, (same, before) -> value == null ? null : LearningRow.decode(value));
+                case RowKeys.RESERVATION -> statics.apply(key, value);
                 case RowKeys.BNG -> bngs.apply(key, value);
                 case RowKeys.BLOCK_SUMMARY ->
                     blocks.compute(instance, (same, before) -> value == null ? null : BlockSummaryRow.decode(value));

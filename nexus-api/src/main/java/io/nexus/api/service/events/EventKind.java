@@ -23,7 +23,8 @@ public enum EventKind {
     ADDRESS_CONFLICT,
     BNG_SILENT,
     BNG_REPORTING,
-    BNG_RESTARTED;
+    BNG_RESTARTED,
+    STATIC_ADDRESS_MOVED;
 
     /** Starts an event of this kind. The subject is what all nodes that see the same event agree on, such as a node id. */
     StoredEvent.Builder about(String subject, String message) {

@@ -1,6 +1,7 @@
 package io.nexus.api.service.events;
 
 import io.nexus.api.peer.v1.StoredEvent;
+import io.nexus.api.service.allocation.StaticAddressService;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.StorePoolDirectory;
 import io.nexus.statemachine.model.AddressConflict;
@@ -11,7 +12,7 @@ import java.time.InstantSource;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntToLongFunction;
 
-/** Records the threshold crossings, address conflicts and BNG restarts of pools. Thread-safe; never blocks. */
+/** Records the threshold crossings, address conflicts, moved static addresses and BNG restarts of pools. Thread-safe; never blocks. */
 public final class PoolEvents implements StorePoolDirectory.CrossingListener {
     /** A replica with more staleness is catching up, so the crossings that it applies are not happening now. */
     private static final long STALENESS_MILLIS_MAX = 5_000;
@@ -55,6 +56,18 @@ public final class PoolEvents implements StorePoolDirectory.CrossingListener {
                 "Two sessions use " + address + " in pool " + poolId + ".");
         event.getEventBuilder().setAddress(address);
         events.add(in(pool, event));
+    }
+
+    /** The event names no subscriber, because the address's history has its own retention period and access rules. */
+    public void staticMoved(StaticAddressService.StaticAddress moved, String successor) {
+        Prefix unit = moved.prefix();
+        String address = unit.isAddress() ? unit.address() : unit.toString();
+        StoredEvent.Builder event = EventKind.STATIC_ADDRESS_MOVED.about(
+                moved.pool().instance() + " " + address + " " + successor.hashCode(),
+                "The AAA server gave static address " + address + " in pool "
+                        + moved.pool().spec().id() + " to another user name.");
+        event.getEventBuilder().setAddress(address);
+        events.add(in(moved.pool(), event));
     }
 
     /** Each pool has its own event, so that no tenant learns another's number of leases. */

@@ -11,6 +11,7 @@ import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.StaticOrigin;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.CutoffsRow;
 import io.nexus.statemachine.rows.FormerRow;
@@ -53,7 +54,12 @@ public final class UnitReader {
     }
 
     /** An address or prefix that only the claimant may receive. */
-    public record Reservation(Prefix prefix, Claimant claimant) {}
+    public record Reservation(
+            Prefix prefix, Claimant claimant, @Nullable StaticOrigin origin) {
+        Reservation(Prefix prefix, ReservationRow row) {
+            this(prefix, row.claimant(), row.origin());
+        }
+    }
 
     /** Returns the reservations of a pool in address order. */
     public List<Reservation> reservations(PoolEntry pool) {
@@ -64,7 +70,7 @@ public final class UnitReader {
                 RowKeys.reservationsOf(pool.instance()),
                 (key, value) -> found.add(new Reservation(
                         AddressPlan.prefix(segmentPool.entry().spec(), RowKeys.unit(key)),
-                        ReservationRow.decode(value).claimant())));
+                        ReservationRow.decode(value))));
         return found;
     }
 
@@ -199,9 +205,8 @@ public final class UnitReader {
 
     private UnitView view(PoolEntry pool, long unit, @Nullable UnitRow row) {
         byte[] reservationRow = store.segment(pool.segment()).get(RowKeys.reservation(pool.instance(), unit));
-        Claimant claimant = reservationRow == null
-                ? null
-                : ReservationRow.decode(reservationRow).claimant();
+        ReservationRow reservation = reservationRow == null ? null : ReservationRow.decode(reservationRow);
+        Claimant claimant = reservation == null ? null : reservation.claimant();
         UnitRow effective = row == null ? null : effectiveRow(pool, row, claimant != null);
         Description description = effective instanceof AllocationRow allocation
                 ? describeAllocation(allocation, clockMillis(pool))
@@ -220,7 +225,7 @@ public final class UnitReader {
                 claimant,
                 description.sinceMillis,
                 description.untilMillis,
-                description.explanation + block,
+                description.explanation + block + describeStatic(reservation),
                 description.suspect);
     }
 
@@ -360,6 +365,15 @@ public final class UnitReader {
         return claimant != null
                 ? new Description(State.RESERVED, null, 0, 0, "reserved for " + claimant)
                 : new Description(State.FREE, null, 0, 0, "not allocated, on hold or reserved");
+    }
+
+    private static String describeStatic(@Nullable ReservationRow row) {
+        if (row == null || row.origin() == null) {
+            return "";
+        }
+        return row.origin() == StaticOrigin.REPLY
+                ? "; a static address from a RADIUS reply, until a reply changes it, it is released, or it is unused for 90 days"
+                : "; a static address from an imported file, until a RADIUS reply changes it or it is released";
     }
 
     private static String formatTime(long millis) {

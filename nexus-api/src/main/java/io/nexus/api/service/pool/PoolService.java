@@ -25,6 +25,7 @@ import io.nexus.api.v1.Learning;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.command.StaticCommand;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.Claimant;
@@ -32,6 +33,7 @@ import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.model.StaticOrigin;
 import io.nexus.statemachine.rows.LearningRow;
 import java.time.InstantSource;
 import java.util.List;
@@ -419,21 +421,35 @@ public final class PoolService {
     public CompletableFuture<Reserved> reserve(Requests.Reserve request, Idempotency idempotency, CallContext context) {
         return guarded(() -> {
             Claimant claimant = RequestValidator.claimant(request);
+            StaticOrigin origin = StaticOrigin.ofText(request.staticOrigin());
+            if (!request.staticOrigin().isEmpty() && (origin == null || claimant.kind() != Claimant.Kind.SUBSCRIBER)) {
+                throw Problem.field("static_origin", "must be reply, file or file_allocation, and needs subscriber_id")
+                        .exception();
+            }
             context.scope().requireRealmOf(request.subscriber());
             return commands.submitOnce(
                             RequestValidator.pool("pool_id", request.poolId()),
                             context.ids().of("reserve", request.poolId(), idempotency.requestId()),
                             idempotency,
-                            pool -> new Command.Reserve(
-                                    pool.instance(), RequestValidator.unit(request.ip(), pool.spec()), claimant),
+                            pool -> origin != null
+                                    ? new StaticCommand.Add(
+                                            pool.instance(),
+                                            RequestValidator.unit(request.ip(), pool.spec()),
+                                            claimant.name(),
+                                            origin)
+                                    : new Command.Reserve(
+                                            pool.instance(),
+                                            RequestValidator.unit(request.ip(), pool.spec()),
+                                            claimant),
                             context,
-                            request.ip(),
+                            request.ip() + request.staticOrigin(),
                             claimant)
                     .thenApply(result -> new Reserved(
                             new UnitReader.Reservation(
                                     RequestValidator.unit(
                                             request.ip(), result.pool().spec()),
-                                    claimant),
+                                    claimant,
+                                    origin),
                             result.accepted().changed(),
                             result.token()));
         });

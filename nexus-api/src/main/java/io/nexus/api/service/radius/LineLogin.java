@@ -5,6 +5,7 @@ import io.nexus.api.error.Problem;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.allocation.AllocationService.Granted;
 import io.nexus.api.service.allocation.LineLeaseService;
+import io.nexus.api.service.allocation.StaticAddressService;
 import io.nexus.api.service.radius.level1.Level1LoginPlan;
 import io.nexus.api.service.radius.packet.ClassAttribute;
 import io.nexus.api.service.radius.packet.PacketIdentity;
@@ -21,11 +22,13 @@ import io.nexus.api.service.radius.session.RadiusSessions;
 import io.nexus.api.service.radius.session.SessionLogic.Policy;
 import io.nexus.api.service.read.StoredUnit;
 import io.nexus.statemachine.allocator.session.LoginRule;
+import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.command.SessionCommand.RollBackLogin;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Ids;
+import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.LineKeys;
 import java.util.ArrayList;
@@ -97,6 +100,21 @@ record LineLogin(LineLeaseService leases, RadiusSessions sessions, LoginPlan.Req
 
     @Override
     public CompletableFuture<Granted> allocate(LeaseSource source, CallContext context) {
+        String name = request.subscriber().id();
+        Prefix requested = source.requested();
+        StaticAddressService.StaticAddress moving =
+                requested == null ? null : leases.statics().movableTo(name, source.id(), requested, context);
+        if (moving == null) {
+            return lease(source, context);
+        }
+        return leases.unit(moving.pool(), moving.unit())
+                .thenCompose(unit -> ReportMatcher.areRelated(moving.subscriber(), name)
+                                && unit.filter(plan::isOnOtherLine).isPresent()
+                        ? lease(source, context)
+                        : leases.statics().move(moving, name, context).thenCompose(moved -> lease(source, context)));
+    }
+
+    private CompletableFuture<Granted> lease(LeaseSource source, CallContext context) {
         StoredUnit earlier = plan.staticLease(source);
         if (earlier != null) {
             return Futures.either(askSource(source, context), CompletableFuture::completedFuture, problem -> {

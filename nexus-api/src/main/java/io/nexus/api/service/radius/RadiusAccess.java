@@ -164,7 +164,14 @@ public final class RadiusAccess {
         List<String> poolIds = options.poolIds().isEmpty() && isp != null ? isp.pools() : options.poolIds();
         return selector.select(packet, poolIds, isp, options, context).thenCompose(sources -> {
             if (!isUnmanaged || !sources.isEmpty()) {
-                return login(attempt, sources, options, isp, fitsPacket, context);
+                context.scope()
+                        .requireRealmOf(packet.requireSubscriber()
+                                .subscriber()); // the subscriber id may differ from the user name
+                return options.isStaticOnly()
+                        ? login(attempt, sources, options, isp, fitsPacket, context)
+                        : new OutdatedStatics(leases)
+                                .end(packet, sources, poolIds, context)
+                                .thenCompose(ended -> login(attempt, sources, options, isp, fitsPacket, context));
             }
             if (options.acceptsUnmanaged()) {
                 if (!options.isStaticOnly()) {
@@ -187,8 +194,7 @@ public final class RadiusAccess {
             @Nullable IspSpec isp,
             Predicate<Map<String, List<String>>> fitsPacket,
             CallContext context) {
-        RadiusPacket packet = attempt.packet.requireSubscriber();
-        context.scope().requireRealmOf(packet.subscriber()); // the subscriber id may differ from the user name
+        RadiusPacket packet = attempt.packet;
         LoginPolicy policy = options.policy(isp);
         long secondsMin = Math.max(
                 RadiusLease.secondsMin(isp),

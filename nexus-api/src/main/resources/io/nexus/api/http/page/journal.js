@@ -40,6 +40,7 @@ const KINDS = new Map([
   ["BNG_SILENT", ["BNG silent", "warn"]],
   ["BNG_REPORTING", ["BNG back", "good"]],
   ["BNG_RESTARTED", ["BNG restart", "warn"]],
+  ["STATIC_ADDRESS_MOVED", ["Static address moved", "warn"]],
 ]);
 
 /** The choices of the filter. Each selects the kinds whose names start with its value. */

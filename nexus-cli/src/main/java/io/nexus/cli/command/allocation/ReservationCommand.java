@@ -133,7 +133,8 @@ public final class ReservationCommand {
             for (Reservation reservation : response.getReservationsList()) {
                 table.row(
                         reservation.getIp() + "/" + reservation.getPrefixLength(),
-                        reservation.getKind().toLowerCase(Locale.ROOT),
+                        reservation.getKind().toLowerCase(Locale.ROOT)
+                                + (reservation.getStaticOrigin().isEmpty() ? "" : " (static)"),
                         reservation.getName());
             }
             server.show(table);

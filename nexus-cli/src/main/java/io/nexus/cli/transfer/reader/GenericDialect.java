@@ -80,7 +80,8 @@ final class GenericDialect implements TableDialect {
             TableColumn.of("circuit_id", "circuit_id").orElse("circuit", "agent_circuit_id"),
             TableColumn.of(STATUS, STATUS).orElse("state", "lease_state", "lease_status", "binding_state"));
 
-    private static final List<TableColumn> RESERVATION = ALLOCATION.stream()
+    private static final List<TableColumn> RESERVATION = Stream.concat(
+                    ALLOCATION.stream(), Stream.of(TableColumn.of("static_origin", "static_origin")))
             .filter(column -> column.field().equals(STATUS)
                     || NexusFields.of(RowKind.RESERVATION).contains(column.field()))
             .map(column -> column.field().equals(SUBSCRIBER.field()) ? SUBSCRIBER : column)

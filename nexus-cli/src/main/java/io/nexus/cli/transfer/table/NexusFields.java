@@ -25,7 +25,7 @@ public final class NexusFields {
             "gateway_id",
             "circuit_id");
     private static final List<String> RESERVATION =
-            List.of("subscriber_id", "ip", "pool_id", "space", "prefix_length", "mac", "duid", "iaid");
+            List.of("subscriber_id", "ip", "pool_id", "space", "prefix_length", "mac", "duid", "iaid", "static_origin");
 
     private NexusFields() {}
 

@@ -60,7 +60,10 @@ final class RowParser {
      */
     static ReservedRow reservation(SourceRow row, KnownPool pool, Prefix unit, boolean isLeaseFile) {
         return new ReservedRow(
-                row.position(), new ImportRow.Unit(pool.id(), unit), claimant(row, unit.family(), isLeaseFile));
+                row.position(),
+                new ImportRow.Unit(pool.id(), unit),
+                claimant(row, unit.family(), isLeaseFile),
+                cell(row, "static_origin"));
     }
 
     /** Chooses one claimant. A subscriber id that only repeats the MAC address or the DUID is no separate identifier. */

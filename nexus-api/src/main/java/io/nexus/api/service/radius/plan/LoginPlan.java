@@ -292,6 +292,15 @@ public class LoginPlan {
                 && request.policy.takeovers().contains(source);
     }
 
+    /** True if another line uses this static address. */
+    public boolean isOnOtherLine(StoredUnit unit) {
+        AllocationRow lease = unit.lineLease();
+        return lease != null
+                && rules.matcher()
+                        .match(lease, isNameShared, true, liveness(unit))
+                        .isOtherLine();
+    }
+
     /** Returns the user name's lease of the source's static address, or null. */
     public @Nullable StoredUnit staticLease(LeaseSource source) {
         List<StoredUnit> found =

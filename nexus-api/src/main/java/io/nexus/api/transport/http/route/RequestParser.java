@@ -184,7 +184,13 @@ final class RequestParser {
 
     static Requests.Reserve reserve(String poolId, JsonFields body) {
         return new Requests.Reserve(
-                poolId, body.text("ip"), body.text("subscriber_id"), body.text("mac"), body.text("duid"), iaid(body));
+                poolId,
+                body.text("ip"),
+                body.text("subscriber_id"),
+                body.text("mac"),
+                body.text("duid"),
+                iaid(body),
+                body.text("static_origin"));
     }
 
     static Requests.Terms leasePolicy(JsonFields body) {

@@ -1,0 +1,138 @@
+package io.nexus.api.service.allocation;
+
+import io.nexus.api.common.concurrent.Futures;
+import io.nexus.api.service.RequestValidator;
+import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.directory.IspPools;
+import io.nexus.api.service.directory.PoolDirectory;
+import io.nexus.api.service.pool.PoolCommands;
+import io.nexus.statemachine.allocator.session.ReportMatcher;
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.StaticCommand;
+import io.nexus.statemachine.model.AddressPlan;
+import io.nexus.statemachine.model.GroupEntry;
+import io.nexus.statemachine.model.Ids;
+import io.nexus.statemachine.model.IspEntry;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.Prefix;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Moves and ends {@linkplain StaticOrigin static addresses}. It finds them in the local replicas, and their leaders check
+ * each change again. Thread-safe; never blocks.
+ */
+public final class StaticAddressService {
+    private final PoolGroupAccess access;
+    private volatile BiConsumer<StaticAddress, String> moveListener = (address, successor) -> {};
+
+    /** A static address, and the user name that has it. */
+    public record StaticAddress(PoolEntry pool, long unit, String subscriber) {
+        public Prefix prefix() {
+            return AddressPlan.prefix(pool.spec(), unit);
+        }
+    }
+
+    StaticAddressService(PoolGroupAccess access) {
+        this.access = access;
+    }
+
+    /** Sets the listener for the moves that this node makes. It gets the new name, and must not block. */
+    public void onMove(BiConsumer<StaticAddress, String> listener) {
+        moveListener = listener;
+    }
+
+    /** Returns the static addresses of the name, in every spelling that a lookup accepts. */
+    public List<StaticAddress> of(String subscriber, CallContext context) {
+        List<StaticAddress> found = new ArrayList<>();
+        for (String spelling : Ids.spellings(subscriber)) {
+            for (PoolDirectory.PoolUnit unit : context.directory().staticsOf(spelling)) {
+                PoolEntry pool = context.directory().byInstance(unit.instance());
+                if (pool != null) {
+                    found.add(new StaticAddress(pool, unit.unit(), spelling));
+                }
+            }
+        }
+        return found;
+    }
+
+    /** Returns the static address if it belongs to another name of the successor's tenant, or else null. */
+    public @Nullable StaticAddress movableTo(String successor, String poolId, Prefix prefix, CallContext context) {
+        PoolEntry pool = context.directory().byId(poolId);
+        if (pool == null) {
+            return null;
+        }
+        long unit = AddressPlan.unitContaining(pool.spec(), prefix).orElse(-1);
+        String holder = context.directory().staticHolder(new PoolDirectory.PoolUnit(pool.instance(), unit));
+        return holder == null || holder.equals(successor) || !haveSameTenant(holder, successor, poolId, context)
+                ? null
+                : new StaticAddress(pool, unit, holder);
+    }
+
+    /** A name without an ISP's realm belongs to the pool's only ISP. In a pool of several, it may only gain a realm. */
+    private static boolean haveSameTenant(String holder, String successor, String poolId, CallContext context) {
+        IspPools isps = context.resolver().ispPools();
+        IspEntry from = isps.catalogue().ispOfRealm(Ids.realm(holder));
+        IspEntry to = isps.catalogue().ispOfRealm(Ids.realm(successor));
+        if (Objects.equals(from, to) || isps.belongsToOtherIsp(poolId, holder)) {
+            return true;
+        }
+        return (from == null || to == null)
+                && !isps.belongsToOtherIsp(poolId, successor)
+                && (isps.usersOf(List.of(poolId)).size() <= 1
+                        || (from == null && ReportMatcher.areRelated(holder, successor)));
+    }
+
+    /** Moves the address, unless another user's session or an allocation of the API has it. */
+    public CompletableFuture<Void> move(StaticAddress address, String successor, CallContext context) {
+        return submit(
+                        address,
+                        pool -> new StaticCommand.Move(
+                                pool.instance(), address.prefix(), address.subscriber(), successor),
+                        context)
+                .thenAccept(result -> {
+                    if (result.accepted().changed()) {
+                        moveListener.accept(address, successor);
+                    }
+                });
+    }
+
+    public CompletableFuture<PoolCommands.Result> end(
+            StaticAddress address, StaticCommand.Cause cause, CallContext context) {
+        return submit(
+                address,
+                pool -> new StaticCommand.End(pool.instance(), address.prefix(), address.subscriber(), cause),
+                context);
+    }
+
+    /**
+     * Ends the subscriber's static addresses that have no lease.
+     *
+     * @param poolId a pool or pool group; null for all pools
+     * @param ip empty for any address
+     */
+    CompletableFuture<List<PoolCommands.Result>> release(
+            String subscriber, @Nullable String poolId, String ip, CallContext context) {
+        GroupEntry group = poolId == null ? null : context.resolver().localGroup(poolId);
+        Predicate<String> isSelected = id -> poolId == null
+                || id.equals(poolId)
+                || (group != null && group.pools().contains(id));
+        return Futures.all(of(subscriber, context).stream()
+                .filter(address -> isSelected.test(address.pool().spec().id()))
+                .filter(address -> ip.isEmpty() || address.prefix().contains(RequestValidator.address(ip)))
+                .map(address -> end(address, StaticCommand.Cause.RELEASE, context))
+                .toList());
+    }
+
+    private CompletableFuture<PoolCommands.Result> submit(
+            StaticAddress address, Function<PoolEntry, Command> command, CallContext context) {
+        return Futures.guarded(() -> access.commands()
+                .submit(address.pool().spec().id(), context.ids().next(), command, context));
+    }
+}

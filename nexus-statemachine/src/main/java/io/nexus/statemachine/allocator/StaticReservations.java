@@ -1,0 +1,103 @@
+package io.nexus.statemachine.allocator;
+
+import io.nexus.statemachine.allocator.session.ReportMatcher;
+import io.nexus.statemachine.model.AllocType;
+import io.nexus.statemachine.model.Claimant;
+import io.nexus.statemachine.model.StaticOrigin;
+import io.nexus.statemachine.rows.ReservationRow;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Updates {@linkplain StaticOrigin static addresses} as a side effect of logins, reports and releases. Lives for one batch. */
+record StaticReservations(BatchTransaction transaction) {
+    /** Limits how often a report rewrites the reservation. */
+    private static final long USE_PRECISION_MILLIS = TimeUnit.HOURS.toMillis(1);
+
+    private static final long LAPSE_MILLIS = TimeUnit.DAYS.toMillis(90) + USE_PRECISION_MILLIS;
+
+    static boolean hasLapsed(ReservationRow row, long nowMillis) {
+        return row.origin() == StaticOrigin.REPLY && nowMillis - row.usedMillis() >= LAPSE_MILLIS;
+    }
+
+    /** Returns the unit's reservation if it is a static address, or else null. */
+    @Nullable
+    ReservationRow of(UnitState unit) {
+        return originOf(unit) == null ? null : transaction.pools().reservation(unit.pool(), unit.unit());
+    }
+
+    ReservationRow newRow(Claimant claimant, @Nullable StaticOrigin origin) {
+        return new ReservationRow(claimant, transaction.clockMillis(), origin, transaction.clockMillis());
+    }
+
+    void assign(UnitState unit, String subscriber, @Nullable StaticOrigin origin) {
+        transaction.reserve(unit.pool(), unit.unit(), newRow(Claimant.subscriber(subscriber), origin));
+    }
+
+    /**
+     * Makes the address that a reply has named static. An AAA server with its own pool names dynamic addresses too, so
+     * replies reserve nothing in a shared range, and at most half of any pool.
+     */
+    void onReply(UnitState lease) {
+        PoolState pool = lease.pool();
+        ReservationIndex reservations = pool.reservations();
+        if (pool.entry().spec().isShared(pool.plan().prefix(lease.unit()))) {
+            endIfFromReply(lease);
+        } else if (reservations.claimantOf(lease.unit()) != null) {
+            noteUse(lease);
+        } else if (lease.row().type() != AllocType.PERMANENT
+                && !pool.plan().isOffLimits(lease.unit())
+                && reservations.size() < ReservationIndex.RESERVATIONS_MAX
+                && 2L * reservations.fromReplies()
+                        < Math.min(pool.plan().allocatable(), ReservationIndex.RESERVATIONS_MAX)) {
+            assign(lease, lease.row().holder().subscriber(), StaticOrigin.REPLY);
+        }
+    }
+
+    void noteUse(UnitState lease) {
+        ReservationRow row = originOf(lease) == StaticOrigin.REPLY ? of(lease) : null;
+        long now = transaction.clockMillis();
+        if (row != null && now - row.usedMillis() >= USE_PRECISION_MILLIS) {
+            transaction
+                    .pools()
+                    .put(
+                            lease.pool(),
+                            lease.unit(),
+                            new ReservationRow(row.claimant(), row.sinceMillis(), row.origin(), now));
+        }
+    }
+
+    /** A session reports an address that has no lease. If it is another user's, the last reply that Nexus saw is outdated. */
+    void onReport(UnitState unit, String subscriber) {
+        if (!followVariant(unit, subscriber)) {
+            endIfFromReply(unit);
+        }
+    }
+
+    /** Gives an address without a lease to a variant of its name, as jane@isp.example is of jane. True if the name has it now. */
+    boolean followVariant(UnitState unit, String subscriber) {
+        ReservationRow row = unit.isAllocated() ? null : of(unit);
+        boolean isVariant =
+                row != null && ReportMatcher.areRelated(row.claimant().name(), subscriber);
+        if (row != null && isVariant && !row.claimant().name().equals(subscriber)) {
+            assign(unit, subscriber, row.origin());
+        }
+        return isVariant;
+    }
+
+    /** A release ends the static address too, unless a file has reserved it independently of this allocation. */
+    void onRelease(UnitState lease) {
+        if (originOf(lease) != null && originOf(lease) != StaticOrigin.FILE) {
+            transaction.unreserve(lease.pool(), lease.unit());
+        }
+    }
+
+    private void endIfFromReply(UnitState unit) {
+        if (originOf(unit) == StaticOrigin.REPLY) {
+            transaction.unreserve(unit.pool(), unit.unit());
+        }
+    }
+
+    private static @Nullable StaticOrigin originOf(UnitState unit) {
+        return unit.pool().reservations().originOf(unit.unit());
+    }
+}
