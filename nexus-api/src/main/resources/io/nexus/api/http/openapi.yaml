@@ -2777,7 +2777,7 @@ components:
         pools:
           type: array
           items: {type: string}
-          description: Up to 64 distinct pool ids in allocation order, all of one address space and family.
+          description: Up to 512 distinct pool ids (64 below feature level 3) in allocation order, all of one address space and family.
         request_id: {type: string, description: Idempotency key of up to 64 bytes.}
 
     GroupChange:
@@ -2787,7 +2787,7 @@ components:
         pools:
           type: array
           items: {type: string}
-          description: Up to 64 distinct pool ids in allocation order, all of one address space and family.
+          description: Up to 512 distinct pool ids (64 below feature level 3) in allocation order, all of one address space and family.
         request_id: {type: string, description: Idempotency key of up to 64 bytes.}
 
     GroupList:
@@ -2806,7 +2806,7 @@ components:
         pools:
           type: array
           items: {type: string}
-          description: Up to 64 distinct pool ids in allocation order, all of one address space and family.
+          description: Up to 512 distinct pool ids (64 below feature level 3) in allocation order, all of one address space and family.
         revision: {type: integer, description: 'Change counter, and the value for the If-Match header.'}
         instance: {type: integer, description: Distinguishes this group from earlier groups with the same id.}
         home: {type: integer, description: The segment that stores the bindings of subscribers to pools.}

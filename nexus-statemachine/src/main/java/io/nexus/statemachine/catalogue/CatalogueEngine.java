@@ -64,7 +64,7 @@ public final class CatalogueEngine implements Engine {
     private final PoolInstanceCounter instances = new PoolInstanceCounter();
     private final CatalogueRecovery recovery = new CatalogueRecovery();
     private final PoolPages reportedPools = new PoolPages();
-    private final PoolReferences references = new PoolReferences(pools);
+    private final PoolReferences references = new PoolReferences(pools, () -> this.clusterState.featureLevel());
     private final CredentialRegistry credentials = new CredentialRegistry();
     private final PoolUpdater updater = new PoolUpdater(pools, references);
     private final CatalogueRestoreHandler restorer = new CatalogueRestoreHandler(

@@ -5,6 +5,7 @@ import io.nexus.statemachine.codec.PlanCodec;
 import io.nexus.statemachine.codec.TokenCodec;
 import io.nexus.statemachine.model.ClusterChanges;
 import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.JoinToken;
 import io.nexus.statemachine.storage.Rows;
 import java.nio.ByteBuffer;
@@ -21,6 +22,10 @@ record ClusterState(@Nullable ClusterPlan plan, ClusterChanges changes, List<Joi
 
     ClusterState {
         tokens = List.copyOf(tokens);
+    }
+
+    int featureLevel() {
+        return plan == null ? FeatureLevel.BASE : plan.featureLevel();
     }
 
     static ClusterState read(Rows rows) {

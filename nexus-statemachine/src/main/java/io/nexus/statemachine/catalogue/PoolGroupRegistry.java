@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,9 +30,6 @@ import org.jspecify.annotations.Nullable;
  * never has a dangling reference. Pools and groups share one namespace. Single-threaded, like the engine.
  */
 final class PoolGroupRegistry {
-    /** The maximum number of pool groups. Every node keeps them all in memory. */
-    static final int GROUPS_MAX = 10_000;
-
     static final int ANY_REVISION = -1;
 
     /** The number of group instances, and of revisions per group, that a rebuilt catalogue assumes it may have lost. */
@@ -39,11 +37,13 @@ final class PoolGroupRegistry {
 
     private final PoolIndex pools;
     private final PendingRemovals removals;
+    private final IntSupplier featureLevel;
     private final Map<String, GroupEntry> groups = new TreeMap<>();
     private final Map<Integer, GroupEntry> byInstance = new HashMap<>(); // never iterated
     private int nextInstance = 1;
 
-    PoolGroupRegistry(PoolIndex pools, PendingRemovals removals) {
+    PoolGroupRegistry(PoolIndex pools, PendingRemovals removals, IntSupplier featureLevel) {
+        this.featureLevel = featureLevel;
         this.pools = pools;
         this.removals = removals;
     }
@@ -101,7 +101,7 @@ final class PoolGroupRegistry {
         if (pools.byId(id) != null) {
             return idTaken(id, "pool");
         }
-        if (groups.size() >= GROUPS_MAX || nextInstance == Integer.MAX_VALUE) {
+        if (groups.size() >= GroupEntry.GROUPS_MAX || nextInstance == Integer.MAX_VALUE) {
             return Rejected.because(
                     Reason.POOL_EXHAUSTED, "The catalogue is full: it has %d pool groups.", groups.size());
         }
@@ -191,10 +191,9 @@ final class PoolGroupRegistry {
         if (ids.isEmpty()) {
             return invalid("pools", "A pool group needs at least one pool.");
         }
-        if (ids.size() > GroupEntry.POOLS_MAX) {
-            return invalid(
-                    "pools",
-                    "The group lists " + ids.size() + " pools, but the limit is " + GroupEntry.POOLS_MAX + ".");
+        int poolsMax = GroupEntry.poolsMax(featureLevel.getAsInt());
+        if (ids.size() > poolsMax) {
+            return invalid("pools", "The group lists " + ids.size() + " pools, but the limit is " + poolsMax + ".");
         }
         if (new HashSet<>(ids).size() < ids.size()) {
             return invalid("pools", "The group lists a pool twice.");

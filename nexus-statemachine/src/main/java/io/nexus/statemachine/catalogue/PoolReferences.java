@@ -19,6 +19,7 @@ import io.nexus.statemachine.model.IspEntry;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.storage.Rows;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,9 +32,9 @@ final class PoolReferences {
     private final PoolGroupRegistry groups;
     private final IspRegistry isps;
 
-    PoolReferences(PoolIndex pools) {
+    PoolReferences(PoolIndex pools, IntSupplier featureLevel) {
         this.pools = pools;
-        groups = new PoolGroupRegistry(pools, removals);
+        groups = new PoolGroupRegistry(pools, removals, featureLevel);
         isps = new IspRegistry(pools, groups, removals);
     }
 

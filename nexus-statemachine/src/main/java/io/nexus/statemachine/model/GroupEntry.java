@@ -17,10 +17,20 @@ import java.util.List;
  */
 public record GroupEntry(
         String id, String space, Family family, List<String> pools, int instance, int home, int revision) {
+    /** The maximum number of pool groups. Every node keeps them all in memory. */
+    public static final int GROUPS_MAX = 10_000;
+    /** The maximum number of pools in a group below feature level 3. */
     public static final int POOLS_MAX = 64;
+
+    private static final int LEVEL_3_POOLS_MAX = 512;
 
     public GroupEntry {
         pools = List.copyOf(pools);
+    }
+
+    /** Returns the maximum number of pools in a group. */
+    public static int poolsMax(int featureLevel) {
+        return featureLevel >= FeatureLevel.LEVEL_3 ? LEVEL_3_POOLS_MAX : POOLS_MAX;
     }
 
     /** Returns the next revision, with the given pools. */

@@ -132,7 +132,7 @@ final class CatalogueRejections {
         reject(pool("g4", "10.4.0.0/24"));
         for (List<String> members : List.of(
                 List.<String>of(),
-                names(GroupEntry.POOLS_MAX + 1),
+                names(GroupEntry.poolsMax(script.plan().featureLevel()) + 1),
                 List.of("a", "a"),
                 List.of("g4"),
                 List.of("missing"),

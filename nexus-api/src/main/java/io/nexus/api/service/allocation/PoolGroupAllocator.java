@@ -78,6 +78,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PoolGroupAllocator {
     private static final Duration RETRY_AFTER = Duration.ofMillis(100);
+    private static final int SMALL_GROUP_POOLS_MAX = 8;
     private static final Set<Reason> TRY_NEXT_POOL =
             EnumSet.of(Reason.POOL_EXHAUSTED, Reason.POOL_DRAINING, Reason.POOL_SEALED, Reason.NO_SUCH_POOL);
 
@@ -164,14 +165,15 @@ final class PoolGroupAllocator {
 
     /**
      * True only if no address is left even for a subscriber with a reservation or a hold. The counters cannot show that for a
-     * pool with exclusions, because they include allocations that were excluded later.
+     * pool with exclusions, because they include allocations that were excluded later. A large group trusts them
+     * anyway, or each login would send a command to each of its full pools.
      */
     private boolean isFull(PoolEntry pool) {
         PoolUsage usage = context.directory().usage(pool.instance());
         return usage != null
                 && usage.allocated() == usage.size()
                 && usage.toVacate() == 0
-                && pool.spec().exclusions().isEmpty();
+                && (pool.spec().exclusions().isEmpty() || group.entry().pools().size() > SMALL_GROUP_POOLS_MAX);
     }
 
     /* Existing allocations */
