@@ -7,8 +7,10 @@ import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.UpdateGroupRequest;
 import io.nexus.api.v1.UpdatePoolRequest;
 import io.nexus.cli.common.Responses;
+import io.nexus.statemachine.model.GroupEntry;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -43,8 +45,15 @@ public record PoolChanges(List<Update> beforeRows, List<Update> afterRows, List<
     /** A pool group with all the pools that it is going to have. */
     public record GroupChange(String id, List<String> pools, boolean isNew) {}
 
-    /** Returns a sentence for each change that the cluster would refuse. */
-    public List<String> refusals(int groupPoolsMax) {
+    /**
+     * Returns a sentence for each change that the cluster would refuse.
+     *
+     * @param featureLevel asked only if a group is too large for some level
+     */
+    public List<String> refusals(IntSupplier featureLevel) {
+        int groupPoolsMax = groups.stream().anyMatch(group -> group.pools.size() > GroupEntry.POOLS_MAX)
+                ? GroupEntry.poolsMax(featureLevel.getAsInt())
+                : GroupEntry.POOLS_MAX;
         List<String> refusals = new ArrayList<>();
         Stream.concat(beforeRows.stream(), afterRows.stream()).forEach(update -> {
             try {

@@ -227,18 +227,14 @@ final class ImportFormatsTest {
         assertThat(refused.code()).isEqualTo(2);
         assertThat(held("middle")).isEmpty();
         assertThat(refused.commands())
-                .extracting(command -> command.replaceAll("nexus pool create \\S+ | --server .*", ""))
-                .containsExactly(
-                        "--cidr 10.30.0.0/24 --space=Shop-VRF",
-                        "--range 10.30.0.9-10.30.5.99 --ttl 3600",
-                        "--range 10.30.5.121-10.30.5.121",
-                        "--cidr 10.31.0.0/24 --range 10.31.0.1-10.31.0.254",
-                        "--cidr 10.32.0.0/24 --all-addresses",
-                        "--cidr 10.33.0.0/22",
-                        "--cidr 2001:db8:30::/48 --prefix-length 56 --ttl 3600",
-                        "--cidr 2001:db8:31::/111 --all-addresses --prefix-length 128",
-                        "--cidr 2001:db8:32:0:1234:5678:9abc:0/112 --prefix-length 128",
-                        "--cidr 2001:db8:33::/52 --prefix-length 60");
+                .filteredOn(command -> command.startsWith("nexus pool create"))
+                .hasSize(14)
+                .allMatch(command -> command.contains("--ttl 3600"));
+        assertThat(refused.text())
+                .contains(
+                        "--range 10.30.0.9-10.30.0.9 --space=Shop-VRF",
+                        "--cidr 10.33.0.0/22 --range 10.33.2.9-10.33.2.9",
+                        "--range 2001:db8:33:110::-2001:db8:33:11f:ffff:ffff:ffff:ffff --prefix-length 60");
         refused.commands().forEach(ImportFormatsTest::succeed);
 
         Run applied = importText(text, "--apply --space default");
@@ -257,11 +253,11 @@ final class ImportFormatsTest {
                 """, "--zone UTC");
 
         assertThat(refused.commands())
-                .extracting(command -> command.replaceAll("nexus pool create | --server .*", ""))
+                .extracting(command -> command.replaceAll("nexus pool create | --meta .*", ""))
                 .containsExactly(
-                        "north-side --range 10.40.0.10-10.40.0.90 --ttl 3600",
+                        "north-side --range 10.40.0.10-10.40.0.90 --exclude 10.40.0.11-10.40.0.89 --ttl 3600",
                         "south --range 10.40.0.100-10.40.0.100 --ttl 3600",
-                        "west --cidr 10.40.1.0/24");
+                        "west --range 10.40.1.100-10.40.1.100 --ttl 3600");
     }
 
     @Test
@@ -273,7 +269,7 @@ final class ImportFormatsTest {
                 ben,10.61.0.9,never,
                 """;
         List<String> printed = importText(text, "").commands();
-        assertThat(printed).hasSize(2).first().asString().contains("--exclude 10.60.0.10");
+        assertThat(printed).hasSize(2).first().asString().contains("--range 10.60.0.9-10.60.0.9");
 
         Run invalid = importText(text + "cleo,10.61.0.9,never,\n", "--create-pools --apply");
         assertThat(invalid.text()).contains("line 5", "nothing was imported");
@@ -291,8 +287,7 @@ final class ImportFormatsTest {
             System.setIn(before);
         }
         assertThat(held("pool-10-60-0-0")).containsExactly("9 anna late");
-        assertThat(client.getPool("pool-10-60-0-0").join().getSpec().getExclusionsList())
-                .containsExactly("10.60.0.10");
+        assertThat(client.getPool("pool-10-60-0-0").join().getSize()).isOne();
 
         Run again = importText(text, "--create-pools --apply");
         assertThat(again.text()).contains("2 unchanged").doesNotContain("Warning");

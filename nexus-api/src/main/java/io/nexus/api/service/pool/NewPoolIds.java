@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Chooses unique ids for proposed pools, such as {@code homes}, {@code homes-2} and {@code pool-10-0-3-0}. */
+/** Chooses unique ids for proposed pools, such as {@code pool-10-0-3-0} and {@code pool-10-0-3-0-2}. */
 public final class NewPoolIds {
     private static final int BLOCK_BITS = 8;
 
@@ -19,13 +19,9 @@ public final class NewPoolIds {
         this.exists = exists;
     }
 
-    /**
-     * Chooses an id.
-     *
-     * @param name the preferred id, or empty to derive one from the pool's first address or prefix
-     */
-    public String next(String name, Prefix first) {
-        String base = !name.isEmpty() && Character.isLetterOrDigit(name.charAt(0)) ? name : derived(first);
+    /** Chooses an id from the pool's first address or prefix. */
+    public String next(Prefix first) {
+        String base = derived(first);
         String id = base;
         while (exists.test(id) || !chosen.add(id)) {
             id = base + "-" + (suffixes.merge(base, 1, Integer::sum) + 1);

@@ -10,21 +10,19 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Proposes pools for the addresses that no pool contains.
  *
- * <p>It sorts the addresses of a space and divides them into runs of neighbours. A run becomes a CIDR pool: the subnet
- * that the source states, or else the shortest cover of whole blocks, where a block has 256 allocations. If that CIDR
+ * <p>It sorts the addresses of a space and divides them into runs of neighbours. A run becomes a CIDR pool: the
+ * shortest cover of whole blocks, where a block has 256 allocations. If that CIDR
  * would overlap another pool or run, the run becomes a range pool.
  */
 public final class PoolSuggestions {
-    /** The default lease time of a proposed pool that has leases. */
+    /** The default lease time of a proposed pool. */
     public static final long LEASE_SECONDS = 3600;
 
     private static final int BLOCK_BITS = 8;
@@ -34,32 +32,20 @@ public final class PoolSuggestions {
     private static final int IPV6_ADDRESS_BLOCK_BITS = 16;
     private static final String DEFAULT_SPACE = io.nexus.statemachine.model.PoolSpec.DEFAULT_SPACE;
 
-    /** Pool names stop separating runs if they are so interleaved that each name would get more pools than this. */
-    private static final int POOLS_PER_NAME_MAX = 8;
-
     private final List<ExistingPool> existing;
     private final NewPoolIds ids;
     private final List<PoolSpec> pools = new ArrayList<>();
-    private int guessedLength;
 
-    /** An address that no pool contains, or the first address of such a prefix. */
-    public record Address(Prefix first, Hints hints, boolean isLease) {}
+    /** An address or prefix that no pool contains. */
+    public record Address(Prefix unit, Hints hints) {}
 
     /**
      * What the source of an address says about its pool.
      *
      * @param space empty if unknown
-     * @param poolName empty if unknown
-     * @param unitLength the length of the prefix; 0 if unknown
-     * @param network the subnet; null if unknown
      * @param attribute the RADIUS attribute that carries the address; null if unknown
      */
-    public record Hints(
-            String space,
-            String poolName,
-            int unitLength,
-            @Nullable Prefix network,
-            @Nullable RadiusAttribute attribute) {
+    public record Hints(String space, @Nullable RadiusAttribute attribute) {
         public String targetSpace() {
             return space.isEmpty() ? DEFAULT_SPACE : space;
         }
@@ -73,7 +59,6 @@ public final class PoolSuggestions {
         final Hints hints;
         final Prefix first;
         Prefix last;
-        boolean hasLeases;
 
         Run(Hints hints, Prefix unit) {
             this.hints = hints;
@@ -89,11 +74,6 @@ public final class PoolSuggestions {
         for (Address address : uncovered) {
             bySpace.computeIfAbsent(address.hints().targetSpace(), unused -> new ArrayList<>())
                     .add(address);
-            if (isPrefixOfUnknownLength(address)) {
-                int needed =
-                        Long.SIZE - Long.numberOfTrailingZeros(address.first().hi());
-                guessedLength = Math.max(guessedLength, needed <= 56 ? 56 : needed <= 60 ? 60 : 64);
-            }
         }
         bySpace.forEach(this::suggest);
     }
@@ -101,10 +81,6 @@ public final class PoolSuggestions {
     /** Returns the arguments of one {@code nexus pool create} for each pool. */
     public List<List<String>> commands() {
         return pools.stream().map(PoolSuggestions::command).toList();
-    }
-
-    public List<PoolSpec> pools() {
-        return pools;
     }
 
     /** Returns the arguments of the {@code nexus pool create} that creates a proposed pool. */
@@ -137,28 +113,12 @@ public final class PoolSuggestions {
         }
     }
 
-    /** Returns whether a prefix length is a guess, because the source does not state it. */
-    public boolean hasGuessedLength() {
-        return guessedLength > 0;
-    }
-
-    private static boolean isPrefixOfUnknownLength(Address address) {
-        return address.first().family() == Family.IPV6
-                && address.hints().unitLength() == 0
-                && address.first().lo() == 0;
-    }
-
     private void suggest(String space, List<Address> addresses) {
-        addresses.sort(Comparator.comparing(Address::first));
+        addresses.sort(Comparator.comparing(address -> address.unit().firstAddress()));
         boolean isAnySpace =
                 addresses.stream().allMatch(address -> address.hints().space().isEmpty());
         NavigableMap<Prefix, AddressRange> taken = taken(isAnySpace ? "" : space);
-        List<Run> runs = runs(addresses, taken, true);
-        long names = runs.stream().map(run -> run.hints.poolName()).distinct().count();
-        if (runs.size() > names * POOLS_PER_NAME_MAX) {
-            List<Run> merged = runs(addresses, taken, false);
-            runs = merged.size() * POOLS_PER_NAME_MAX < runs.size() ? merged : runs;
-        }
+        List<Run> runs = runs(addresses, taken);
         for (int i = 0; i < runs.size(); i++) {
             pools.add(pool(runs.get(i), i + 1 < runs.size() ? runs.get(i + 1).first : null, taken));
         }
@@ -183,16 +143,13 @@ public final class PoolSuggestions {
         return taken;
     }
 
-    private List<Run> runs(List<Address> sorted, NavigableMap<Prefix, AddressRange> taken, boolean usesNames) {
+    private List<Run> runs(List<Address> sorted, NavigableMap<Prefix, AddressRange> taken) {
         List<Run> runs = new ArrayList<>();
         Run run = null;
         for (Address address : sorted) {
-            Prefix unit = unit(address);
+            Prefix unit = address.unit();
             if (run == null || !run.last.overlaps(unit)) {
                 if (run != null
-                        && (!usesNames
-                                || run.hints.poolName().equals(address.hints().poolName()))
-                        && Objects.equals(run.hints.network(), address.hints().network())
                         && run.hints.attribute() == address.hints().attribute()
                         && isNeighbour(run, unit)
                         && isFree(new AddressRange(run.last.firstAddress(), unit.lastAddress()), taken)) {
@@ -202,18 +159,8 @@ public final class PoolSuggestions {
                     runs.add(run);
                 }
             }
-            run.hasLeases |= address.isLease();
         }
         return runs;
-    }
-
-    private Prefix unit(Address address) {
-        int length = isPrefixOfUnknownLength(address)
-                ? guessedLength
-                : address.hints().unitLength();
-        return length == 0
-                ? address.first()
-                : widened(address.first(), address.first().length() - length);
     }
 
     private static boolean isNeighbour(Run run, Prefix unit) {
@@ -222,7 +169,7 @@ public final class PoolSuggestions {
                 || unit.length() - run.first.commonPrefix(unit).length() > UNIT_BITS_MAX) {
             return false;
         }
-        if (run.hints.network() != null || (unit.family() == Family.IPV6 && unit.isAddress())) {
+        if (unit.family() == Family.IPV6 && unit.isAddress()) {
             return true;
         }
         if (unit.family() == Family.IPV6) {
@@ -252,19 +199,13 @@ public final class PoolSuggestions {
         AddressRange blocks = new AddressRange(
                 widened(run.first, blockBits).firstAddress(),
                 widened(run.last, blockBits).lastAddress());
-        Prefix network = run.hints.network();
-        if (network != null
-                && (network.length() > run.first.length() || run.first.length() - network.length() > UNIT_BITS_MAX)) {
-            network = null;
-        }
-        Prefix cidr = network != null ? network : blocks.coveringPrefix();
+        Prefix cidr = blocks.coveringPrefix();
         AddressRange owned = AddressRange.of(cidr);
-        boolean isMostlyUnused =
-                isIpv4 && network == null && size(owned) > Math.max(1L << IPV4_NEIGHBOUR_BITS, 2 * size(blocks));
-        PoolSpec.Builder pool = PoolSpec.newBuilder().setId(ids.next(run.hints.poolName(), run.first));
+        boolean isMostlyUnused = isIpv4 && size(owned) > Math.max(1L << IPV4_NEIGHBOUR_BITS, 2 * size(blocks));
+        PoolSpec.Builder pool = PoolSpec.newBuilder().setId(ids.next(run.first));
         if (isMostlyUnused || !isFree(owned, taken) || (next != null && cidr.overlaps(next))) {
             owned = new AddressRange(run.first.firstAddress(), run.last.lastAddress());
-            pool.setRange(owned.firstToLast()).setCidr(network == null ? "" : network.toString());
+            pool.setRange(owned.firstToLast());
         } else {
             allowSpecialAddresses(pool.setCidr(cidr.toString()), run, cidr);
         }
@@ -279,7 +220,7 @@ public final class PoolSuggestions {
         if (!run.hints.targetSpace().equals(DEFAULT_SPACE)) {
             pool.setSpace(run.hints.targetSpace());
         }
-        return pool.setDefaultTtlSeconds(run.hasLeases ? LEASE_SECONDS : 0).build();
+        return pool.setDefaultTtlSeconds(LEASE_SECONDS).build();
     }
 
     private static long size(AddressRange ipv4) {
@@ -294,11 +235,6 @@ public final class PoolSuggestions {
         boolean isIpv4 = cidr.family() == Family.IPV4;
         if (run.first.equals(cidr.firstAddress()) || (isIpv4 && run.last.equals(cidr.lastAddress()))) {
             pool.setAllAddresses(true);
-            if (run.hints.network() != null && cidr.hasNetworkAddress()) {
-                Stream.of(cidr.firstAddress(), cidr.lastAddress())
-                        .filter(end -> !end.equals(run.first) && !end.equals(run.last))
-                        .forEach(end -> pool.addExclusions(end.address()));
-            }
         } else if (isIpv4 && run.first.lo() == cidr.lo() + 1) { // A range pool assumes no default gateway.
             Prefix lastHost = new Prefix(Family.IPV4, 0, cidr.lastAddress().lo() - 1, Family.IPV4.bits());
             pool.setRange(new AddressRange(run.first, lastHost).firstToLast());

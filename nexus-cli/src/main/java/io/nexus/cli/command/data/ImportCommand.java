@@ -2,8 +2,10 @@ package io.nexus.cli.command.data;
 
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.mapping.CsvLine;
+import io.nexus.api.v1.GetUpgradeStatusRequest;
 import io.nexus.api.v1.Group;
 import io.nexus.api.v1.PoolSpec;
+import io.nexus.api.v1.UpgradeServiceGrpc;
 import io.nexus.cli.command.option.ClusterOptions;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
@@ -21,6 +23,7 @@ import io.nexus.cli.transfer.proposal.PoolProposal;
 import io.nexus.cli.transfer.report.ImportReport;
 import io.nexus.cli.transfer.report.PoolAdvice;
 import io.nexus.cli.transfer.validation.ImportFile;
+import io.nexus.statemachine.catalogue.CatalogueEngine;
 import io.nexus.statemachine.model.GroupEntry;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -100,7 +103,7 @@ public final class ImportCommand implements Callable<Integer> {
                 // Rows are validated against their pool, and no cells are retained, so the file is read again.
                 input = new ImportFile(settings, existing, groups);
                 input.addProposedPools(proposal.pools());
-                requireCreatable(proposal, existing, client);
+                requireCreatable(proposal, existing, groups.size(), client);
                 encoding = source.readInto(input);
             }
             ImportReport report = new ImportReport(input, encoding);
@@ -113,8 +116,17 @@ public final class ImportCommand implements Callable<Integer> {
         }
     }
 
-    private static void requireCreatable(PoolProposal proposal, Map<String, PoolSpec> existing, NexusClient client) {
-        List<String> conflicts = proposal.changes().refusals(GroupEntry.POOLS_MAX);
+    private static void requireCreatable(
+            PoolProposal proposal, Map<String, PoolSpec> existing, int groupCount, NexusClient client) {
+        List<String> conflicts = proposal.changes()
+                .refusals(() -> Responses.await(client.ask(
+                                UpgradeServiceGrpc.getGetUpgradeStatusMethod(),
+                                GetUpgradeStatusRequest.getDefaultInstance()))
+                        .getFeatureLevel());
+        if (groupCount > GroupEntry.GROUPS_MAX
+                || existing.size() + proposal.pools().size() > CatalogueEngine.POOLS_MAX) {
+            conflicts = List.of("The file needs more pools or pool groups than a cluster can have.");
+        }
         if (conflicts.isEmpty()) {
             conflicts = new PoolPlan(proposal.pools(), existing, false).conflicts();
         }

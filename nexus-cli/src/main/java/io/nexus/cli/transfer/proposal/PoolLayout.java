@@ -34,6 +34,7 @@ final class PoolLayout {
 
     private final NavigableMap<Prefix, PoolDraft> drafts = new TreeMap<>();
     private final AddressSet foreign;
+    private final SpaceNetworks networks;
     private final Predicate<String> isInGroup;
     private final List<Part> unreachable = new ArrayList<>();
 
@@ -43,9 +44,10 @@ final class PoolLayout {
      * @param foreign the addresses of the pools that the import must leave alone
      * @param isInGroup whether the pool with an id shares a pool group with others
      */
-    PoolLayout(List<PoolDraft> earlier, AddressSet foreign, Predicate<String> isInGroup) {
+    PoolLayout(List<PoolDraft> earlier, SpaceNetworks networks, AddressSet foreign, Predicate<String> isInGroup) {
         earlier.forEach(draft -> drafts.put(draft.span.first(), draft));
         this.foreign = foreign;
+        this.networks = networks;
         this.isInGroup = isInGroup;
     }
 
@@ -185,7 +187,8 @@ final class PoolLayout {
                         && !(span.isInside(subnet) && (upper.subnet == null || upper.subnet.equals(subnet))))) {
             return false;
         }
-        if (!lower.isStated && !upper.isStated) {
+        // A pool cannot withhold its only address, so a row on a default gateway gets no pool of its own.
+        if (!lower.isStated && !upper.isStated && !networks.isGateway(lower.span) && !networks.isGateway(upper.span)) {
             return bits
                     <= (span.first().family() == Family.IPV4 ? Math.min(blockBits, GUESSED_IPV4_BITS_MAX) : blockBits);
         }

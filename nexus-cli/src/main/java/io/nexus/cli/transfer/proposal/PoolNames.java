@@ -7,6 +7,7 @@ import io.nexus.cli.transfer.validation.ImportFile;
 import io.nexus.cli.transfer.validation.ImportMark;
 import io.nexus.cli.transfer.validation.ImportPoolIndex;
 import io.nexus.cli.transfer.validation.KnownPool;
+import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.RadiusAttribute;
 import java.util.ArrayList;
@@ -27,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * pools, they are {@code homes-1} and {@code homes-2} in the group {@code homes}.
  */
 final class PoolNames {
-    private static final int NEIGHBOUR_BITS = 12;
+    private static final int IPV4_NEIGHBOUR_BITS = 12;
+    private static final int PREFIX_NEIGHBOUR_BITS = 16;
 
     private final ImportPoolIndex directory;
     private final Map<String, String> nextPools;
@@ -68,11 +70,17 @@ final class PoolNames {
                                     previous.addresses(),
                                     part.addresses(),
                                     part.shape().length(),
-                                    NEIGHBOUR_BITS));
+                                    neighbourBits(part)));
             previous = part.named(previous != null && continues ? previous.name() : resolve(space, part));
             named.add(previous);
         }
         return named;
+    }
+
+    private static int neighbourBits(Part part) {
+        return part.first().family() == Family.IPV4
+                ? IPV4_NEIGHBOUR_BITS
+                : part.shape().length() < part.first().length() ? PREFIX_NEIGHBOUR_BITS : PoolLayout.UNIT_BITS_MAX;
     }
 
     /** Returns the part's name, with a suffix if an operator's pool, another space or another kind of address has that id. */

@@ -85,6 +85,15 @@ final class ProposalBuilder {
         if (networks.ranges().stream().anyMatch(range -> guesses.overlaps(range.addresses()))) {
             notes.add("Warning: The file has the bounds of a guessed pool. Add --create-pools to correct the guess.");
         }
+        networks.ranges().stream()
+                .filter(range -> file.createsPools()
+                        && !range.name().isEmpty()
+                        && !file.directory().has(range.name())
+                        && foreign.overlaps(range.addresses()))
+                .forEach(
+                        range -> notes.add(
+                                "Warning: Logins to " + range.name()
+                                        + " do not reach its addresses in the pools that an operator has made or changed. Add those pools to a pool group of that name."));
 
         AddressSet withheld = new AddressSet();
         networks.withheld().forEach(withheld::add);
@@ -98,6 +107,7 @@ final class ProposalBuilder {
 
         PoolLayout layout = new PoolLayout(
                 earlier,
+                networks,
                 foreign,
                 id -> file.directory().groups().values().stream()
                         .anyMatch(members -> members.size() > 1 && members.contains(id)));

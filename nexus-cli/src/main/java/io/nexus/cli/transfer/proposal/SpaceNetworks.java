@@ -47,6 +47,10 @@ final class SpaceNetworks {
         return ranges;
     }
 
+    boolean isGateway(AddressRange range) {
+        return range.first().equals(range.last()) && gatewayOrder.containsKey(range.first());
+    }
+
     /** Returns the routed blocks and the restricted ranges. */
     List<AddressRange> withheld() {
         return withheld;

@@ -1,10 +1,10 @@
 package io.nexus.cli.transfer.proposal;
 
-import io.nexus.api.service.pool.PoolSuggestions.Hints;
 import io.nexus.cli.transfer.proposal.Part.Shape;
 import io.nexus.cli.transfer.proposal.Part.Use;
 import io.nexus.cli.transfer.validation.StatedNetwork;
 import io.nexus.cli.transfer.validation.UncoveredAddress;
+import io.nexus.cli.transfer.validation.UncoveredAddress.Hints;
 import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.Prefix;

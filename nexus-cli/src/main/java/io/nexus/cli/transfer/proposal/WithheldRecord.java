@@ -6,6 +6,7 @@ import io.nexus.statemachine.model.Parsed;
 import io.nexus.statemachine.model.PoolRules;
 import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.Deque;
 
 /**
@@ -34,10 +35,12 @@ final class WithheldRecord {
         return withheld;
     }
 
-    /** Records ranges, and returns those for which the pools have no room. */
+    /** Records ranges, preferably in the pools of this file, and returns those for which the pools have no room. */
     static Collection<AddressRange> write(Collection<AddressRange> ranges, Collection<PoolDraft> pools) {
         Deque<AddressRange> left = new ArrayDeque<>(ranges);
-        for (PoolDraft pool : pools) {
+        for (PoolDraft pool : pools.stream()
+                .sorted(Comparator.comparing(draft -> draft.parts.isEmpty()))
+                .toList()) {
             int entry = 1;
             while (!left.isEmpty() && (pool.metadata.containsKey(KEY_PREFIX + entry) || hasRoom(pool, entry))) {
                 String earlier = pool.metadata.get(KEY_PREFIX + entry);

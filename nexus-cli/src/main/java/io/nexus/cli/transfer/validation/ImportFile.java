@@ -162,6 +162,10 @@ public final class ImportFile {
         pools.forEach(pool -> directory.add(KnownPool.of(pool)));
     }
 
+    public boolean createsPools() {
+        return settings.createsPools;
+    }
+
     /** Returns whether the import may still change a pool for this file. The rows of such a pool count as uncovered. */
     public boolean mayRevise(KnownPool pool) {
         return settings.createsPools
@@ -278,6 +282,13 @@ public final class ImportFile {
     public List<String> warnings() {
         List<String> warnings = new ArrayList<>(summary.warnings());
         warnings.addAll(UnimportedAddresses.warnings(valid.mentions(), directory, settings.space, valid));
+        if (valid.reservations().stream()
+                .map(row -> row.unit().poolId())
+                .distinct()
+                .anyMatch(directory::isOverflowPool)) {
+            warnings.add(
+                    "A login through a pool group finds a reservation only if it requests the address, or if the group's earlier pools are full. Without --reservations, a fixed address becomes a permanent allocation, which every login finds.");
+        }
         if (valid.aboveLimit() > 0) {
             warnings.add(
                     "Leases of more than ten years, the maximum lease time, are imported as permanent allocations: "

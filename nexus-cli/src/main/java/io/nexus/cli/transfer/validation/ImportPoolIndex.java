@@ -70,6 +70,15 @@ public final class ImportPoolIndex {
                 .stream().map(byId::get).filter(Objects::nonNull).toList();
     }
 
+    /** Returns whether an import has put the pool into a pool group with dynamic ranges, and not in the first place. */
+    boolean isOverflowPool(String id) {
+        KnownPool pool = byId.get(id);
+        ImportMark mark = pool == null ? null : pool.mark();
+        return mark != null
+                && mark.isStated()
+                && groups.getOrDefault(mark.name(), List.of()).indexOf(id) > 0;
+    }
+
     /** Returns whether the address space has a pool. */
     public boolean hasSpace(String space) {
         return spaces.contains(space);

@@ -2,9 +2,9 @@ package io.nexus.cli.transfer.validation;
 
 import static io.nexus.cli.transfer.validation.RowParser.cell;
 
-import io.nexus.api.service.pool.PoolSuggestions.Hints;
 import io.nexus.cli.transfer.source.SourceLayout;
 import io.nexus.cli.transfer.source.SourceRow;
+import io.nexus.cli.transfer.validation.UncoveredAddress.Hints;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.Parsed;

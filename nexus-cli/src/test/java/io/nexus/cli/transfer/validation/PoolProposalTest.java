@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.api.service.pool.PoolSuggestions;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.transfer.ImportFiles;
+import io.nexus.cli.transfer.PoolChanges.GroupChange;
 import io.nexus.cli.transfer.PoolPlan;
 import io.nexus.cli.transfer.proposal.PoolProposal;
 import io.nexus.cli.transfer.report.PoolAdvice;
@@ -86,8 +87,12 @@ final class PoolProposalTest {
 
     private List<String> commands() {
         return create().pools().stream()
-                .map(pool -> String.join(" ", PoolSuggestions.command(pool)).substring("pool create ".length()))
+                .map(pool -> String.join(" ", command(pool)).substring("pool create ".length()))
                 .toList();
+    }
+
+    private static List<String> command(PoolSpec pool) {
+        return PoolSuggestions.command(pool.toBuilder().clearMetadata().build());
     }
 
     private Set<String> allocatable(int count) {
@@ -121,7 +126,7 @@ final class PoolProposalTest {
     }
 
     @Test
-    void ipamAddressAtTheStartOfItsSubnetGetsOnlyThatSubnetsHosts() throws IOException {
+    void ipamAddressAtTheStartOfItsSubnetIsOneAddress() throws IOException {
         ImportFile file = parse("""
                 IP Address,VRF,Status,Role,Tenant,Assigned,DNS name,Description,ID
                 10.0.1.0/24,Global,Reserved,,,,,,1
@@ -130,10 +135,11 @@ final class PoolProposalTest {
                 """);
 
         assertThat(PoolProposal.of(file).pools())
-                .map(pool -> String.join(" ", PoolSuggestions.command(pool)))
+                .map(pool -> String.join(" ", command(pool)))
                 .containsExactly(
-                        "pool create pool-10-0-1-0 --cidr 10.0.1.0/24 --all-addresses --exclude 10.0.1.255",
-                        "pool create pool-2001-db8-5 --cidr 2001:db8:5::/127 --all-addresses --prefix-length 128");
+                        "pool create pool-10-0-1-0 --cidr 10.0.1.0/24 --range 10.0.1.0-10.0.1.0 --ttl 3600",
+                        "pool create pool-2001-db8-5-1 --cidr 2001:db8:5::/127 --range 2001:db8:5::-2001:db8:5:: --prefix-length 128 --ttl 3600",
+                        "pool create pool-2001-db8-5-2 --cidr 2001:db8:5::/127 --range 2001:db8:5::1-2001:db8:5::1 --prefix-length 128 --ttl 3600");
     }
 
     @Test
@@ -176,8 +182,8 @@ final class PoolProposalTest {
                 .containsExactly(
                         "a --range 10.0.0.10-10.0.0.19 --ttl 3600",
                         "b --range 10.0.0.20-10.0.0.29 --ttl 3600",
-                        "pd --range 2001:db8:0:100::-2001:db8:0:20ff:ffff:ffff:ffff:ffff --exclude 2001:db8:0:200::/56,"
-                                + "2001:db8:0:1000::/52 --prefix-length 56 --ttl 3600");
+                        "pd --range 2001:db8:0:100::-2001:db8:0:fff:ffff:ffff:ffff:ffff --exclude 2001:db8:0:200::/56 --prefix-length 56 --ttl 3600",
+                        "pool-2001-db8 --range 2001:db8:0:2000::-2001:db8:0:20ff:ffff:ffff:ffff:ffff --prefix-length 56 --ttl 3600");
     }
 
     @Test
@@ -188,9 +194,9 @@ final class PoolProposalTest {
 
         assertThat(commands())
                 .containsExactly(
-                        "v6 --cidr 2001:db8::/64 --range 2001:db8::1-2001:db8::ffff:ffff --prefix-length 128 --ttl 3600",
-                        "pool-2001-db8-7-0-0 --cidr 2001:db8::/64 --range 2001:db8::7:0:1-2001:db8::7:0:1"
-                                + " --prefix-length 128");
+                        "v6-1 --cidr 2001:db8::/64 --range 2001:db8::1-2001:db8::ffff:ffff --prefix-length 128 --ttl 3600",
+                        "v6-2 --cidr 2001:db8::/64 --range 2001:db8::7:0:1-2001:db8::7:0:1"
+                                + " --prefix-length 128 --ttl 3600");
     }
 
     @Test
@@ -204,13 +210,14 @@ final class PoolProposalTest {
         assertThat(commands())
                 .singleElement()
                 .asString()
-                .startsWith("pool-10-0-0-0 --cidr 10.0.0.0/24 --gateway 10.0.0.254 --exclude 10.0.0.30,10.0.0.253");
-        assertThat(allocatable(256)).hasSize(251).contains("10.0.0.20");
+                .startsWith("pool-10-0-0-0 --cidr 10.0.0.0/24 --range 10.0.0.20-10.0.0.20 --gateway 10.0.0.254");
+        assertThat(allocatable(256)).containsExactly("10.0.0.20");
     }
 
     @Test
     void tooManyExclusionsAroundFixedAddressesSplitThePool() {
         fact(SUBNET, "10.0.0.0/16");
+        range("homes", address(2), 0);
         Set<String> fixed = new HashSet<>();
         for (int i = 1; i <= 1100; i++) {
             fixed.add(address(2 * i));
@@ -219,13 +226,15 @@ final class PoolProposalTest {
 
         PoolProposal proposal = create();
 
-        assertThat(proposal.pools()).extracting(PoolSpec::getExclusionsCount).containsExactly(1024, 74);
-        assertThat(proposal.notes()).singleElement().asString().contains("1024 exclusions", address(2052));
+        assertThat(proposal.pools()).extracting(PoolSpec::getExclusionsCount).containsExactly(767, 331);
+        assertThat(proposal.changes().groups())
+                .containsExactly(new GroupChange("homes", List.of("homes-2", "homes-1"), true));
         assertThat(allocatable(2400)).isEqualTo(fixed);
     }
 
     @Test
-    void tooManyDeclinedAddressesSplitAGuessedPool() {
+    void tooManyDeclinedAddressesSplitAPool() {
+        range("homes", address(2) + "-" + address(4094), 0);
         row(address(3));
         row(address(4001));
         Set<String> declined = new HashSet<>();
@@ -320,5 +329,29 @@ final class PoolProposalTest {
 
             assertThat(allocatable(768)).as("seed %d", seed).isEqualTo(expected);
         }
+    }
+
+    @Test
+    void nameThatNeedsMorePoolsThanAGroupCanHaveIsRefusedInThePlan() {
+        for (int i = 0; i < 130; i++) {
+            range(i % 2 == 0 ? "homes" : "shops", address(i), 0);
+        }
+
+        PoolProposal proposal = create();
+
+        assertThat(proposal.changes().refusals(() -> 2)).hasSize(2).allMatch(text -> text.contains("65 pools"));
+        assertThat(proposal.changes().refusals(() -> 3)).isEmpty();
+    }
+
+    @Test
+    void manyRowsWithoutBoundsShareAlignedBlocks() {
+        Set<String> fixed = new HashSet<>();
+        for (int i = 0; i < 1024; i += 3) {
+            fixed.add(address(i));
+        }
+        fixed.forEach(this::row);
+
+        assertThat(create().pools()).hasSize(32);
+        assertThat(allocatable(1024)).isEqualTo(fixed);
     }
 }

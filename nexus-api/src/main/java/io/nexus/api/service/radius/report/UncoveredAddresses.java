@@ -80,12 +80,10 @@ final class UncoveredAddresses {
         boolean fits = isIpv6Prefix
                 && (block.attribute == RadiusAttribute.FRAMED_IPV6_PREFIX
                         || block.attribute == RadiusAttribute.DELEGATED_IPV6_PREFIX);
-        PoolSuggestions.Hints hints =
-                new PoolSuggestions.Hints(block.space, "", first.length(), null, fits ? block.attribute : null);
+        PoolSuggestions.Hints hints = new PoolSuggestions.Hints(block.space, fits ? block.attribute : null);
         // A pool that covers both ends covers the rest, unless another pool lies between them.
         for (Prefix unit : nearby.isEmpty() ? ends : units) {
-            toCover.computeIfAbsent(unit, added -> new ArrayList<>())
-                    .add(new PoolSuggestions.Address(unit.firstAddress(), hints, true));
+            toCover.computeIfAbsent(unit, added -> new ArrayList<>()).add(new PoolSuggestions.Address(unit, hints));
         }
     }
 

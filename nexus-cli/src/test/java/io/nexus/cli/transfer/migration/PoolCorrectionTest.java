@@ -1,0 +1,130 @@
+package io.nexus.cli.transfer.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexus.cli.command.NodeCommands;
+import io.nexus.cli.local.EmbeddedNode;
+import io.nexus.cli.transfer.migration.Migration.Line;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Checks what an import does to the pools of earlier imports, where the files disagree or a limit is near. */
+class PoolCorrectionTest {
+    @TempDir
+    static Path dir;
+
+    private static EmbeddedNode node;
+    private static int isps;
+
+    private final Migration migration = new Migration(node, dir, nextIsp());
+
+    private static int nextIsp() {
+        return ++isps;
+    }
+
+    @BeforeAll
+    static void start() throws IOException {
+        node = new EmbeddedNode(dir.resolve("data"));
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    private static String pools(String... definitions) {
+        return "# 2026-01-05 10:00:00 by RouterOS 7.16\n/ip pool\nadd " + String.join("\nadd ", definitions) + "\n";
+    }
+
+    private void importInOrder(boolean isReversed, String first, String second) {
+        List<String> files = isReversed ? List.of(second, first) : List.of(first, second);
+        files.forEach(migration::importFile);
+        List<String> state = migration.state();
+        files.forEach(
+                file -> assertThat(migration.importFile(file)).doesNotContain("The import made", "The import created"));
+        assertThat(migration.state()).isEqualTo(state);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void leaseInAHole_runsOnAndGoesToNoNewcomer(boolean isReversed) {
+        importInOrder(
+                isReversed,
+                pools("name=homes~ ranges=10.~.0.10,10.~.0.14"),
+                "subscriber_id,ip,ttl_seconds\nann~,10.~.0.12,3600\n");
+
+        assertThat(migration.poolOf("10.~.0.12")).isNotEmpty();
+        migration.report("Interim-Update", new Line("ann~", 1), "10.~.0.12");
+        migration.report("Stop", new Line("ann~", 1), "10.~.0.12");
+        assertThat(migration.fill("homes~")).containsExactlyInAnyOrder("10.~.0.10", "10.~.0.14");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void routedBlockInsideARange_goesToNoNewcomer(boolean isReversed) {
+        importInOrder(isReversed, pools("name=homes~ ranges=10.~.0.3-10.~.0.8"), """
+        ann~ Cleartext-Password := "made-up"
+            Framed-IP-Address = 10.~.90.10,
+            Framed-Route = "10.~.0.4/30"
+        """);
+
+        assertThat(migration.fill("homes~")).containsExactlyInAnyOrder("10.~.0.3", "10.~.0.8");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void nameInTwoFiles_reachesBothRanges(boolean isReversed) {
+        importInOrder(isReversed, pools("name=homes~ ranges=10.~.0.3"), pools("name=homes~ ranges=10.~.9.3"));
+
+        assertThat(migration.fill("homes~")).containsExactlyInAnyOrder("10.~.0.3", "10.~.9.3");
+    }
+
+    @Test
+    void rowWithoutAnEnd_isPermanentDespiteThePoolsLeaseTime() {
+        migration.importFile("subscriber_id,ip\nann~,10.~.0.12\n");
+
+        assertThat(migration.state())
+                .filteredOn(line -> line.contains("ann"))
+                .singleElement()
+                .asString()
+                .containsIgnoringCase("permanent");
+    }
+
+    @Test
+    void poolThatAnOperatorHasChanged_staysAsItIs() {
+        migration.importFile(pools("name=homes~ ranges=10.~.0.3-10.~.0.4"));
+        NodeCommands.of(node.grpc()).ok("pool update homes" + isps + " --exclude 10." + isps + ".0.4");
+
+        migration.importFile(pools("name=homes~ ranges=10.~.0.3-10.~.0.5"));
+
+        assertThat(migration.fill("homes~")).containsExactly("10.~.0.3");
+    }
+
+    @Test
+    void rangeInsideAPoolOfAnotherName_causesAWarning() {
+        migration.importFile(pools("name=homes~ ranges=10.~.0.3,10.~.0.9"));
+
+        assertThat(migration.importFile(pools("name=shops~ ranges=10.~.0.5")))
+                .contains("Warning: Logins to shops", "do not reach 10.~.0.5");
+        assertThat(migration.fill("homes~")).containsExactlyInAnyOrder("10.~.0.3", "10.~.0.9");
+    }
+
+    @Test
+    void name_overflowsToANextPoolOfMoreThan64Ranges() {
+        List<String> spare = IntStream.rangeClosed(1, 65)
+                .mapToObj(i -> "10.~." + 2 * i + ".1")
+                .toList();
+        migration.importFile(
+                pools("name=homes~ ranges=10.~.0.1 next-pool=spare~", "name=spare~ ranges=" + String.join(",", spare)));
+
+        assertThat(migration.fill("homes~")).hasSize(66).startsWith("10.~.0.1").containsAll(spare);
+    }
+}
