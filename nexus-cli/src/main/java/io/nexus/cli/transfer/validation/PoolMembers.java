@@ -7,8 +7,8 @@ import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.Prefix;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,7 +26,7 @@ final class PoolMembers {
     /** For each pool, the bitmap words by the prefix that their members share. */
     private final Map<Pool, Map<Prefix, Long>> bitmaps = new LinkedHashMap<>();
 
-    private final Set<Pool> complete = new HashSet<>();
+    private final Set<Pool> complete = new LinkedHashSet<>();
 
     /**
      * Adds a member, unless it is an IPv4 subnet or an IPv6 prefix of unknown length, which no range can describe.
@@ -50,6 +50,11 @@ final class PoolMembers {
         if (isListComplete) {
             complete.add(pool);
         }
+    }
+
+    /** Returns the file's names of the pools whose list is complete. */
+    List<String> names() {
+        return complete.stream().map(Pool::name).toList();
     }
 
     /** Returns the longest possible ranges of each pool whose list is complete, in ascending order. */

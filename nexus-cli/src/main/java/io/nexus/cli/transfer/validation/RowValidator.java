@@ -272,6 +272,7 @@ final class RowValidator implements RowSink {
         }
         try {
             valid.addNetwork(StatedNetwork.parse(fact, resolver.space(fact.space())));
+            foreignNames.checkPoolName(fact.name(), summary);
         } catch (InvalidCellException invalid) {
             summary.warn("Proposed pools ignore the " + invalid.field() + " in " + fact.position() + ": "
                     + invalid.getMessage());
@@ -306,6 +307,7 @@ final class RowValidator implements RowSink {
         journal.forEach(valid::add);
         journal = Map.of();
         warnOfRoutedBlocks();
+        members.names().forEach(name -> foreignNames.checkPoolName(name, summary));
         valid.addMemberRanges(members.ranges());
         valid.checkDuplicates(this::problem, nowSeconds);
     }
@@ -320,7 +322,7 @@ final class RowValidator implements RowSink {
                     "A route or netmask gives " + Plurals.count(blocks.size(), "block") + " to subscribers: "
                             + String.join(", ", blocks.subList(0, Math.min(blocks.size(), LISTED_BLOCKS_MAX)))
                             + (blocks.size() > LISTED_BLOCKS_MAX ? ", ..." : ".")
-                            + " The pools that this import creates leave routed blocks out. Exclude them from every other pool.");
+                            + " The pools that --create-pools creates leave routed blocks out. Exclude them from every other pool.");
         }
     }
 

@@ -103,6 +103,16 @@ class StatedFactsTest {
     }
 
     @Test
+    void poolNamesThatChangeOrCollide_causeWarnings() throws IOException {
+        assertThat(read(POOL_TABLE + "old town,10.0.0.1,,,\nold-town,10.0.0.2,,,\nOLD-TOWN,10.0.0.3,,,\n")
+                        .warnings())
+                .satisfiesExactly(
+                        warning -> assertThat(warning).contains("'old town' is no valid id", "'old-town'"),
+                        warning -> assertThat(warning).contains("both become 'old-town'"),
+                        warning -> assertThat(warning).contains("differ only in case"));
+    }
+
+    @Test
     void plainTable_statesARangeOnlyIfItListsSpareAddresses() throws IOException {
         String held = "pool,username,ip,status\nhomes,ann,10.0.0.5,active\nhomes,,10.0.0.4,reserved\n";
 
@@ -145,14 +155,15 @@ class StatedFactsTest {
                   {"pools": [{"pool": "2001:db8::1-2001:db8::2"}], "client-classes": ["modems"]},
                   {"pools": [{"pool": "2001:db8::3-2001:db8::4", "client-class": "KNOWN"},
                              {"pool": "2001:db8::5-2001:db8::6", "client-class": ""}],
-                   "pd-pools": [{"prefix": "2001:db8:1::", "prefix-len": 56, "delegated-len": 64}]}
-                ], "name": "town"}]}}
+                   "pd-pools": [{"prefix": "2001:db8:1::", "prefix-len": 56, "delegated-len": 64, "client-class": "HA_a"},
+                                {"prefix": "2001:db8:2::", "prefix-len": 56}]}
+                ], "name": "town", "t1-percent": .5}]}}
                 """);
 
         assertThat(stated(file, Kind.RANGE))
                 .containsExactly("town 2001:db8::5-2001:db8::6", "town-pd 2001:db8:1::/56 DELEGATED");
         assertThat(stated(file, Kind.RESTRICTED)).containsExactly("2001:db8::1-2001:db8::2", "2001:db8::3-2001:db8::4");
-        assertThat(file.warnings().toString()).contains("modems", "KNOWN");
+        assertThat(file.warnings().toString()).contains("modems", "KNOWN", "delegated-len");
     }
 
     @Test

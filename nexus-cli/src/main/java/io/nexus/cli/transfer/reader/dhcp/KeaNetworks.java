@@ -38,11 +38,11 @@ final class KeaNetworks {
         ranges.finish();
     }
 
-    /** A client must belong to one of the classes. ALL and UNKNOWN are built in. */
+    /** A client must belong to one of the classes. ALL and UNKNOWN are built in, and HA_NAME only selects a load-balancing peer. */
     private static void readClasses(KeaObject object) {
         for (String member : List.of("client-class", "client-classes")) {
             for (String name : object.values(member)) {
-                if (name.equals("ALL")) {
+                if (name.equals("ALL") || name.startsWith("HA_")) {
                     object.scope().permitAll();
                 } else if (!name.isEmpty()) {
                     object.scope().permit(member + " " + name, name.equals("UNKNOWN"));
@@ -71,6 +71,8 @@ final class KeaNetworks {
     private Set<String> readDelegation(KeaObject pool) {
         long length = KeaRow.number(pool.value("delegated-len"));
         if (length < 1 || length > 128) {
+            sink.warning("Proposed pools ignore the prefixes in " + pool.position()
+                    + ": delegated-len is not a whole number from 1 to 128.");
             return Set.of();
         }
         readClasses(pool);
