@@ -54,7 +54,8 @@ public final class PoolMapper {
     }
 
     public static Requests.PoolChange request(UpdatePoolRequest request) {
-        return new Requests.PoolChange(request(request.getSpec()), new TreeSet<>(request.getFieldsList()));
+        return new Requests.PoolChange(
+                request(request.getSpec()), new TreeSet<>(request.getFieldsList()), request.getTakeShare());
     }
 
     public static Requests.Reserve request(ReserveRequest request) {

@@ -108,8 +108,13 @@ public final class Requests {
      *
      * @param body the pool's id and the new values
      * @param fields the fields to change, by their names in {@code nexus.v1.PoolSpec}; all others keep their values
+     * @param takesShare the caller confirms that Nexus may allocate the addresses that leave the shared range
      */
-    public record PoolChange(NewPool body, Set<String> fields) {
+    public record PoolChange(NewPool body, Set<String> fields, boolean takesShare) {
+        public PoolChange(NewPool body, Set<String> fields) {
+            this(body, fields, false);
+        }
+
         public PoolChange {
             fields = Set.copyOf(fields);
         }

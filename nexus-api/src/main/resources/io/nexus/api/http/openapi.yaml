@@ -3379,6 +3379,9 @@ components:
         block_length:
           type: integer
           description: The prefix length of the blocks that keep each BNG's addresses together; 0 for none.
+        take_share:
+          type: boolean
+          description: Confirms that the other allocator has given up the addresses that leave `shared_range`.
         shared_range:
           type: string
           description: The range that another allocator hands out. Nexus records its use, but never chooses from it.

@@ -40,7 +40,8 @@ import org.jspecify.annotations.Nullable;
  * any        End                                                       AVOIDING or OVER
  * </pre>
  *
- * <p>A pool of the API without a lease time stays AVOIDING, because its lost allocations never end.
+ * <p>A pool of the API without a lease time stays AVOIDING, because its lost allocations never end. A pool with a shared range
+ * stays LEARNING until End, because a lost write may have given further addresses to the other allocator.
  */
 final class LearningHandler {
     private static final long MINUTE_MILLIS = TimeUnit.MINUTES.toMillis(1);
@@ -102,7 +103,7 @@ final class LearningHandler {
         state.poolsWithLosses.add(pool.instance());
         // A backup of feature level 0 has no sessions, so any of its leases may be one of RADIUS.
         long watchMillis = pool.allocated() + pool.holds().count() > 0 ? DAY_MILLIS : HOUR_MILLIS;
-        boolean waits = waitMillis > 0 || !pool.bngs().all().isEmpty();
+        boolean waits = waitMillis > 0 || !pool.bngs().all().isEmpty() || isShared(pool);
         set(
                 pool,
                 new LearningRow(
@@ -187,7 +188,7 @@ final class LearningHandler {
         boolean isDue = row.untilMillis() <= now && all(row.bngs(), this::isHeardEnough);
         if (pool.isSealed() || (isDue && row.phase() == Phase.AVOIDING)) {
             finish(pool);
-        } else if (isDue) {
+        } else if (isDue && !(row.phase() == Phase.LEARNING && isShared(pool))) {
             resume(pool);
         }
     }
@@ -367,6 +368,10 @@ final class LearningHandler {
 
     private static long earliestEnd(LearningRow row) {
         return row.loss().endedMillis() + row.loss().waitMillis();
+    }
+
+    private static boolean isShared(PoolState pool) {
+        return pool.entry().spec().options().sharedRange() != null;
     }
 
     private static boolean isListening(PoolState pool) {

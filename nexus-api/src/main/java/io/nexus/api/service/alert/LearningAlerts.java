@@ -19,7 +19,7 @@ final class LearningAlerts {
                         .alert(Severity.CRITICAL, id, "Pool " + id + " is learning which addresses are in use")
                         .setAdvice(
                                 status.getSummary()
-                                        + " The pool resumes by itself. After `nexus pool resume`, it may give out an address that is in use.")
+                                        + " A pool that is not shared resumes by itself. After an early `nexus pool resume`, a pool may give out an address that is in use.")
                         .addCommands(Remedy.nexus("pool show").operand(id).text())
                         .build()));
         return alerts;

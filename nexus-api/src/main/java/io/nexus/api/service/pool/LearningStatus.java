@@ -34,7 +34,7 @@ public final class LearningStatus {
     private LearningStatus() {}
 
     /** Returns null for a pool that behaves as usual. A limited caller may lack the right to list BNGs, so it gets no names. */
-    public static @Nullable Learning of(@Nullable LearningRow row, Scope scope, long nowMillis) {
+    public static @Nullable Learning of(PoolEntry pool, @Nullable LearningRow row, Scope scope, long nowMillis) {
         if (row == null || row.phase() == Phase.OVER) {
             return null;
         }
@@ -52,7 +52,16 @@ public final class LearningStatus {
         if (scope.isUnlimited()) {
             awaited.stream().limit(LISTED_MAX).forEach(status::addAwaited);
         }
-        return status.setSummary(summary(row.phase(), status.build())).build();
+        String summary = summary(row.phase(), status.build());
+        if (row.phase() == Phase.LEARNING && pool.spec().options().sharedRange() != null) {
+            boolean hasLearned = awaited.isEmpty() && row.untilMillis() <= nowMillis;
+            summary = (hasLearned ? "The pool awaits no BNG." : summary)
+                    + " It does not resume by itself, because the old allocator's share ("
+                    + pool.spec().options().sharedRange()
+                    + ") may be outdated. Restate it with `nexus pool share --old`, and run `nexus pool resume`"
+                    + (hasLearned ? "." : " after the wait.");
+        }
+        return status.setSummary(summary).build();
     }
 
     private static AwaitedBng awaited(BngProgress progress, long nowMillis) {
@@ -92,7 +101,7 @@ public final class LearningStatus {
         for (PoolEntry pool : pools.all()) {
             LearningRow row = pools.learning(pool.instance());
             if (row != null && row.phase() == Phase.LEARNING) {
-                waiting.put(pool.spec().id(), Objects.requireNonNull(of(row, scope, nowMillis)));
+                waiting.put(pool.spec().id(), Objects.requireNonNull(of(pool, row, scope, nowMillis)));
             }
         }
         return waiting;

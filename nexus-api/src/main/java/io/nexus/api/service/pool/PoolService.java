@@ -487,7 +487,8 @@ public final class PoolService {
                 context.directory().forecast(entry.instance()),
                 context.directory().isRestoring(entry),
                 shrinkLeases.lastEndMillis(entry.instance()),
-                LearningStatus.of(context.directory().learning(entry.instance()), context.scope(), clock.millis()));
+                LearningStatus.of(
+                        entry, context.directory().learning(entry.instance()), context.scope(), clock.millis()));
     }
 
     /** Returns the tracker of the leases that shrinking pools are waiting for. */

@@ -52,6 +52,16 @@ final class PoolUpdateValidator {
      */
     static PoolSpec apply(PoolSpec current, Requests.PoolChange change) {
         PoolSpec wanted = asRequested(current, change);
+        AddressRange shared = current.options().sharedRange();
+        AddressRange remaining = wanted.options().sharedRange();
+        if (shared != null && (remaining == null || !remaining.contains(shared)) && !change.takesShare()) {
+            throw Problem.field(
+                            "shared_range",
+                            "The old allocator may still hand out all of %s. Limit it, wait for the reports of its last"
+                                    + " logins, and set take_share. `nexus pool share --take` does the last two steps.",
+                            shared)
+                    .exception();
+        }
         Prefix oldGateway = current.assumedGateway();
         boolean dropsImpliedGateway =
                 current.gateway() == null && wanted.options().allAddresses();

@@ -228,8 +228,21 @@ final class CutOverHttpTest {
         assertThat(http.cluster.catalogueDirectory.forecast(pool).perHourNow()).isPositive();
     }
 
+    @Test
+    void addresses_leaveTheShareOnlyWithAConfirmation() {
+        http.pool("flats", "10.7.0.0/24", "\"shared_range\":\"10.7.0.128/25\"");
+        for (String range : List.of("", "10.7.0.192/26", "10.7.0.0/25")) {
+            assertThat(http.send("PATCH", "/api/v1/pools/flats", "{\"shared_range\":\"" + range + "\"}")
+                            .text("detail"))
+                    .contains("take_share");
+        }
+        assertThat(http.send("PATCH", "/api/v1/pools/flats", "{\"shared_range\":\"\",\"take_share\":true}")
+                        .status())
+                .isEqualTo(200);
+    }
+
     private void share(String range) {
-        assertThat(http.send("PATCH", "/api/v1/pools/homes", "{\"shared_range\":\"" + range + "\"}")
+        assertThat(http.send("PATCH", "/api/v1/pools/homes", "{\"take_share\":true,\"shared_range\":\"" + range + "\"}")
                         .status())
                 .isEqualTo(200);
     }

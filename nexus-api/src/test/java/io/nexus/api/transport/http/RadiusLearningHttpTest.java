@@ -76,6 +76,22 @@ class RadiusLearningHttpTest extends RadiusHttpTestBase {
         assertThat(user(3).up().ip()).isEqualTo("10.1.0.14");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void sharedPool_waitsForTheOperator(boolean hasSessions) {
+        http.pool("p", "10.1.0.0/28", "\"ttl\":180", "\"shared_range\":\"10.1.0.12/30\"");
+        RadiusLine[] lines = hasSessions ? new RadiusLine[] {user(1).up()} : new RadiusLine[0];
+        loseWrites(0);
+        pass(8, 60, lines);
+
+        assertThat(allocate("api", "").text("reason")).isEqualTo(WAITS);
+        assertThat(http.get("/api/v1/pools/p").json().toString()).contains("awaits no BNG", "nexus pool share");
+
+        http.send("PATCH", "/api/v1/pools/p", "{\"shared_range\":\"10.1.0.8/29\"}");
+        submit(instance -> new LearningCommand.End(instance, false));
+        assertThat(user(2).up().ip()).isEqualTo("10.1.0.7");
+    }
+
     /** The lost cluster knew the running session as a further line of its user name. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})

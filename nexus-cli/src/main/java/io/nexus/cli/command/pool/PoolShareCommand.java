@@ -129,6 +129,7 @@ final class PoolShareCommand implements Callable<Integer> {
                 Responses.await(client.updatePool(UpdatePoolRequest.newBuilder()
                         .setSpec(PoolSpec.newBuilder().setId(id).setSharedRange(wanted.text()))
                         .addFields("shared_range")
+                        .setTakeShare(shrinks)
                         .build()));
             }
             // Read after the update, the leases include every login that Nexus has served from the share.

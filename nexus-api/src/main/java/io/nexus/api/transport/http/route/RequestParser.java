@@ -179,7 +179,8 @@ final class RequestParser {
                     });
         }
         fields.remove("request_id");
-        return new Requests.PoolChange(pool(id, body), fields);
+        fields.remove("take_share");
+        return new Requests.PoolChange(pool(id, body), fields, body.flag("take_share"));
     }
 
     static Requests.Reserve reserve(String poolId, JsonFields body) {
