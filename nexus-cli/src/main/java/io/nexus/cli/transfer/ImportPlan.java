@@ -5,6 +5,7 @@ import io.nexus.api.v1.AllocType;
 import io.nexus.api.v1.Allocation;
 import io.nexus.cli.transfer.ImportRow.State;
 import io.nexus.cli.transfer.TargetPool.Refusal;
+import io.nexus.statemachine.allocator.session.LoginRules;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Claimant;
@@ -15,9 +16,12 @@ import io.nexus.statemachine.model.Reason;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +52,13 @@ final class ImportPlan {
     /** Only in a pool with a subscriber limit. */
     private final Map<String, Integer> allocationCounts = new HashMap<>();
 
+    /** The sessions whose holder has a permanent allocation, and the static addresses whose holder has a lease. */
+    private final Set<ImportRow> secondAddresses = new HashSet<>();
+    /** The holders with an IAID that the users of sessions and static addresses have in the cluster. */
+    private final Set<ImportRow.Holder> numberedHolders = new HashSet<>();
+
+    private final Set<ImportRow> ownedStatics = new HashSet<>();
+
     private long replaceableCount;
     private long outdatedCount;
 
@@ -67,7 +78,7 @@ final class ImportPlan {
             }
             row.setState(State.NEW);
             row.setReclaims(row.reclaims() && pool.mayHaveLostWrites());
-            if (row.reclaims() && pool.spec().defaultTtlSeconds() == 0) {
+            if (row.isSession() && pool.spec().defaultTtlSeconds() == 0 && Objects.equals(row.ttl(nowSeconds), 0L)) {
                 row.setTtlSeconds(RadiusLease.DEFAULT_LEASE_SECONDS); // No Stop would end a permanent allocation.
             }
             rows.add(row);
@@ -101,17 +112,31 @@ final class ImportPlan {
         } else if (sameAddress != null) {
             addressHolders.put(sameAddress, blocker(held, prefix, isReplaceable(held, sameAddress)));
         }
+        boolean isPermanent = held.getExpiresAt() == 0;
         for (ImportRow row : subscriberRows) {
-            boolean isHolder = !row.allowsAnyIaid()
-                    && row.iaid() == held.getIaid()
-                    && row.duid().equals(held.getDuid());
-            if (isHolder && !row.prefix().equals(prefix)) {
+            if (row.allowsAnyIaid()
+                    || !row.duid().equals(held.getDuid())
+                    || row.prefix().equals(prefix)) {
+                continue;
+            }
+            boolean isHolder = row.iaid() == held.getIaid();
+            boolean coexists = row.isStatic() ? !isPermanent : row.isSession() && isPermanent && !row.reclaims();
+            if (isHolder && coexists) {
+                secondAddresses.add(row);
+            } else if (isHolder || (row.isStatic() && isPermanent)) {
                 formerAddresses.put(row, blocker(held, prefix, match == null && isReplaceable(held, row)));
+            } else if (row.isStatic() || row.isSession()) {
+                numberedHolders.add(new ImportRow.Holder(row.poolId(), subscriber, held.getDuid(), held.getIaid()));
             }
         }
     }
 
     private boolean isSameHolder(ImportRow row, Allocation held) {
+        if ((row.isStatic() || row.isSession())
+                && row.duid().equals(held.getDuid())
+                && row.isVariantOf(held.getSubscriberId())) {
+            return true;
+        }
         boolean isSameSubscriber = row.subscriberId().equals(held.getSubscriberId())
                 || Ids.spellings(row.subscriberId()).contains(held.getSubscriberId());
         if (!isSameSubscriber || !row.duid().equals(held.getDuid())) {
@@ -138,6 +163,9 @@ final class ImportPlan {
         row.setHolder(held.getSubscriberId(), held.getIaid());
         if (row.allowsAnyIaid()) {
             ownAllocations.put(row, blocker(held, row.prefix(), isReplaceable(held, row)));
+        }
+        if (held.getExpiresAt() == 0) {
+            row.matchPermanent(!held.getGatewayId().isEmpty());
         }
         if (!changes(row, held)) {
             row.setState(State.UNCHANGED);
@@ -173,6 +201,18 @@ final class ImportPlan {
     }
 
     /**
+     * Finds the rows whose user has the address as a static reservation, under any variant of the name.
+     */
+    void compare(ReservationPlan reserved) {
+        for (ImportRow row : rows) {
+            ReservedRow own = row.isStatic() || row.isSession() ? reserved.at(row.unit()) : null;
+            if (own != null && own.isStaticOf(row.subscriberId())) {
+                ownedStatics.add(row);
+            }
+        }
+    }
+
+    /**
      * Decides the rows that the cluster does not have yet.
      *
      * @param reservations the claimant of an address once the file's reservations are added, or null
@@ -192,11 +232,20 @@ final class ImportPlan {
                 outdatedCount++;
             }
         }
+        secondAddresses.stream().filter(row -> row.state() == State.NEW).forEach(this::chooseFreeIaid);
         for (ImportRow row : rows) {
             if (row.state() == State.NEW && !refuse(row, refusal(row, reservations))) {
                 decideBlocked(row, replaces);
             }
         }
+    }
+
+    /** A login finds a static address only under a small IAID, and a Stop releases a lease only under a larger one. */
+    private void chooseFreeIaid(ImportRow row) {
+        int iaid = row.isStatic() ? 1 : LoginRules.LINES_MAX + 1;
+        do {
+            row.setHolder(row.subscriberId(), iaid++);
+        } while (!numberedHolders.add(row.holder()));
     }
 
     /** Returns why the allocator would refuse the row even if its address were free, or null. */
@@ -206,7 +255,7 @@ final class ImportPlan {
             refusal = row.reclaims() ? pool.addressRefusal(row.prefix()) : pool.allocationRefusal(row.prefix());
         }
         Claimant claimant = refusal == null ? reservations.apply(row.prefix()) : null;
-        return claimant != null && !claimant.is(identity(row), row.macOctets())
+        return claimant != null && !claimant.is(identity(row), row.macOctets()) && !ownedStatics.contains(row)
                 ? new Refusal(Reason.ADDRESS_RESERVED, "the address is reserved for " + claimant)
                 : refusal;
     }

@@ -3,7 +3,9 @@ package io.nexus.cli.transfer;
 import io.nexus.api.v1.AllocType;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.AllocationOrBuilder;
+import io.nexus.cli.transfer.source.RowOrigin;
 import io.nexus.cli.transfer.source.RowPosition;
+import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.model.Macs;
 import io.nexus.statemachine.model.Prefix;
 import java.nio.ByteBuffer;
@@ -58,6 +60,10 @@ public final class ImportRow {
     private boolean allowsAnyIaid;
     private boolean isSecondary;
     private boolean reclaims;
+    private boolean isSession;
+    private boolean isStatic;
+    private boolean followsBilling;
+    private boolean joinsAllocation;
     private final long grantedAt;
     private AllocType type;
     private long expiresAt;
@@ -179,7 +185,54 @@ public final class ImportRow {
         return reclaims;
     }
 
-    public void setReclaims(boolean value) {
+    /** Records what the row was in the other system. */
+    public void setOrigin(RowOrigin origin) {
+        boolean isPermanent = type == AllocType.ALLOC_TYPE_PERMANENT;
+        reclaims = origin == RowOrigin.ACCOUNTING_SESSION;
+        isSession = origin.isSession() && !isPermanent;
+        followsBilling = origin == RowOrigin.AAA_STATIC && isPermanent;
+        isStatic = followsBilling || (origin == RowOrigin.BNG_STATIC && isPermanent);
+    }
+
+    /** Returns whether a running session uses the address. */
+    public boolean isSession() {
+        return isSession;
+    }
+
+    /** Returns whether the row is a session on a permanent allocation without a BNG. No read shows whether the cluster knows of it. */
+    boolean joinsAllocation() {
+        return joinsAllocation && state == State.UNCHANGED;
+    }
+
+    /** Notes that the cluster has the address as a permanent allocation, which keeps its own origin. */
+    void matchPermanent(boolean hasBng) {
+        followsBilling = false;
+        joinsAllocation = isSession && !hasBng;
+    }
+
+    /** Returns whether the import {@linkplain StaticMarks marks} the address. */
+    boolean followsBilling() {
+        return followsBilling;
+    }
+
+    /** Returns whether the address is a user's static one. */
+    boolean isStatic() {
+        return isStatic;
+    }
+
+    /** Returns whether an AAA server may take both names for one user, such as {@code Ann@isp.example} and {@code ann}. */
+    boolean isVariantOf(String name) {
+        return ReportMatcher.areRelated(name, subscriberId);
+    }
+
+    /** Returns whether another row for this address has the same holder. A session may spell the owner of a static address differently. */
+    public boolean hasHolderOf(ImportRow other) {
+        return holder().equals(other.holder())
+                || (((isStatic && other.isSession) || (isSession && other.isStatic))
+                        && isVariantOf(other.subscriberId));
+    }
+
+    void setReclaims(boolean value) {
         reclaims = value;
     }
 
@@ -240,11 +293,15 @@ public final class ImportRow {
     }
 
     /**
-     * Takes the type and end of another row for the same allocation if that row ends later. A permanent row ends last,
+     * Takes the name, type and end of another row for the same allocation if that row ends later. A permanent row ends last,
      * and a row that leaves the end to the pool's default ends before any other that has not expired.
      */
     public void takeLaterEnd(ImportRow other, long nowSeconds) {
+        isSession |= other.isSession;
+        isStatic |= other.isStatic;
+        followsBilling |= other.followsBilling;
         if (other.rank(nowSeconds) > rank(nowSeconds)) {
+            subscriberId = other.subscriberId;
             type = other.type;
             expiresAt = other.expiresAt;
             ttlSeconds = other.ttlSeconds;

@@ -78,9 +78,12 @@ public final class ImportRun {
             for (boolean isSecondary : List.of(true, false)) {
                 sendAll(
                         rows.stream()
-                                .filter(row -> isPending(row) && row.isSecondary() == isSecondary)
+                                .filter(row ->
+                                        (isPending(row) || row.joinsAllocation()) && row.isSecondary() == isSecondary)
                                 .toList(),
-                        row -> row.state() == State.EXTENDED ? extend(stream, row) : create(stream, row),
+                        row -> row.state() == State.EXTENDED || row.joinsAllocation()
+                                ? extend(stream, row)
+                                : create(stream, row),
                         progress);
             }
         }
@@ -166,7 +169,8 @@ public final class ImportRun {
                 .setDuid(row.duid())
                 .setIaid(row.iaid())
                 .setGatewayId(row.gatewayId())
-                .setCircuitId(row.circuitId());
+                .setCircuitId(row.circuitId())
+                .setRunningSession(row.isSession());
     }
 
     private CompletableFuture<?> allocate(

@@ -46,6 +46,12 @@ public final class Importer {
     private final Set<ImportRow.Unit> afterAllocation = new HashSet<>();
 
     private PoolChanges poolChanges = PoolChanges.NONE;
+    private final StaticMarks marks;
+    /** Static addresses are marked before they are allocated, because a second run leaves a permanent allocation as it is. */
+    private final List<ImportRow> markedFirst = new ArrayList<>();
+    /** The static addresses that an early mark would quarantine. */
+    private final List<ImportRow> markedLast = new ArrayList<>();
+
     private long allocationsToRead;
     private long allocationsRead;
     private long replaceableCount;
@@ -74,6 +80,7 @@ public final class Importer {
     Importer(NexusClient client, Settings settings, PrintWriter progress, InstantSource localClock) {
         this.clock = new ClusterClock(localClock);
         this.receipts = new ImportReceipts(settings.receipts);
+        this.marks = new StaticMarks(client);
         this.client = client;
         this.settings = settings;
         this.progress = progress;
@@ -203,6 +210,7 @@ public final class Importer {
                 bar.update(++allocationsRead, "");
             });
         }
+        plan.compare(reserved);
         plan.decide(address -> reserved.claimantOf(new ImportRow.Unit(id, address)), settings.replaces);
         replaceableCount += plan.replaceableCount()
                 + new HoldCheck(client, pool, plan, reserved, nowSeconds, settings.replaces).run(settings.maxInFlight);
@@ -215,6 +223,14 @@ public final class Importer {
                     .filter(reserved::adds)
                     .forEach(afterAllocation::add);
         }
+        for (ImportRow row : rows) {
+            if (row.followsBilling() && ImportRun.isPending(row)) {
+                ReservedRow existing = reserved.at(row.unit());
+                if (existing == null || existing.isStatic()) {
+                    (pool.spec().terms().quarantineSeconds() > 0 ? markedLast : markedFirst).add(row);
+                }
+            }
+        }
         replacements.add(new Replacements(client, pool, plan, receipts::isUntouched));
     }
 
@@ -225,7 +241,9 @@ public final class Importer {
         reserved.removePlaceholders(client);
         reserved.apply(client, unit -> !afterAllocation.contains(unit));
         replacements.forEach(replacement -> replacement.apply(settings.maxInFlight));
+        marks.apply(markedFirst);
         allocate(rows);
+        marks.apply(markedLast);
         reserved.apply(client);
         poolChanges.applyAfterRows(client);
         pools.drain(client);
@@ -287,6 +305,7 @@ public final class Importer {
                     + " imported leases have the right end, but rows that count as ended may still be in use. Correct"
                     + " the clock and import again.");
         }
+        marks.warning().ifPresent(notes::add);
         receipts.warning().ifPresent(notes::add);
         return notes;
     }

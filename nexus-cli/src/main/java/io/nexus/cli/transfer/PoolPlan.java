@@ -5,9 +5,12 @@ import io.nexus.api.client.NexusClient;
 import io.nexus.api.client.NexusClientException;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.v1.CreatePoolRequest;
+import io.nexus.api.v1.DeletePoolRequest;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.ReleaseBlocksRequest;
 import io.nexus.api.v1.UpdatePoolRequest;
+import io.nexus.cli.common.CommandException;
+import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.Responses;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
@@ -31,6 +34,7 @@ public final class PoolPlan {
     private final List<PoolSpec> missing = new ArrayList<>();
     private final List<PoolSpec> toDrain = new ArrayList<>();
     private final List<String> conflicts = new ArrayList<>();
+    private final List<String> created = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
     private final Map<String, NavigableMap<Prefix, io.nexus.statemachine.model.PoolSpec>> bySpace = new HashMap<>();
     private final int requestedCount;
@@ -93,8 +97,31 @@ public final class PoolPlan {
         return missing.stream().map(PoolPlan::withoutDraining).toList();
     }
 
-    /** Creates the missing pools. Blocks. */
+    /** Creates the missing pools. If the cluster refuses one, deletes those that it has just created. Blocks. */
     public void create(NexusClient client) {
+        try {
+            createAll(client);
+        } catch (NexusClientException failure) {
+            if (RequestWindow.isRefusal(failure)
+                    || Reason.PERMISSION_DENIED.name().equals(failure.reason())) {
+                created.forEach(id -> delete(client, id, failure));
+            }
+            throw failure;
+        }
+    }
+
+    private static void delete(NexusClient client, String id, NexusClientException refusal) {
+        try {
+            Responses.await(
+                    client.deletePool(DeletePoolRequest.newBuilder().setId(id).build()));
+        } catch (NexusClientException failure) {
+            throw new CommandException(
+                    ExitCode.of(refusal),
+                    refusal.getMessage() + " The new pools from " + id + " on remain: " + failure.getMessage());
+        }
+    }
+
+    private void createAll(NexusClient client) {
         for (PoolSpec pool : missing) {
             try {
                 create(client, withoutDraining(pool));
@@ -142,9 +169,10 @@ public final class PoolPlan {
         }
     }
 
-    private static void create(NexusClient client, PoolSpec pool) {
-        Responses.await(
-                client.createPool(CreatePoolRequest.newBuilder().setSpec(pool).build()));
+    private void create(NexusClient client, PoolSpec pool) {
+        CreatePoolRequest request = CreatePoolRequest.newBuilder().setSpec(pool).build();
+        Responses.await(client.createPool(request));
+        created.add(pool.getId());
     }
 
     /** Returns a sentence for each pool whose blocks {@link #create} has paused or left out. */

@@ -5,6 +5,7 @@ import io.nexus.api.client.NexusClientException;
 import io.nexus.api.client.ReadAt;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.ListReservationsRequest;
+import io.nexus.api.v1.ReserveRequest;
 import io.nexus.api.v1.ReserveResponse;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
@@ -14,6 +15,7 @@ import io.nexus.cli.transfer.TargetPool.Refusal;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Macs;
+import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.StaticOrigin;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,6 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -165,6 +168,12 @@ public final class ReservationPlan {
         return row == null ? null : row.claimant();
     }
 
+    /** Returns the reservation that the address has after the import, or null. */
+    @Nullable
+    ReservedRow at(ImportRow.Unit unit) {
+        return byUnit.get(unit);
+    }
+
     /** Returns whether the import adds a reservation for the address. */
     boolean adds(ImportRow.Unit unit) {
         return accepted.containsKey(unit);
@@ -194,14 +203,25 @@ public final class ReservationPlan {
                 pending.stream().filter(row -> selected.test(row.unit())).toList();
         for (int from = 0; from < due.size(); from += MAX_IN_FLIGHT) {
             List<ReservedRow> rows = due.subList(from, Math.min(due.size(), from + MAX_IN_FLIGHT));
-            List<CompletableFuture<ReserveResponse>> responses = rows.stream()
-                    .map(row -> client.reservations().reserve(row.request()))
-                    .toList();
+            List<CompletableFuture<ReserveResponse>> responses =
+                    rows.stream().map(row -> reserve(client, row.request())).toList();
             for (int i = 0; i < rows.size(); i++) {
                 recordOutcome(rows.get(i), responses.get(i));
             }
         }
         pending.removeIf(row -> selected.test(row.unit()));
+    }
+
+    /** Below feature level 3, a static address becomes a plain reservation. */
+    private static CompletableFuture<ReserveResponse> reserve(NexusClient client, ReserveRequest request) {
+        return client.reservations().reserve(request).exceptionallyCompose(thrown -> {
+            Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+            return cause instanceof NexusClientException failure
+                            && Reason.UPGRADE_REQUIRED.name().equals(failure.reason())
+                    ? client.reservations()
+                            .reserve(request.toBuilder().clearStaticOrigin().build())
+                    : CompletableFuture.failedFuture(thrown);
+        });
     }
 
     private void recordOutcome(ReservedRow row, CompletableFuture<ReserveResponse> response) {

@@ -8,6 +8,7 @@ import io.nexus.statemachine.command.Outcome.Rejected;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Prospect;
 import io.nexus.statemachine.model.Reason;
@@ -77,6 +78,23 @@ final class AllocateHandler {
         return pool == null
                 ? Rejections.unknownPool(command.instance())
                 : apply(commandId, toRequest(command, pool), ttlProblem(command, pool), pool);
+    }
+
+    /** Allocates, and notes the running session unless RADIUS has told the lease more. */
+    Outcome importSession(long commandId, Allocate command, @Nullable PoolState pool) {
+        boolean isDuplicate = deduplicator.find(commandId) != null;
+        Outcome outcome = allocate(commandId, command, pool);
+        if (pool != null && !isDuplicate && outcome instanceof Accepted accepted) {
+            UnitState lease =
+                    transaction.unit(pool, accepted.allocations().get(0).unit());
+            if (lease.row().usage().isNone()) {
+                transaction.replace(
+                        lease,
+                        lease.row()
+                                .withUsage(LeaseUsage.IMPORTED_SESSION, transaction.incarnation(), transaction.seq()));
+            }
+        }
+        return outcome;
     }
 
     private static Request toRequest(Allocate command, PoolState pool) {

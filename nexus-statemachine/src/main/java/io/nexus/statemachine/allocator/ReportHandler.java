@@ -330,8 +330,9 @@ final class ReportHandler {
             binding = binding.withLine(report.line());
         }
         transaction.statics().noteUse(lease);
-        boolean wasInUse =
-                sessions.has(AccountingSession::isUser) || row.usage().isInUse(sessions::isLive);
+        boolean wasInUse = sessions.has(AccountingSession::isUser)
+                || row.usage().isInUse(sessions::isLive)
+                || row.usage().hasImportedSession();
         SessionTracker tracker = new SessionTracker(rules, sessions, binding, command.leaseSeconds(), now);
         boolean isStop = report.is(Flag.STOP);
         boolean verifies = verifies(row, reference, tracker);

@@ -4,6 +4,7 @@ import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.DedupCommand.Once;
 import io.nexus.statemachine.command.DedupCommand.Retry;
+import io.nexus.statemachine.command.ImportSession;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.Outcome.Accepted;
 import io.nexus.statemachine.command.Outcome.Rejected;
@@ -50,8 +51,10 @@ final class SegmentDeduplicator {
      */
     Outcome apply(long commandId, Command command, Function<Command, Outcome> engine) {
         Command inner = DedupCommand.unwrap(command);
-        boolean allocates =
-                inner instanceof Command.Allocate || inner instanceof Command.Offer || inner instanceof TakeSeat;
+        boolean allocates = inner instanceof Command.Allocate
+                || inner instanceof Command.Offer
+                || inner instanceof TakeSeat
+                || inner instanceof ImportSession;
         return allocates ? allocateUnlessOvertaken(commandId, command, engine) : unwrap(commandId, command, engine);
     }
 
@@ -63,7 +66,7 @@ final class SegmentDeduplicator {
     private Outcome allocateUnlessOvertaken(long commandId, Command command, Function<Command, Outcome> engine) {
         int age = command instanceof Retry retry ? (int) Math.min(retry.callerAgeMillis(), Integer.MAX_VALUE) : 0;
         int refusedAge = deduplicator.find(~commandId) instanceof RecentRow.Refused refused ? refused.body() : 0;
-        if (age < refusedAge && !isKnown(commandId, DedupCommand.unwrap(command))) {
+        if (age < refusedAge && !isKnown(commandId, SessionCommand.Login.unwrap(DedupCommand.unwrap(command)))) {
             return Rejected.because(
                     Reason.RETRY_EXPIRED,
                     "A later attempt of this request has been refused. Send a higher retry age or a new request id.");

@@ -62,6 +62,9 @@ final class SuspectAddresses {
     @Nullable
     Suspicion inferExpiry(UnitState lease) {
         AllocationRow row = lease.row();
+        if (row.usage().hasImportedSession()) {
+            return infer(Suspicion.Cause.NO_START, Bng.named(row.attachment().gateway()), lease.pool(), row);
+        }
         List<AccountingSession> own =
                 filter(row.usage().sessions(), session -> session.state() != AccountingSession.State.FOREIGN);
         if (own.isEmpty() || (row.stage().isOffer() && own.get(0).state() == AccountingSession.State.PENDING_CREATOR)) {

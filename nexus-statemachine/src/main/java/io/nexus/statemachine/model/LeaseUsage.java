@@ -24,6 +24,12 @@ public record LeaseUsage(
     public static final LeaseUsage NONE = new LeaseUsage(null, List.of());
 
     /**
+     * An import has shown a running session that has not reported yet, so the lease's expiry proves nothing. The time of the
+     * inference is only a marker, and too old to put a Stop in doubt.
+     */
+    public static final LeaseUsage IMPORTED_SESSION = new LeaseUsage(null, List.of(), 1);
+
+    /**
      * The access line and lease parameters that the latest login established.
      *
      * @param leases the number of leases that the login asked for, in all pools
@@ -64,6 +70,12 @@ public record LeaseUsage(
         if (sessions.size() > SESSIONS_MAX) {
             throw new IllegalArgumentException("A lease cannot have more than " + SESSIONS_MAX + " sessions");
         }
+    }
+
+    /** See {@link #IMPORTED_SESSION}. */
+    @Internal
+    public boolean hasImportedSession() {
+        return binding == null && inferredAtMillis == IMPORTED_SESSION.inferredAtMillis;
     }
 
     public boolean isNone() {

@@ -28,7 +28,7 @@ public record Suspicion(
         MISSING_REPORTS,
         /** The session was kept for the whole of {@code silent_bng_max}. */
         SILENCE_LIMIT,
-        /** A login had no report. */
+        /** A login or an imported session had no report. */
         NO_START,
         /** A Stop did not name the address, or may have ended only one link or service. */
         PARTIAL_STOP,

@@ -4,12 +4,14 @@ import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.ImportSession;
 import io.nexus.statemachine.command.SeatCommand.GroupView;
 import io.nexus.statemachine.command.SeatCommand.KeepSeat;
 import io.nexus.statemachine.command.SeatCommand.TakeSeat;
 import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.model.PoolEntry;
@@ -26,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param ttlSeconds the lease time, or the lifetime of an offer; 0 for the pool's default
  * @param prefixLength a hint that orders the pools of a pool group; 0 for none
  * @param login the RADIUS login that each command is checked against and recorded for; null for an API call
+ * @param importsSession a running session uses the requested address; see {@link ImportSession}
  */
 @SuppressWarnings("ArrayRecordComponent")
 record AllocationSpec(
@@ -39,7 +42,8 @@ record AllocationSpec(
         Attachment attachment,
         int prefixLength,
         Idempotency idempotency,
-        @Nullable LoginAttempt login) {
+        @Nullable LoginAttempt login,
+        boolean importsSession) {
     /** Lifetime of a provisional offer, within which the home segment must record the claim and the pool confirm it. */
     private static final long PROVISIONAL_OFFER_SECONDS = 30;
 
@@ -59,13 +63,25 @@ record AllocationSpec(
                 RequestValidator.attachment(request.getGatewayId(), request.getCircuitId()),
                 RequestValidator.prefixLength(request.getPrefixLength()),
                 Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
-                null);
+                null,
+                request.getRunningSession() && !request.getIp().isEmpty() && featureLevel >= FeatureLevel.LEVEL_3);
     }
 
     /** Returns the same request for the stored spelling of the subscriber id. */
     AllocationSpec withHolder(Identity stored) {
         return new AllocationSpec(
-                stored, poolId, mac, ip, type, ttlSeconds, isOffer, attachment, prefixLength, idempotency, login);
+                stored,
+                poolId,
+                mac,
+                ip,
+                type,
+                ttlSeconds,
+                isOffer,
+                attachment,
+                prefixLength,
+                idempotency,
+                login,
+                importsSession);
     }
 
     /** The kind of request. It is hashed into the command id, so it must never change. */
@@ -79,11 +95,12 @@ record AllocationSpec(
 
     /** Builds the command for a request that names a pool and not a pool group. */
     Command command(PoolEntry pool) {
-        return forLogin(
-                isOffer
-                        ? new Command.Offer(pool.instance(), holder, mac, requested(pool), ttlSeconds, attachment)
-                        : new Command.Allocate(
-                                pool.instance(), holder, mac, requested(pool), type, ttlSeconds, attachment));
+        if (isOffer) {
+            return forLogin(new Command.Offer(pool.instance(), holder, mac, requested(pool), ttlSeconds, attachment));
+        }
+        Command.Allocate allocate =
+                new Command.Allocate(pool.instance(), holder, mac, requested(pool), type, ttlSeconds, attachment);
+        return importsSession ? new ImportSession(allocate) : forLogin(allocate);
     }
 
     /** Builds the command that returns the holder's binding, or else allocates in a pool of the home segment. */

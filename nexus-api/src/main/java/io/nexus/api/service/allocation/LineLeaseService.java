@@ -179,7 +179,8 @@ public final class LineLeaseService {
                 request.attachment,
                 0,
                 Idempotency.NONE,
-                request.attempt);
+                request.attempt,
+                false);
         long commandId = context.ids().next();
         CompletableFuture<Granted> granted = group.isPresent()
                 ? PoolGroupAllocator.allocate(access, group.get(), spec, request.firstPoolId, commandId, context)

@@ -233,7 +233,7 @@ final class CutOverHttpTest {
         http.pool("flats", "10.7.0.0/24", "\"shared_range\":\"10.7.0.128/25\"");
         for (String range : List.of("", "10.7.0.192/26", "10.7.0.0/25")) {
             assertThat(http.send("PATCH", "/api/v1/pools/flats", "{\"shared_range\":\"" + range + "\"}")
-                            .text("detail"))
+                            .text("error"))
                     .contains("take_share");
         }
         assertThat(http.send("PATCH", "/api/v1/pools/flats", "{\"shared_range\":\"\",\"take_share\":true}")

@@ -6,10 +6,12 @@ public enum RowOrigin {
     OTHER,
     /** A session that an accounting table shows as open. */
     ACCOUNTING_SESSION,
-    /** A session that a BNG lists as running. */
+    /** A session that a BNG or a RADIUS pool table lists as running. */
     BNG_SESSION,
     /** A static address that the AAA server sends in its Access-Accept. */
-    AAA_STATIC;
+    AAA_STATIC,
+    /** A static address in the BNG's own user database, which no Access-Accept needs to name. */
+    BNG_STATIC;
 
     public boolean isSession() {
         return this == ACCOUNTING_SESSION || this == BNG_SESSION;

@@ -40,9 +40,4 @@ public record SourceRow(
     public SourceRow with(RowOrigin newOrigin, PrefixUse newUse) {
         return new SourceRow(position, kind, cells, grantedAt, guessedFields, addressColumn, newOrigin, newUse);
     }
-
-    /** Returns whether an accounting table shows the address in use. */
-    public boolean isOpenSession() {
-        return origin == RowOrigin.ACCOUNTING_SESSION;
-    }
 }

@@ -313,7 +313,7 @@ public final class ImportFile {
                 .collect(Collectors.toSet());
         return rows().stream()
                 .filter(row -> row.type() != AllocType.ALLOC_TYPE_PERMANENT && Objects.equals(row.ttl(0), 0L))
-                .filter(row -> leasing.contains(row.poolId()))
+                .filter(row -> !row.isSession() && leasing.contains(row.poolId()))
                 .count();
     }
 }

@@ -5,6 +5,7 @@ import static io.nexus.cli.transfer.validation.InvalidCellException.reject;
 import io.nexus.api.v1.Allocation;
 import io.nexus.cli.transfer.ImportRow;
 import io.nexus.cli.transfer.ReservedRow;
+import io.nexus.cli.transfer.source.RowOrigin;
 import io.nexus.cli.transfer.source.SourceRow;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Claimant;
@@ -49,7 +50,7 @@ final class RowParser {
                 .setGatewayId(gateway)
                 .setCircuitId(circuit);
         ImportRow parsed = new ImportRow(row.position(), allocation, unit, end.ttlSeconds());
-        parsed.setReclaims(row.isOpenSession());
+        parsed.setOrigin(row.origin());
         return parsed;
     }
 
@@ -63,7 +64,7 @@ final class RowParser {
                 row.position(),
                 new ImportRow.Unit(pool.id(), unit),
                 claimant(row, unit.family(), isLeaseFile),
-                cell(row, "static_origin"));
+                row.origin() == RowOrigin.AAA_STATIC ? "file" : cell(row, "static_origin"));
     }
 
     /** Chooses one claimant. A subscriber id that only repeats the MAC address or the DUID is no separate identifier. */

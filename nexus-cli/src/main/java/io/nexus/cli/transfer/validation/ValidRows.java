@@ -108,7 +108,7 @@ final class ValidRows {
             if (earlier == null) {
                 return false;
             }
-            if (earlier.holder().equals(row.holder())) {
+            if (earlier.hasHolderOf(row)) {
                 earlier.takeLaterEnd(row, nowSeconds);
                 counts.count(Omission.REPEATED);
             } else {

@@ -173,7 +173,7 @@ class StatedFactsTest {
         assertThat(stated(file, Kind.RANGE)).contains("lan 2001:db8:1::/56 DELEGATED", "wan 2001:db8:2::/56 FRAMED");
         assertThat(file.warnings().toString()).contains("local-address", "matcher phones");
         assertThat(rows(ROUTER))
-                .containsExactly("OTHER UNSTATED more", "AAA_STATIC UNSTATED homes", "AAA_STATIC FRAMED wan");
+                .containsExactly("OTHER UNSTATED more", "BNG_STATIC UNSTATED homes", "BNG_STATIC FRAMED wan");
         assertThat(RecordingSink.read(new RouterOsReader(), ROUTER).nextPools).containsExactly("homes more");
     }
 

@@ -20,12 +20,16 @@ import org.jspecify.annotations.Nullable;
 public final class SessionList {
     private final List<AccountingSession> sessions;
     private final SessionLiveness liveness;
+    /** Stays in the row until a login or report binds the lease. */
+    private final long importMarker;
+
     private long inferredAtMillis;
 
     public SessionList(LeaseUsage usage, SessionLiveness liveness) {
         this.sessions = new ArrayList<>(usage.sessions());
         this.liveness = liveness;
-        this.inferredAtMillis = usage.inferredAtMillis();
+        this.inferredAtMillis = usage.hasImportedSession() ? 0 : usage.inferredAtMillis();
+        this.importMarker = usage.hasImportedSession() ? usage.inferredAtMillis() : 0;
     }
 
     public boolean isLive(AccountingSession session) {
@@ -119,7 +123,7 @@ public final class SessionList {
             makeRoom();
         }
         return DisplacedSessions.bindByPrecedence(
-                new LeaseUsage(binding, sessions, binding == null ? 0 : inferredAtMillis));
+                new LeaseUsage(binding, sessions, binding == null ? importMarker : inferredAtMillis));
     }
 
     private static boolean countsForBundle(AccountingSession session, List<AccountingSession> live) {

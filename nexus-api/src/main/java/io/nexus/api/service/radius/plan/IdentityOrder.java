@@ -8,6 +8,7 @@ import io.nexus.api.service.radius.session.LeaseSource;
 import io.nexus.api.service.read.StoredUnit;
 import io.nexus.statemachine.allocator.ImportedLeases;
 import io.nexus.statemachine.allocator.session.LineRule;
+import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.rows.AllocationRow;
@@ -19,6 +20,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Orders the identities under which a login asks for its lease. The first line of a user name has the <em>plain</em>
@@ -28,7 +30,7 @@ import java.util.function.Predicate;
  *   <li>The holders of the leases that this line has, or of the requested static address.
  *   <li>The holders of unused imported leases that record this line.
  *   <li>The line's own IAID, if an address is held for it and the plain identity is not vacant.
- *   <li>The plain identity.
+ *   <li>The plain identity. Unless it has a permanent allocation, the holders of unused imported ones precede it.
  *   <li>The holders of other unused imported leases.
  *   <li>The line's own IAID and its successors.
  * </ol>
@@ -71,6 +73,10 @@ public record IdentityOrder(
                 && any(units, unit -> unit.row().holder().equals(own))) {
             ordered.add(own); // the line returns to its former address
         }
+        if (!any(units, unit -> unit.row().holder().equals(plain) && isPermanent(unit.lineLease()))) {
+            filter(vacant, lease -> isPermanent(lease) && ImportedLeases.isNumberedLine(lease.holder()))
+                    .forEach(lease -> ordered.add(lease.holder()));
+        }
         ordered.add(plain);
         filter(
                         vacant,
@@ -81,6 +87,10 @@ public record IdentityOrder(
             ordered.add(identity.line().identity(subscriber, identity.bng(), probe));
         }
         return ordered;
+    }
+
+    private static boolean isPermanent(@Nullable AllocationRow lease) {
+        return lease != null && lease.type() == AllocType.PERMANENT;
     }
 
     /** The unused leases that an import may have created, first those on the login's circuit, then by IAID. */

@@ -9,7 +9,7 @@ final class PppUsers {
     private PppUsers() {}
 
     static LeaseCells fixedAddress(String address, PrefixUse use, String user) {
-        return new LeaseCells(address, RowOrigin.AAA_STATIC, use)
+        return new LeaseCells(address, RowOrigin.BNG_STATIC, use)
                 .name(subscriber(user))
                 .permanent();
     }

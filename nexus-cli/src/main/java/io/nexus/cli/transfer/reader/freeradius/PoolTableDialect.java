@@ -2,6 +2,7 @@ package io.nexus.cli.transfer.reader.freeradius;
 
 import io.nexus.cli.transfer.source.ReadOptions;
 import io.nexus.cli.transfer.source.RowKind;
+import io.nexus.cli.transfer.source.RowOrigin;
 import io.nexus.cli.transfer.source.RowSink;
 import io.nexus.cli.transfer.source.SourceLayout.Trait;
 import io.nexus.cli.transfer.source.SourceRow;
@@ -131,7 +132,7 @@ final class PoolTableDialect implements TableDialect {
                 cells.put("alloc_type", "permanent");
             }
             addNotes(cells, isNamed);
-            sink.row(row);
+            sink.row(isKeyedByOwner ? row : row.with(RowOrigin.BNG_SESSION, row.prefixUse()));
         }
     }
 
