@@ -170,9 +170,7 @@ class MigrationCasesTest {
                 row("a route into a later file's pool", m -> {
                     m.importFile(users("10.~.90.10,\n\tFramed-Route = \"10.~.0.0/29\""));
                     m.importFile(radacct(BOB));
-                    assertThat(m.login(CY, m.poolOf(DYNAMIC)))
-                            .startsWith("10.~.0.")
-                            .doesNotMatch(".*\\.[0-7]");
+                    assertThat(m.fill(m.poolOf(DYNAMIC))).isEmpty();
                 }));
     }
 
