@@ -21,7 +21,7 @@ class ImportedSessionHttpTest extends RadiusHttpTestBase {
                 .setRunningSession(true)
                 .build();
         http.cluster.allocations.allocate(request, LocalCluster.deadline()).join();
-        pass(120, 60);
+        pass(200, 1, line("dan", 4).with("Framed-IP-Address", "10.1.0.9")); // an idle log would count as an outage
         http.cluster.router.reload();
         assertThat(RadiusLine.holder(http, "10.1.0.2")).isNotEqualTo("ann");
         assertThat(line("bob", 2).query("pool_id=p").up().ip()).isEqualTo("10.1.0.3");
