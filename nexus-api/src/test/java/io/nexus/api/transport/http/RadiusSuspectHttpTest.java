@@ -182,6 +182,8 @@ class RadiusSuspectHttpTest extends RadiusSessionTestBase {
             assertThat(churn("p")).doesNotContain(address);
         }
 
+        http.delete("/api/v1/pools/p/reservations/" + address);
+        assertThat(churn("p")).doesNotContain(address);
         http.cluster.passSeconds(86_400 + 2);
         assertThat(churn("p")).contains(address);
     }

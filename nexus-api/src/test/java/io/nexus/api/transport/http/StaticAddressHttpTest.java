@@ -35,8 +35,11 @@ final class StaticAddressHttpTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
-    void randomBillingChanges_admitEveryCustomer_andShareNoAddress(long seed) {
+    @CsvSource({"1,false", "2,true"})
+    void randomBillingChanges_admitEveryCustomer_andShareNoAddress(long seed, boolean usesUdp) {
+        if (usesUdp) {
+            http.radiusTransport = new UdpTransport(http)::post;
+        }
         simulateBilling(seed);
     }
 
@@ -65,9 +68,10 @@ final class StaticAddressHttpTest {
                         .removeIf(entry ->
                                 entry.getValue().equals(user) && !entry.getKey().equals(address));
                 RadiusLine line = line(user, address);
-                boolean isFree = address.isEmpty() || online.keySet().stream()
-                        .noneMatch(
-                                other -> online.get(other).ip().equals(address) || other.equals(holders.get(address)));
+                boolean isFree = address.isEmpty()
+                        || online.keySet().stream()
+                                .noneMatch(other ->
+                                        online.get(other).ip().equals(address) || other.equals(holders.get(address)));
                 assertThat(line.access().status() == 200).as("step %d", step).isEqualTo(isFree);
                 if (isFree) {
                     online.put(user, line.report("Start"));

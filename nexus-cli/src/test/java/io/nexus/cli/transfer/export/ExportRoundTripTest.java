@@ -132,6 +132,8 @@ final class ExportRoundTripTest {
                             .setPoolId(id)
                             .setIp("10.0." + network + "." + (2 + i))
                             .setSubscriberId(name())
+                            .setStaticOrigin(List.of("", "reply", "file", "file_allocation")
+                                    .get(i % 4))
                             .build())
                     .join();
         }
