@@ -8,10 +8,8 @@ import io.nexus.statemachine.model.Ids;
 final class PppUsers {
     private PppUsers() {}
 
-    static LeaseCells fixedAddress(String address, PrefixUse use, String user) {
-        return new LeaseCells(address, RowOrigin.BNG_STATIC, use)
-                .name(subscriber(user))
-                .permanent();
+    static LeaseCells fixedAddress(String address, RowOrigin origin, PrefixUse use, String user) {
+        return new LeaseCells(address, origin, use).name(subscriber(user)).permanent();
     }
 
     /**

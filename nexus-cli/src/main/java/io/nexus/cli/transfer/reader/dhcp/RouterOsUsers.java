@@ -2,6 +2,7 @@ package io.nexus.cli.transfer.reader.dhcp;
 
 import io.nexus.cli.transfer.source.PrefixUse;
 import io.nexus.cli.transfer.source.RoutedBlocks;
+import io.nexus.cli.transfer.source.RowOrigin;
 import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.cli.transfer.source.RowSink;
 import io.nexus.cli.transfer.source.Vacancy;
@@ -99,6 +100,8 @@ final class RouterOsUsers {
     private void fixed(
             RowPosition position, String menu, RouterOsProperties entry, boolean isDisabled, List<Value> values) {
         String kind = menu.equals(RouterOsEntries.SECRETS) ? "PPP secret" : "User Manager user";
+        // User Manager is a RADIUS server.
+        RowOrigin origin = menu.equals(RouterOsEntries.SECRETS) ? RowOrigin.BNG_STATIC : RowOrigin.AAA_STATIC;
         List<Value> addresses = values.stream()
                 .filter(value -> !RouterOsEntries.isAbsent(value.address))
                 .toList();
@@ -116,7 +119,7 @@ final class RouterOsUsers {
                 PrefixUse use = PrefixUse.of(ColumnNames.key(value.name), address);
                 mapper.emit(
                         position,
-                        PppUsers.fixedAddress(address, use, user).pool(pools.poolOf(menu, entry, use)),
+                        PppUsers.fixedAddress(address, origin, use, user).pool(pools.poolOf(menu, entry, use)),
                         entry::get);
             }
         }
