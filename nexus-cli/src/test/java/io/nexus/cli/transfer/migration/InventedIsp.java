@@ -22,8 +22,9 @@ final class InventedIsp {
     enum Feature {
         /** Pools and users have names. Otherwise a MAC address identifies a customer. */
         NAMES,
-        /** An AAA server has the fixed addresses. It routes blocks, strips realms and ignores case. */
+        /** An AAA server has the fixed addresses. It strips realms and ignores case. */
         AAA,
+        ROUTES,
         PREFIX_SESSIONS,
         DELEGATED_64
     }
@@ -120,9 +121,9 @@ final class InventedIsp {
         String route = "";
         if (features.contains(Feature.AAA)) {
             line = new Line(pick(List.of(name, name + "@isp.example", name.toUpperCase(Locale.ROOT))), line.port());
-            if (!address.contains(":") && random.nextBoolean()) {
-                route = take(pick(SUBNETS), 4, 4).get(0) + "/30";
-            }
+        }
+        if (features.contains(Feature.ROUTES) && !address.contains(":") && random.nextBoolean()) {
+            route = take(pick(SUBNETS), 4, 4).get(0) + "/30";
         }
         fixed.add(new Customer(name, line, pool, address, route));
     }

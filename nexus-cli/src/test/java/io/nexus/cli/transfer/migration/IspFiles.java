@@ -123,8 +123,21 @@ final class IspFiles {
                         .formatted(isp.prefixes.pool(), isp.delegationBlock(), isp.delegatedLength);
     }
 
+    /** Returns the PPP profile that says that the IPv6 pool delegates its prefixes. */
+    String routerOsProfile() {
+        return "/ppp profile\nadd name=home dhcpv6-pd-pool=" + isp.prefixes.pool() + "\n";
+    }
+
+    String userManager() {
+        return ROUTER_OS + "/user-manager user\n"
+                + each(
+                        isp.fixed,
+                        c -> "add name=%s attributes=%s:%s\n"
+                                .formatted(c.name(), Migration.attributeOf(c.address()), c.address()));
+    }
+
     String routerOsExport() {
-        return routerOsPools() + "/ppp secret\n"
+        return routerOsPools() + routerOsProfile() + "/ppp secret\n"
                 + each(
                         isp.fixed,
                         c -> "add name=%s %s=%s routes=\"%s\" service=pppoe\n"

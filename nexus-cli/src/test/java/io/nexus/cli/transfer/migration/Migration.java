@@ -42,8 +42,16 @@ final class Migration {
     private final StringBuilder transcript = new StringBuilder();
     private int nextPort = 1000;
 
-    /** A subscriber's line. Its MAC address and session id derive from its NAS-Port. */
-    record Line(String user, int port) {
+    /** A subscriber's line. Its MAC address derives from its NAS-Port. */
+    record Line(String user, int port, String sessionId) {
+        Line(String user, int port) {
+            this(user, port, "s~-" + port);
+        }
+
+        Line redialled() {
+            return new Line(user, port, sessionId + "-next");
+        }
+
         String mac() {
             return "02:ab:00:00:%02x:%02x".formatted(port >> 8, port & 0xff);
         }
@@ -166,7 +174,7 @@ final class Migration {
                 .put("NAS-IP-Address", BNG)
                 .put("NAS-Port", Integer.toString(line.port()))
                 .put("Calling-Station-Id", line.mac())
-                .put("Acct-Session-Id", "s~-" + line.port());
+                .put("Acct-Session-Id", line.sessionId());
     }
 
     private HttpResponse<String> post(String route, ObjectNode body) {

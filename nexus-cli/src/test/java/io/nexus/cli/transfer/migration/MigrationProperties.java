@@ -4,11 +4,13 @@ import static io.nexus.cli.transfer.migration.InventedIsp.Feature.AAA;
 import static io.nexus.cli.transfer.migration.InventedIsp.Feature.DELEGATED_64;
 import static io.nexus.cli.transfer.migration.InventedIsp.Feature.NAMES;
 import static io.nexus.cli.transfer.migration.InventedIsp.Feature.PREFIX_SESSIONS;
+import static io.nexus.cli.transfer.migration.InventedIsp.Feature.ROUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.cli.local.EmbeddedNode;
 import io.nexus.cli.transfer.migration.InventedIsp.Customer;
 import io.nexus.cli.transfer.migration.InventedIsp.Feature;
+import io.nexus.cli.transfer.migration.Migration.Line;
 import io.nexus.crdt.BaseSeed;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,13 +43,13 @@ class MigrationProperties {
     private static final List<OldSystem> SYSTEMS = List.of(
             new OldSystem(
                     "sqlippool",
-                    Set.of(NAMES, AAA, PREFIX_SESSIONS),
+                    Set.of(NAMES, AAA, ROUTES, PREFIX_SESSIONS),
                     f -> List.of(f.radippool(), f.users(), f.radacct())),
-            new OldSystem("dump", Set.of(NAMES, AAA, PREFIX_SESSIONS), f -> List.of(f.databaseDump())),
+            new OldSystem("dump", Set.of(NAMES, AAA, ROUTES, PREFIX_SESSIONS), f -> List.of(f.databaseDump())),
             new OldSystem("spreadsheet", Set.of(NAMES, PREFIX_SESSIONS), f -> List.of(f.radippool(), f.spreadsheet())),
             new OldSystem(
                     "routeros",
-                    Set.of(NAMES, AAA, DELEGATED_64),
+                    Set.of(NAMES, ROUTES, DELEGATED_64),
                     f -> List.of(f.routerOsExport(), f.routerOsSessions())),
             new OldSystem(
                     "radacct", Set.of(Feature.values()), f -> List.of(f.routerOsPools(), f.radreply(), f.radacct())),
@@ -55,6 +57,10 @@ class MigrationProperties {
                     "accel-ppp",
                     Set.of(Feature.values()),
                     f -> List.of(f.routerOsPools(), f.users(), f.accelPppSessions())),
+            new OldSystem(
+                    "user-manager",
+                    Set.of(NAMES, AAA, DELEGATED_64),
+                    f -> List.of(f.routerOsPools() + f.routerOsProfile(), f.userManager(), f.routerOsSessions())),
             new OldSystem("kea", Set.of(DELEGATED_64), f -> List.of(f.keaDhcp4(), f.keaDhcp6(), f.keaLeases())),
             new OldSystem("dhcpd", Set.of(DELEGATED_64), f -> List.of(f.dhcpdConf(), f.dhcpd6Conf(), f.dhcpdLeases())));
 
@@ -126,25 +132,40 @@ class MigrationProperties {
         if (newcomersFirst) {
             checkNewcomers(migration, named, "before the customers", isp.free);
         }
+        Map<Line, String> online = new LinkedHashMap<>();
         for (Customer customer : isp.fixed) {
-            checkLogin(migration, named, customer, named ? reply(customer) : Map.of());
+            checkLogin(migration, named, customer, customer.line(), named ? reply(customer) : Map.of());
+            online.put(customer.line(), customer.address());
         }
         for (Customer customer : isp.sessions) {
-            if (random.nextBoolean()) {
-                migration.report("Interim-Update", customer.line(), customer.address());
-            }
-            checkLogin(migration, named, customer, Map.of());
+            online.put(continueSession(migration, named, customer, random), customer.address());
         }
         if (!newcomersFirst) {
             checkNewcomers(migration, named, "after the customers", isp.free);
         }
 
-        Stream.concat(isp.fixed.stream(), isp.sessions.stream())
-                .forEach(customer -> migration.report("Stop", customer.line(), customer.address()));
+        online.forEach((line, address) -> migration.report("Stop", line, address));
         Map<String, List<String>> released = new LinkedHashMap<>();
         isp.free.keySet().forEach(pool -> released.put(pool, new ArrayList<>()));
         isp.sessions.forEach(customer -> released.get(customer.pool()).add(customer.address()));
         checkNewcomers(migration, named, "after the Stops", released);
+    }
+
+    /** Lets an imported session report, log in again or do nothing, and returns the line with its current session. */
+    private static Line continueSession(Migration migration, boolean named, Customer customer, Random random) {
+        Line line = customer.line();
+        // A DHCP lease is no RADIUS session yet, so it cannot begin with a Stop.
+        int draw = random.nextInt(named ? 3 : 2);
+        if (draw == 0) {
+            migration.report("Interim-Update", line, customer.address());
+            checkLogin(migration, named, customer, line, Map.of());
+        } else if (draw == 1) {
+            checkLogin(migration, named, customer, line.redialled(), Map.of());
+            // Without the imported session's Stop, Nexus keeps the lease until it expires.
+            migration.report("Stop", line, customer.address());
+            return line.redialled();
+        }
+        return line;
     }
 
     private static Map<String, String> reply(Customer customer) {
@@ -154,11 +175,10 @@ class MigrationProperties {
                 : Map.of(attribute, customer.address(), "Framed-Route", customer.route());
     }
 
-    private static void checkLogin(Migration migration, boolean named, Customer customer, Map<String, String> reply) {
+    private static void checkLogin(
+            Migration migration, boolean named, Customer customer, Line line, Map<String, String> reply) {
         String pool = named ? customer.pool() : migration.poolOf(customer.address());
-        assertThat(migration.login(customer.line(), pool, reply))
-                .as("%s", customer)
-                .isEqualTo(customer.address());
+        assertThat(migration.login(line, pool, reply)).as("%s", customer).isEqualTo(customer.address());
     }
 
     /** Fills each named pool or, if the files have no names, every created pool. */
