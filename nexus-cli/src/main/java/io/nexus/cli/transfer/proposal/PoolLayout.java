@@ -91,11 +91,15 @@ final class PoolLayout {
         merge(wideGaps > WIDE_GAPS_MAX ? FAR_BITS : NEAR_BITS, 0);
     }
 
+    /** The pools of a group must agree on the RADIUS attribute, so one of them cannot change it. */
+    boolean mayChangeAttribute(PoolDraft draft) {
+        return !isInGroup.test(draft.id);
+    }
+
     private void adopt(PoolDraft draft, Part part) {
-        // The pools of a group must agree on the RADIUS attribute.
         if (!draft.isStated
                 && (draft.shape.equals(part.shape())
-                        || (draft.shape.length() == part.shape().length() && !isInGroup.test(draft.id)))) {
+                        || (draft.shape.length() == part.shape().length() && mayChangeAttribute(draft)))) {
             draft.isStated = true;
             draft.name = part.name();
             draft.shape = part.shape();

@@ -16,11 +16,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Turns the ranges and rows of one address space into named {@linkplain Part parts}, and places them in a layout. */
 final class SpacePlanner {
+    private static final RadiusAttribute DELEGATED = RadiusAttribute.DELEGATED_IPV6_PREFIX;
     private static final Comparator<Part> ASCENDING = Comparator.comparing(Part::first);
 
     private final String space;
@@ -60,7 +62,7 @@ final class SpacePlanner {
      * @param blocked the addresses that no newcomer may get
      */
     void plan(PoolLayout layout, AddressSet foreign, AddressSet blocked) {
-        List<Part> ranges = dynamicParts(foreign, blocked);
+        List<Part> ranges = dynamicParts(layout, foreign, blocked);
         Set<String> rangeNames = new HashSet<>();
         ranges.forEach(part -> rangeNames.add(part.name()));
         rangeNames.remove("");
@@ -100,6 +102,8 @@ final class SpacePlanner {
         others.sort(ASCENDING);
         layout.placeGuessed(names.name(space, others));
 
+        delegateAsTheRowsDo(layout);
+
         Set<String> statedNames = layout.statedNames();
         for (PoolDraft draft : layout.drafts()) {
             if (!draft.isStated && statedNames.contains(draft.name)) {
@@ -109,8 +113,39 @@ final class SpacePlanner {
         }
     }
 
+    /** A range of /64s need not say how they are used, so a row with a delegated prefix decides for all pools of its name. */
+    private void delegateAsTheRowsDo(PoolLayout layout) {
+        AddressSet delegated = new AddressSet();
+        rows.stream()
+                .filter(row -> row.hints().attribute() == DELEGATED)
+                .forEach(row -> delegated.add(AddressRange.of(row.first())));
+        layout.drafts().stream()
+                .filter(draft -> draft.shape.attribute() == RadiusAttribute.FRAMED_IPV6_PREFIX)
+                .collect(Collectors.groupingBy(draft -> draft.name))
+                .forEach((name, pools) -> {
+                    if (pools.stream().noneMatch(draft -> delegated.overlaps(draft.span))) {
+                        return;
+                    }
+                    if (pools.stream().allMatch(layout::mayChangeAttribute)) {
+                        pools.forEach(draft -> draft.shape = new Shape(draft.shape.length(), DELEGATED));
+                    } else {
+                        notes.add(
+                                "Warning: The file delegates prefixes of " + name
+                                        + ", but its pool group uses Framed-IPv6-Prefix. Change the --radius-attribute of its pools.");
+                    }
+                });
+    }
+
     /** If an operator's pool has some of a range, the rest needs a pool only if it has rows. */
-    private List<Part> dynamicParts(AddressSet foreign, AddressSet blocked) {
+    private List<Part> dynamicParts(PoolLayout layout, AddressSet foreign, AddressSet blocked) {
+        AddressSet delegated = new AddressSet();
+        layout.drafts().stream()
+                .filter(draft -> draft.shape.attribute() == DELEGATED)
+                .forEach(draft -> delegated.add(draft.span));
+        Set<String> delegatedNames = new HashSet<>();
+        networks.ranges().stream()
+                .filter(range -> delegated.overlaps(range.addresses()))
+                .forEach(range -> delegatedNames.add(range.name()));
         AddressSet held = new AddressSet();
         if (networks.ranges().stream().anyMatch(range -> foreign.overlaps(range.addresses()))) {
             rows.forEach(row -> held.add(AddressRange.of(row.first())));
@@ -125,8 +160,14 @@ final class SpacePlanner {
                 notes.add(
                         "The range " + range.addresses() + " is larger than a pool can be, so only its start is used.");
             }
-            Hints hints = new Hints(
-                    space, range.name(), length, null, range.prefixUse().attribute());
+            RadiusAttribute attribute = range.prefixUse().attribute();
+            if (attribute == null
+                    && (range.name().isEmpty()
+                            ? delegated.overlaps(addresses)
+                            : delegatedNames.contains(range.name()))) {
+                attribute = DELEGATED;
+            }
+            Hints hints = new Hints(space, range.name(), length, null, attribute);
             foreign.gapsIn(addresses).stream()
                     .filter(free -> !isPartlyOwned || held.overlaps(free))
                     .flatMap(free -> dynamic.gapsIn(free).stream())

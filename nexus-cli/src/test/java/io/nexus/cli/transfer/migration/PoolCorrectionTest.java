@@ -127,4 +127,15 @@ class PoolCorrectionTest {
 
         assertThat(migration.fill("homes~")).hasSize(66).startsWith("10.~.0.1").containsAll(spare);
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void delegatedRow_makesItsRangeOf64sDelegated(boolean isReversed) {
+        importInOrder(
+                isReversed,
+                pools("name=pd~ prefix=2001:db8:~:10::/63 prefix-length=64").replace("/ip ", "/ipv6 "),
+                "ann~ Cleartext-Password := \"made-up\"\n\tDelegated-IPv6-Prefix = 2001:db8:~:10::/64\n");
+
+        assertThat(migration.fill("pd~")).containsExactly("2001:db8:~:11::/64");
+    }
 }
