@@ -3592,7 +3592,7 @@ components:
 
     Reservation:
       type: object
-      required: [ip, prefix_length, kind, name]
+      required: [ip, prefix_length, kind, name, static_origin]
       properties:
         ip: {type: string}
         prefix_length: {type: integer}

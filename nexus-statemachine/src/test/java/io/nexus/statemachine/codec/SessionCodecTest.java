@@ -7,6 +7,7 @@ import io.nexus.crdt.RowChange;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DismissCollisions;
 import io.nexus.statemachine.command.ExpiryCommand;
+import io.nexus.statemachine.command.ImportSession;
 import io.nexus.statemachine.command.LastResort;
 import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.Outcome;
@@ -187,6 +188,10 @@ final class SessionCodecTest {
         assertBytes(new ExpiryCommand.SetClockOffset(-1, 2), "820102");
         assertBytes(new LearningCommand.End(1, true), "7e0101");
         Prefix address = AddressText.parsePrefix("10.0.0.5/32").get();
+        Command.Allocate allocate = new Command.Allocate(1, Identity.of("a"), new byte[0], address, null, 60);
+        assertBytes(
+                new ImportSession(allocate),
+                "8e" + HEX.formatHex(CommandCodec.encode(allocate)).substring(4));
         assertBytes(new StaticCommand.Add(1, address, "a", StaticOrigin.FILE), "8801200a000005016101");
         assertBytes(new StaticCommand.Move(1, address, "a", "b"), "8901200a00000501610162");
         assertBytes(new StaticCommand.End(1, address, "a", StaticCommand.Cause.LAPSE), "8a01200a000005016102");
