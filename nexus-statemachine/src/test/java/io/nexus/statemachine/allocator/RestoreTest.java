@@ -12,11 +12,13 @@ import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome.Restored;
 import io.nexus.statemachine.command.RestoreCommand.BeginRestore;
 import io.nexus.statemachine.command.RestoreCommand.RestoreRows;
+import io.nexus.statemachine.command.StaticCommand;
 import io.nexus.statemachine.model.AllocPolicy;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.EndReason;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.HoldPolicy;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.LeftOut;
@@ -24,9 +26,11 @@ import io.nexus.statemachine.model.LeftOut.Why;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.PoolTerms;
+import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.Restoration;
 import io.nexus.statemachine.model.Restoration.Stage;
+import io.nexus.statemachine.model.StaticOrigin;
 import io.nexus.statemachine.rows.PoolRow;
 import io.nexus.statemachine.rows.RowKeys;
 import java.util.List;
@@ -237,5 +241,21 @@ class RestoreTest {
         assertThat(backed.into(target, 7)).isEmpty();
         assertThat(((Restored) target.apply(begin)).restoration())
                 .isEqualTo(new Restoration(7, Stage.COMPLETE, true, 1, 0));
+    }
+
+    @Test
+    void staticAddress_stillMoves_andItsRowNeedsLevel3() {
+        Prefix address = TestSegment.address("10.0.0.5");
+        source.accepted(new StaticCommand.Add(1, address, "anna", StaticOrigin.FILE_ALLOCATION));
+        source.allocation(exactly(1, "anna", address));
+        Backed backed = backed();
+
+        assertThat(new RestoreRows(1, 7, 0, 2, backed.holdings(1), Stage.FILLING).requiredFeatureLevel())
+                .isEqualTo(FeatureLevel.LEVEL_3);
+        assertThat(backed.into(target, 7)).isEmpty();
+        target.restart();
+        target.accepted(new StaticCommand.Move(1, address, "anna", "otto"));
+        target.rejected(exactly(1, "anna", address), Reason.ADDRESS_RESERVED);
+        target.allocation(exactly(1, "otto", address));
     }
 }
