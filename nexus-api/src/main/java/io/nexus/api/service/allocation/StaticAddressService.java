@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +29,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StaticAddressService {
     private final PoolGroupAccess access;
-    private volatile BiConsumer<StaticAddress, String> moveListener = (address, successor) -> {};
+    private volatile MoveListener moveListener = (pool, address, successor) -> {};
+
+    /** Learns of the moves that this node makes. Must not block. */
+    public interface MoveListener {
+        void moved(PoolEntry pool, Prefix address, String successor);
+    }
 
     /** A static address, and the user name that has it. */
     public record StaticAddress(PoolEntry pool, long unit, String subscriber) {
@@ -43,8 +47,7 @@ public final class StaticAddressService {
         this.access = access;
     }
 
-    /** Sets the listener for the moves that this node makes. It gets the new name, and must not block. */
-    public void onMove(BiConsumer<StaticAddress, String> listener) {
+    public void onMove(MoveListener listener) {
         moveListener = listener;
     }
 
@@ -98,7 +101,7 @@ public final class StaticAddressService {
                         context)
                 .thenAccept(result -> {
                     if (result.accepted().changed()) {
-                        moveListener.accept(address, successor);
+                        moveListener.moved(address.pool(), address.prefix(), successor);
                     }
                 });
     }

@@ -1,7 +1,6 @@
 package io.nexus.api.service.events;
 
 import io.nexus.api.peer.v1.StoredEvent;
-import io.nexus.api.service.allocation.StaticAddressService;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.StorePoolDirectory;
 import io.nexus.statemachine.model.AddressConflict;
@@ -59,15 +58,14 @@ public final class PoolEvents implements StorePoolDirectory.CrossingListener {
     }
 
     /** The event names no subscriber, because the address's history has its own retention period and access rules. */
-    public void staticMoved(StaticAddressService.StaticAddress moved, String successor) {
-        Prefix unit = moved.prefix();
+    public void staticMoved(PoolEntry pool, Prefix unit, String successor) {
         String address = unit.isAddress() ? unit.address() : unit.toString();
         StoredEvent.Builder event = EventKind.STATIC_ADDRESS_MOVED.about(
-                moved.pool().instance() + " " + address + " " + successor.hashCode(),
+                pool.instance() + " " + address + " " + successor.hashCode(),
                 "The AAA server gave static address " + address + " in pool "
-                        + moved.pool().spec().id() + " to another user name.");
+                        + pool.spec().id() + " to another user name.");
         event.getEventBuilder().setAddress(address);
-        events.add(in(moved.pool(), event));
+        events.add(in(pool, event));
     }
 
     /** Each pool has its own event, so that no tenant learns another's number of leases. */
