@@ -44,10 +44,13 @@ public final class UnboundLeases {
                 && !lease.attachment().gateway().isEmpty();
     }
 
-    /** A lease without a BNG goes to any line of its name, unless the name has several and this is another device's. */
+    /**
+     * A lease without a BNG goes to any line of its name. Another device does not get it if the name has several leases, or if an
+     * imported session runs on it.
+     */
     private static boolean isOfOtherDevice(AllocationRow lease, LoginAttempt login, boolean isNameShared) {
         long device = device(lease);
-        return isNameShared
+        return (isNameShared || lease.usage().hasImportedSession())
                 && lease.type() != AllocType.PERMANENT
                 && lease.holder().duid().length == 0
                 && device != 0
