@@ -7,6 +7,7 @@ import io.nexus.api.v1.Pool;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.Plurals;
+import io.nexus.cli.transfer.validation.ImportMark;
 import io.nexus.cli.transfer.validation.KnownPool;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AddressText;
@@ -17,6 +18,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
@@ -72,6 +74,7 @@ public final class RadippoolFormat implements LeaseFormat {
     private ReportedSessions sessions = new ReportedSessions();
     private long guessedMacs;
     private final Set<String> keys = new HashSet<>();
+    private final Map<String, String> poolNames = new HashMap<>();
     private long unmatched;
     private long pinned;
     private long sharedKeys;
@@ -115,6 +118,7 @@ public final class RadippoolFormat implements LeaseFormat {
                     "--mac-format must be a MAC address with twelve digits, such as AA-BB-CC-DD-EE-FF.");
         }
         for (Pool pool : pools) {
+            poolNames.put(pool.getSpec().getId(), ImportMark.statedName(pool.getSpec()));
             if (pool.getSize() > POOL_SIZE_MAX) {
                 throw new CommandException(
                         ExitCode.USAGE,
@@ -155,6 +159,7 @@ public final class RadippoolFormat implements LeaseFormat {
 
     @Override
     public String line(Allocation allocation) {
+        String poolName = poolNames.getOrDefault(allocation.getPoolId(), allocation.getPoolId());
         long guessedBefore = guessedMacs;
         Holder holder = holder(allocation);
         String nas = holder.nas;
@@ -164,13 +169,13 @@ public final class RadippoolFormat implements LeaseFormat {
             // A login without NAS-IP-Address or without the key's attribute would match an empty cell.
             unmatched++;
             key = key.isEmpty() ? allocation.getIp() : key;
-        } else if (!keys.add(allocation.getPoolId() + " " + nas + " " + key)) {
+        } else if (!keys.add(poolName + " " + nas + " " + key)) {
             sharedKeys++;
         }
         boolean isTooWide = username.length() > MYSQL_USERNAME_MAX
                 || holder.caller.length() > MYSQL_NAME_MAX
                 || key.length() > MYSQL_NAME_MAX
-                || allocation.getPoolId().length() > MYSQL_NAME_MAX;
+                || poolName.length() > MYSQL_NAME_MAX;
         tooWide += isTooWide ? 1 : 0;
         boolean isPermanent = allocation.getAllocType() == AllocType.ALLOC_TYPE_PERMANENT;
         permanent += isPermanent ? 1 : 0;
@@ -182,11 +187,12 @@ public final class RadippoolFormat implements LeaseFormat {
             pinned++;
             expiry = PINNED;
         }
-        return row(allocation.getPoolId(), allocation.getIp(), nas, "", holder.caller, expiry, username, key);
+        return row(poolName, allocation.getIp(), nas, "", holder.caller, expiry, username, key);
     }
 
     @Override
     public void freeLines(Pool pool, Set<String> usedAddresses, Consumer<String> out) {
+        String poolName = ImportMark.statedName(pool.getSpec());
         AddressPlan plan = KnownPool.of(pool.getSpec()).plan();
         for (UnitRange range : plan.ownUnits()) {
             for (long unit = range.first(); unit <= range.last(); unit++) {
@@ -195,7 +201,7 @@ public final class RadippoolFormat implements LeaseFormat {
                 }
                 String address = plan.prefix(unit).address();
                 if (!usedAddresses.contains(address)) {
-                    out.accept(row(pool.getSpec().getId(), address, "", "", "", LONG_AGO, "", ""));
+                    out.accept(row(poolName, address, "", "", "", LONG_AGO, "", ""));
                 }
             }
         }

@@ -30,6 +30,13 @@ public record ImportMark(String name, boolean isStated) {
         return mark.text(pool).equals(text) ? mark : null;
     }
 
+    /** Returns the name that an imported file stated for a pool, even if the mark is void, or else the pool's id. */
+    public static String statedName(PoolSpec pool) {
+        String text = pool.getMetadataOrDefault(KEY, "");
+        int end = text.indexOf("/stated/");
+        return end < 1 ? pool.getId() : text.substring(0, end);
+    }
+
     /** Returns the pool with this mark. */
     public PoolSpec on(PoolSpec pool) {
         return pool.toBuilder().putMetadata(KEY, text(pool)).build();

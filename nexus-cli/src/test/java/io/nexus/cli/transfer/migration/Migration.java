@@ -98,6 +98,11 @@ final class Migration {
                 .toList();
     }
 
+    /** Returns the ISP's rows of the export for rlm_sqlippool. */
+    List<String> exportedPoolTable() {
+        return nexus.ok("export --format radippool").lines().filter(this::isOwn).toList();
+    }
+
     /** Returns the ids of the ISP's pools. */
     List<String> pools() {
         return nexus.ok("export --pools-only")

@@ -52,6 +52,13 @@ class MigrationCasesTest {
                     m.importFile(radacct(BOB));
                     assertStopReleases(m);
                 }),
+                row("a second device of a name in a BNG's session list", m -> {
+                    m.importFile(routerOsPool("10.~.0.100-10.~.0.101"));
+                    m.importFile("0 R name=bob~ service=pppoe caller-id=%s address=%s uptime=10m\n"
+                            .formatted(BOB.mac(), DYNAMIC));
+                    assertThat(m.login(new Line(BOB.user(), 9), HOMES)).isEqualTo("10.~.0.101");
+                    assertThat(m.login(BOB, HOMES)).isEqualTo(DYNAMIC);
+                }),
                 row("radacct after users", m -> {
                     m.importFile(USERS);
                     m.importFile(radacct(BOB));
@@ -108,6 +115,11 @@ class MigrationCasesTest {
                     m.importFile(routerOsPool("10.~.0.10-10.~.0.11,10.~.200.10-10.~.200.11"));
                     assertThat(m.fill(HOMES))
                             .containsExactlyInAnyOrder("10.~.0.10", "10.~.0.11", "10.~.200.10", "10.~.200.11");
+                }),
+                row("the export for the way back", m -> {
+                    m.importFile(poolTable(leased(HOMES, "10.~.0.10", BOB), free(HOMES, "10.~.200.10")));
+                    assertThat(m.pools()).hasSize(2);
+                    assertThat(m.exportedPoolTable()).hasSize(2).allMatch(row -> row.matches("\"?homes\\d+\"?,.*"));
                 }),
                 row("two blocks of a pool table", m -> {
                     m.importFile(poolTable(
