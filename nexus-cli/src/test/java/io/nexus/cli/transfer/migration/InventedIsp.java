@@ -25,6 +25,8 @@ final class InventedIsp {
         /** An AAA server has the fixed addresses. It strips realms and ignores case. */
         AAA,
         ROUTES,
+        /** A session names its BNG. */
+        BNG,
         PREFIX_SESSIONS,
         DELEGATED_64
     }

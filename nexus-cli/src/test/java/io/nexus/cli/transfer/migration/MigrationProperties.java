@@ -1,6 +1,7 @@
 package io.nexus.cli.transfer.migration;
 
 import static io.nexus.cli.transfer.migration.InventedIsp.Feature.AAA;
+import static io.nexus.cli.transfer.migration.InventedIsp.Feature.BNG;
 import static io.nexus.cli.transfer.migration.InventedIsp.Feature.DELEGATED_64;
 import static io.nexus.cli.transfer.migration.InventedIsp.Feature.NAMES;
 import static io.nexus.cli.transfer.migration.InventedIsp.Feature.PREFIX_SESSIONS;
@@ -43,10 +44,11 @@ class MigrationProperties {
     private static final List<OldSystem> SYSTEMS = List.of(
             new OldSystem(
                     "sqlippool",
-                    Set.of(NAMES, AAA, ROUTES, PREFIX_SESSIONS),
+                    Set.of(NAMES, AAA, ROUTES, BNG, PREFIX_SESSIONS),
                     f -> List.of(f.radippool(), f.users(), f.radacct())),
-            new OldSystem("dump", Set.of(NAMES, AAA, ROUTES, PREFIX_SESSIONS), f -> List.of(f.databaseDump())),
-            new OldSystem("spreadsheet", Set.of(NAMES, PREFIX_SESSIONS), f -> List.of(f.radippool(), f.spreadsheet())),
+            new OldSystem("dump", Set.of(NAMES, AAA, ROUTES, BNG, PREFIX_SESSIONS), f -> List.of(f.databaseDump())),
+            new OldSystem(
+                    "spreadsheet", Set.of(NAMES, BNG, PREFIX_SESSIONS), f -> List.of(f.radippool(), f.spreadsheet())),
             new OldSystem(
                     "routeros",
                     Set.of(NAMES, ROUTES, DELEGATED_64),
@@ -55,7 +57,7 @@ class MigrationProperties {
                     "radacct", Set.of(Feature.values()), f -> List.of(f.routerOsPools(), f.radreply(), f.radacct())),
             new OldSystem(
                     "accel-ppp",
-                    Set.of(Feature.values()),
+                    Set.of(NAMES, AAA, ROUTES, PREFIX_SESSIONS, DELEGATED_64),
                     f -> List.of(f.routerOsPools(), f.users(), f.accelPppSessions())),
             new OldSystem(
                     "user-manager",
@@ -98,7 +100,7 @@ class MigrationProperties {
         Migration migration = nextMigration();
         try {
             importTwice(migration, new ArrayList<>(system.files().apply(new IspFiles(isp))), random);
-            checkLogins(migration, isp, system.features().contains(NAMES), random);
+            checkLogins(migration, isp, system.features(), random);
         } catch (AssertionError | RuntimeException e) {
             throw new AssertionError(
                     "failed with -Dseed=%d -Dnexus.system=%s: %s%s"
@@ -126,7 +128,8 @@ class MigrationProperties {
         assertThat(migration.state()).as("the state after a second import").containsExactlyInAnyOrderElementsOf(state);
     }
 
-    private static void checkLogins(Migration migration, InventedIsp isp, boolean named, Random random) {
+    private static void checkLogins(Migration migration, InventedIsp isp, Set<Feature> features, Random random) {
+        boolean named = features.contains(NAMES);
         // Newcomers who come first find every address that the import has left unprotected.
         boolean newcomersFirst = random.nextBoolean();
         if (newcomersFirst) {
@@ -137,35 +140,34 @@ class MigrationProperties {
             checkLogin(migration, named, customer, customer.line(), named ? reply(customer) : Map.of());
             online.put(customer.line(), customer.address());
         }
+        Map<String, List<String>> released = new LinkedHashMap<>();
+        isp.free.keySet().forEach(pool -> released.put(pool, new ArrayList<>()));
         for (Customer customer : isp.sessions) {
-            online.put(continueSession(migration, named, customer, random), customer.address());
+            boolean reports = random.nextBoolean();
+            // A DHCP lease is no RADIUS session yet, so it cannot begin with a Stop.
+            boolean redials = random.nextBoolean() || !(named || reports);
+            Line line = redials ? customer.line().redialled() : customer.line();
+            if (reports) {
+                migration.report("Interim-Update", customer.line(), customer.address());
+            }
+            if (reports || redials) {
+                checkLogin(migration, named, customer, line, Map.of());
+            }
+            if (redials) {
+                migration.report("Stop", customer.line(), customer.address());
+            }
+            online.put(line, customer.address());
+            // The imported session has no id. Beside a newer session, no Stop proves its end, so the lease must expire.
+            if (reports || !redials || !features.contains(BNG)) {
+                released.get(customer.pool()).add(customer.address());
+            }
         }
         if (!newcomersFirst) {
             checkNewcomers(migration, named, "after the customers", isp.free);
         }
 
         online.forEach((line, address) -> migration.report("Stop", line, address));
-        Map<String, List<String>> released = new LinkedHashMap<>();
-        isp.free.keySet().forEach(pool -> released.put(pool, new ArrayList<>()));
-        isp.sessions.forEach(customer -> released.get(customer.pool()).add(customer.address()));
         checkNewcomers(migration, named, "after the Stops", released);
-    }
-
-    /** Lets an imported session report, log in again or do nothing, and returns the line with its current session. */
-    private static Line continueSession(Migration migration, boolean named, Customer customer, Random random) {
-        Line line = customer.line();
-        // A DHCP lease is no RADIUS session yet, so it cannot begin with a Stop.
-        int draw = random.nextInt(named ? 3 : 2);
-        if (draw == 0) {
-            migration.report("Interim-Update", line, customer.address());
-            checkLogin(migration, named, customer, line, Map.of());
-        } else if (draw == 1) {
-            checkLogin(migration, named, customer, line.redialled(), Map.of());
-            // Without the imported session's Stop, Nexus keeps the lease until it expires.
-            migration.report("Stop", line, customer.address());
-            return line.redialled();
-        }
-        return line;
     }
 
     private static Map<String, String> reply(Customer customer) {
