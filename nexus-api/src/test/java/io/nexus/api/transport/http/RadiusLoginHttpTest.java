@@ -73,6 +73,27 @@ final class RadiusLoginHttpTest extends RadiusSessionTestBase {
     }
 
     @Test
+    void largeGroupWithExclusions_fillsItsPoolsInOrder() {
+        List<String> ids = IntStream.range(0, 9).mapToObj(pool -> "p" + pool).toList();
+        for (int pool = 0; pool < ids.size(); pool++) {
+            http.pool(
+                    ids.get(pool),
+                    "10.9." + pool + ".0/29",
+                    "\"exclusions\":[\"10.9." + pool + ".3-10.9." + pool + ".6\"]");
+        }
+        http.post("/api/v1/groups", "{\"id\":\"all\",\"pools\":[\"" + String.join("\",\"", ids) + "\"]}");
+        for (int pool = 0; pool < ids.size(); pool++) {
+            assertThat(line("user" + pool, pool).query("pool_id=all").up().ip()).isEqualTo("10.9." + pool + ".2");
+        }
+        RadiusLine late = line("late", 20).query("pool_id=all");
+        assertThat(late.access().text("reason")).isEqualTo("POOL_EXHAUSTED");
+
+        line("user4", 4).query("pool_id=all").up().report("Stop");
+
+        assertThat(late.up().ip()).isEqualTo("10.9.4.2");
+    }
+
+    @Test
     void rejectPolicy_refusesASecondLine_butNotARedial() {
         http.pool("other", "10.1.0.0/29");
         http.send("PUT", "/api/v1/isps/a", "{\"realm\":\"a.example\",\"pools\":[\"v4\"],\"second_line\":\"reject\"}");
