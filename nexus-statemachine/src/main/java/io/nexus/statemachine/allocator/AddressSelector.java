@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>The next free unit by the pool's policy.
  *   <li>The unit whose soft hold is oldest, once its quarantine is over; then one whose strict hold has ended.
  *   <li>An expired lease that the {@link ExpiryGuard} does not keep, so that late expiry refuses nobody.
- *   <li>A suspect unit, which a session may still use ({@link SuspectSelector}).
+ *   <li>A {@linkplain StaticReservations#surplus surplus static address}; then a suspect unit, which a session may still use ({@link SuspectSelector}).
  * </ol>
  *
  * <p>In a pool with {@linkplain io.nexus.statemachine.model.BlockLayout blocks}, a request with a gateway id first tries
@@ -234,6 +234,10 @@ final class AddressSelector {
         long expiredUnit = firstExpired(pool, request.holder, false);
         if (expiredUnit != UnitBitmap.NONE) {
             return new Selected(Prospect.YIELDED, expiredUnit);
+        }
+        long surplus = transaction.statics().surplus(pool);
+        if (surplus != UnitBitmap.NONE) {
+            return suspects.reuse(surplus, 0); // a pool group tries its other pools first
         }
         Selection suspect = suspects.last(pool);
         if (suspect != null) {

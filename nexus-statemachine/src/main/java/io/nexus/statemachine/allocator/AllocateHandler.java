@@ -5,6 +5,7 @@ import io.nexus.statemachine.command.Command.Offer;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.Outcome.Accepted;
 import io.nexus.statemachine.command.Outcome.Rejected;
+import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Identity;
@@ -13,6 +14,7 @@ import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Prospect;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.Stage;
+import io.nexus.statemachine.model.StaticOrigin;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.RecentRow;
@@ -83,6 +85,12 @@ final class AllocateHandler {
     /** Allocates, and notes the running session unless RADIUS has told the lease more. */
     Outcome importSession(long commandId, Allocate command, @Nullable PoolState pool) {
         boolean isDuplicate = deduplicator.find(commandId) != null;
+        if (pool != null
+                && !isDuplicate
+                && dryRun(command, pool) instanceof Rejected rejected
+                && rejected.reason() == Reason.ADDRESS_RESERVED) {
+            followVariant(toRequest(command, pool), pool);
+        }
         Outcome outcome = allocate(commandId, command, pool);
         if (pool != null && !isDuplicate && outcome instanceof Accepted accepted) {
             UnitState lease =
@@ -95,6 +103,13 @@ final class AllocateHandler {
             }
         }
         return outcome;
+    }
+
+    /** The files of one import may spell a user name differently, as jane and jane@isp.example. */
+    private void followVariant(Request request, PoolState pool) {
+        transaction
+                .statics()
+                .followVariant(transaction.unit(pool, requestedUnit(request, pool)), request.holder.subscriber());
     }
 
     private static Request toRequest(Allocate command, PoolState pool) {
@@ -163,13 +178,10 @@ final class AllocateHandler {
 
     private Outcome allocateNew(long commandId, Request request, @Nullable UnitState unitState, PoolState pool) {
         AddressSelector.Request selectorRequest = toSelectorRequest(request, unitState, pool, commandId);
-        if (request.requested != null
-                && !request.isOffer
+        if (request.lease.type() == AllocType.PERMANENT
+                && pool.reservations().originOf(selectorRequest.requestedUnit()) == StaticOrigin.FILE_ALLOCATION
                 && !transaction.suspectSelector().isForLogin()) {
-            transaction
-                    .statics()
-                    .followVariant(
-                            transaction.unit(pool, selectorRequest.requestedUnit()), request.holder.subscriber());
+            followVariant(request, pool);
         }
         AddressSelector.Selection selection = selector.select(pool, selectorRequest);
         if (selection instanceof AddressSelector.NotSelected notSelected
@@ -192,6 +204,9 @@ final class AllocateHandler {
         UnitState target = transaction.unit(pool, selected.unit());
         if (target.isAllocated()) {
             releaseHandler.expire(target); // the selector chose an expired lease
+        }
+        if (selected.prospect() == Prospect.YIELDED) {
+            transaction.statics().endIfFromReply(target);
         }
         if (!isForReports) {
             transaction.suspectSelector().taking(target);

@@ -317,7 +317,7 @@ final class PoolState {
 
     /** Reserves a unit. An allocation or former row of the unit does not change. */
     void reserve(long unit, ReservationRow row) {
-        reservations.add(unit, row.claimant(), row.origin());
+        reservations.add(unit, row);
         reserved.add((int) unit);
         occupy(unit);
     }

@@ -4,12 +4,15 @@ import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Invariant;
 import io.nexus.statemachine.model.StaticOrigin;
+import io.nexus.statemachine.rows.ReservationRow;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Indexes a pool's reservations by unit and by claimant. An empty index costs nothing. Single-threaded. */
@@ -25,11 +28,21 @@ final class ReservationIndex {
     /** The static addresses from files, of which a name may have several. No static address is in {@link #byClaimant}. */
     private final Map<Claimant, NavigableSet<Long>> imported = new HashMap<>(); // never iterated
 
-    private int fromReplies;
+    private final Map<Long, Long> replyMillis = new HashMap<>(); // never iterated
+
+    /** The static addresses that only a reply has named, oldest first. */
+    private final NavigableSet<Long> fromReplies =
+            new TreeSet<>(Comparator.<Long>comparingLong(unit -> replyMillis.getOrDefault(unit, 0L))
+                    .thenComparingLong(unit -> unit));
 
     /** Returns the number of static addresses that only a reply has named. */
     int fromReplies() {
-        return fromReplies;
+        return fromReplies.size();
+    }
+
+    /** Returns the static addresses from replies, newest first, without this number of the oldest. */
+    Stream<Long> fromRepliesBeyond(long oldest) {
+        return fromReplies.descendingSet().stream().limit(Math.max(0, fromReplies.size() - oldest));
     }
 
     /** Returns null unless the unit is a static address. */
@@ -47,7 +60,9 @@ final class ReservationIndex {
         return byUnit.size();
     }
 
-    void add(long unit, Claimant claimant, @Nullable StaticOrigin origin) {
+    void add(long unit, ReservationRow row) {
+        Claimant claimant = row.claimant();
+        StaticOrigin origin = row.origin();
         Invariant.check(
                 byUnit.put(unit, claimant) == null && (origin != null || byClaimant.put(claimant, unit) == null),
                 "unit %d or %s is reserved twice",
@@ -58,7 +73,8 @@ final class ReservationIndex {
         }
         origins.put(unit, origin);
         if (origin == StaticOrigin.REPLY) {
-            fromReplies++;
+            replyMillis.put(unit, row.sinceMillis());
+            fromReplies.add(unit);
         } else {
             imported.computeIfAbsent(claimant, first -> new TreeSet<>()).add(unit);
         }
@@ -69,7 +85,8 @@ final class ReservationIndex {
         byClaimant.remove(claimant, unit);
         imported.computeIfPresent(claimant, (same, units) -> units.remove(unit) && units.isEmpty() ? null : units);
         if (origins.remove(unit) == StaticOrigin.REPLY) {
-            fromReplies--;
+            fromReplies.remove(unit);
+            replyMillis.remove(unit);
         }
     }
 

@@ -112,7 +112,7 @@ record StaticHandler(BatchTransaction transaction, ReserveHandler reserveHandler
                 ? row.origin() != StaticOrigin.FILE_ALLOCATION
                 : lease.stage().isOffer()
                         || lease.holder().duid().length > 0
-                        || (row.origin() == StaticOrigin.REPLY && lease.usage().isNone());
+                        || lease.usage().isNone();
     }
 
     private boolean isDisputed(UnitState lease) {

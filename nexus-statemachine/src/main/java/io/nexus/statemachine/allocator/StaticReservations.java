@@ -15,6 +15,9 @@ record StaticReservations(BatchTransaction transaction) {
 
     private static final long LAPSE_MILLIS = TimeUnit.DAYS.toMillis(90) + USE_PRECISION_MILLIS;
 
+    /** Limits the rows that one request to a full pool reads. */
+    private static final int SURPLUS_CANDIDATES_MAX = 256;
+
     static boolean hasLapsed(ReservationRow row, long nowMillis) {
         return row.origin() == StaticOrigin.REPLY && nowMillis - row.usedMillis() >= LAPSE_MILLIS;
     }
@@ -35,7 +38,7 @@ record StaticReservations(BatchTransaction transaction) {
 
     /**
      * Makes the address that a reply has named static. An AAA server with its own pool names dynamic addresses too, so
-     * replies reserve nothing in a shared range, and at most half of any pool.
+     * replies reserve nothing in a shared range, and a full pool takes back the {@link #surplus}.
      */
     void onReply(UnitState lease) {
         PoolState pool = lease.pool();
@@ -47,10 +50,37 @@ record StaticReservations(BatchTransaction transaction) {
         } else if (lease.row().type() != AllocType.PERMANENT
                 && !pool.plan().isOffLimits(lease.unit())
                 && reservations.size() < ReservationIndex.RESERVATIONS_MAX
-                && 2L * reservations.fromReplies()
-                        < Math.min(pool.plan().allocatable(), ReservationIndex.RESERVATIONS_MAX)) {
+                && reservations.fromReplies() < ReservationIndex.RESERVATIONS_MAX / 2) {
             assign(lease, lease.row().holder().subscriber(), StaticOrigin.REPLY);
         }
+    }
+
+    /**
+     * Returns an unused static address that a full pool may give away, or {@link UnitBitmap#NONE}. The oldest reservations from
+     * replies stay, up to half of the pool. For example, if replies have reserved 8 of 10 addresses, the newest 3 are surplus.
+     */
+    long surplus(PoolState pool) {
+        return pool.reservations()
+                .fromRepliesBeyond((pool.plan().allocatable() + 1) / 2)
+                .filter(unit -> !pool.isAllocated(unit)
+                        && !pool.holds().contains(unit)
+                        && !pool.plan().isOffLimits(unit)
+                        && !pool.widePrefixes().covers(unit)
+                        && !pool.hasCollision(unit))
+                .limit(SURPLUS_CANDIDATES_MAX)
+                .filter(unit -> isPastQuarantine(transaction.unit(pool, unit)))
+                .findFirst()
+                .orElse(UnitBitmap.NONE);
+    }
+
+    /** The lease of a reserved address leaves no quarantine row, so the time of its last use decides. */
+    private boolean isPastQuarantine(UnitState unit) {
+        long quarantineMillis = TimeUnit.SECONDS.toMillis(unit.pool().terms().quarantineSeconds());
+        ReservationRow row = of(unit);
+        return row != null
+                && unit.currentRow() == null
+                && (quarantineMillis == 0
+                        || row.usedMillis() + USE_PRECISION_MILLIS + quarantineMillis <= transaction.clockMillis());
     }
 
     void noteUse(UnitState lease) {
@@ -91,7 +121,7 @@ record StaticReservations(BatchTransaction transaction) {
         }
     }
 
-    private void endIfFromReply(UnitState unit) {
+    void endIfFromReply(UnitState unit) {
         if (originOf(unit) == StaticOrigin.REPLY) {
             transaction.unreserve(unit.pool(), unit.unit());
         }

@@ -184,6 +184,46 @@ final class StaticAddressHttpTest {
         assertThat(fill()).hasSize(all.size() / 2);
     }
 
+    @Test
+    void mostlyStaticPool_keepsEveryAddress_untilItsGroupIsFull() {
+        http.pool("other", "10.0.1.0/30");
+        http.post("/api/v1/groups", "{\"id\":\"all\",\"pools\":[\"v4\",\"other\"]}");
+        for (int host = 5; host >= 2; host--) {
+            http.cluster.passSeconds(1);
+            line("user" + host, "10.0.0." + host).query("pool_id=all").up().report("Stop");
+        }
+        http.cluster.router.reload();
+
+        for (String expected : List.of("10.0.0.6", "10.0.1.2", "10.0.0.2")) {
+            assertThat(line("new" + lines, "").query("pool_id=all").up().ip()).isEqualTo(expected);
+        }
+        assertThat(fill()).isEmpty();
+        assertThat(line("user2", "10.0.0.2").access().body()).contains("ADDRESS_TAKEN");
+        assertThat(line("joe", ADDRESS).query("pool_id=all").access().status()).isEqualTo(200);
+    }
+
+    @Test
+    void leaseOfTheApi_neitherTakesAVariantsAddress_norMovesToAVariant() {
+        importAddress("file");
+        String ip = "\"ip\":\"" + ADDRESS + "\"";
+        assertThat(http.allocate("Jane", "v4", ip).body()).contains("ADDRESS_RESERVED");
+        http.allocate("jane", "v4", ip);
+
+        assertThat(line("Jane", ADDRESS).access().body()).contains("ADDRESS_TAKEN");
+        assertThat(RadiusLine.holder(http, ADDRESS)).isEqualTo("jane");
+    }
+
+    @Test
+    void sameNameInTwoRealms_isTwoCustomers() {
+        line("jane@a.example", ADDRESS).up();
+        line("jane@b.example", "").up();
+
+        for (String name : List.of("jane", "jane@b.example")) {
+            assertThat(line(name, ADDRESS).access().body()).contains("ADDRESS_TAKEN");
+        }
+        assertThat(http.get(RESERVATIONS).body()).contains("jane@a.example");
+    }
+
     private void passDays(int days) {
         for (int day = 0; day < days; day++) {
             http.cluster.passSeconds(86_400);
