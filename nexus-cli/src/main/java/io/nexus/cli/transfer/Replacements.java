@@ -61,10 +61,15 @@ final class Replacements {
         }
         RequestWindow window = new RequestWindow(Math.min(maxInFlight, IN_FLIGHT_MAX));
         try (NexusStream stream = client.stream()) {
-            blockedRows.forEach((blocker, blocked) -> window.submit(
-                    () -> release(stream, blocker, blocked),
-                    refusal -> blocked.forEach(
-                            row -> row.markConflict(refusal.reason(), String.valueOf(refusal.getMessage())))));
+            blockedRows.forEach((blocker, blocked) ->
+                    window.submit(() -> release(stream, blocker, blocked), refusal -> {
+                        if (Reason.GENERATION_CHANGED.name().equals(refusal.reason())) {
+                            markInUse(blocker, blocked);
+                        } else {
+                            blocked.forEach(
+                                    row -> row.markConflict(refusal.reason(), String.valueOf(refusal.getMessage())));
+                        }
+                    }));
             window.drain();
         }
         for (ImportRow row : rows) {
@@ -89,8 +94,7 @@ final class Replacements {
                 return CompletableFuture.completedFuture(null);
             }
             if (!isUntouched.test(found.getAllocations(0))) {
-                blocked.forEach(row -> row.markConflict(
-                        Reason.ADDRESS_TAKEN.name(), blocker.prefix().address() + " came into use during the import"));
+                markInUse(blocker, blocked);
                 return CompletableFuture.completedFuture(null);
             }
             return stream.release(ReleaseRequest.newBuilder()
@@ -100,8 +104,14 @@ final class Replacements {
                     .setIaid(blocker.iaid())
                     .setIp(blocker.prefix().toString())
                     .setGeneration(blocker.generation())
+                    .setUnusedSince(found.getAllocations(0).getLastRenewed())
                     .build());
         });
+    }
+
+    private static void markInUse(Blocker blocker, List<ImportRow> blocked) {
+        blocked.forEach(row ->
+                row.markConflict(Reason.ADDRESS_TAKEN.name(), blocker.prefix().address() + " has come into use"));
     }
 
     /** A reservation ends the last holder's right to return, so reserving and unreserving lifts a strict hold. */

@@ -13,6 +13,7 @@ import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.Outcome.Accepted;
 import io.nexus.statemachine.command.Outcome.Rejected;
 import io.nexus.statemachine.command.Reclaim;
+import io.nexus.statemachine.command.ReleaseUnused;
 import io.nexus.statemachine.command.RestoreCommand;
 import io.nexus.statemachine.command.SeatCommand;
 import io.nexus.statemachine.command.SessionCommand;
@@ -153,6 +154,9 @@ final class BatchDispatcher {
         } else if (command instanceof Reclaim reclaim) {
             return new ReclaimHandler(transaction, deduplicator, recovery, allocateHandler.forReports(), renewHandler)
                     .apply(commandId, reclaim, pools.get(reclaim.inUse().instance()));
+        } else if (command instanceof ReleaseUnused unused) {
+            return releaseHandler.releaseUnused(
+                    commandId, unused, pools.get(unused.step().instance()));
         } else if (command instanceof Command.Release release) {
             return releaseHandler.release(commandId, release, pools.get(release.instance()));
         } else if (command instanceof Command.Offer offer) {

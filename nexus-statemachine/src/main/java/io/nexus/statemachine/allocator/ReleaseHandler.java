@@ -7,7 +7,9 @@ import io.nexus.statemachine.command.Command.Expire;
 import io.nexus.statemachine.command.Command.Release;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.Outcome.Accepted;
+import io.nexus.statemachine.command.ReleaseUnused;
 import io.nexus.statemachine.command.SeatCommand;
+import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AllocPolicy;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.EndReason;
@@ -19,6 +21,7 @@ import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.RecentRow;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,11 +48,21 @@ final class ReleaseHandler {
     /* --------------- release and decline --------------- */
 
     Outcome release(long commandId, Release command, @Nullable PoolState pool) {
-        return end(commandId, toRequest(command), pool);
+        return end(commandId, toRequest(command), pool, row -> true);
+    }
+
+    Outcome releaseUnused(long commandId, ReleaseUnused command, @Nullable PoolState pool) {
+        return end(
+                commandId,
+                toRequest(command.step()),
+                pool,
+                row -> row.renewedAtMillis() / 1_000 == command.renewedAtSeconds()
+                        && row.usage().binding() == null
+                        && row.usage().sessions().stream().noneMatch(AccountingSession::isUser));
     }
 
     Outcome decline(long commandId, Decline command, @Nullable PoolState pool) {
-        return end(commandId, toRequest(command), pool);
+        return end(commandId, toRequest(command), pool, row -> true);
     }
 
     private static Request toRequest(Release command) {
@@ -107,7 +120,8 @@ final class ReleaseHandler {
         }
     }
 
-    private Outcome end(long commandId, Request request, @Nullable PoolState pool) {
+    private Outcome end(
+            long commandId, Request request, @Nullable PoolState pool, Predicate<AllocationRow> isExpected) {
         if (pool == null) {
             return Rejections.unknownPool(request.instance);
         }
@@ -129,7 +143,7 @@ final class ReleaseHandler {
         if (unitState.row().commandId() == commandId) {
             return Rejections.idReused("the allocation");
         }
-        if (!unitState.matchesGeneration(request.generation)) {
+        if (!unitState.matchesGeneration(request.generation) || !isExpected.test(unitState.row())) {
             deduplicator.remember(new RecentRow.Refused(commandId, request.generationChangedFingerprint()));
             return Rejections.generationChanged(pool, request.holder, request.generation);
         }

@@ -33,6 +33,7 @@ import io.nexus.statemachine.command.LastResort;
 import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.Reclaim;
 import io.nexus.statemachine.command.RecordBackup;
+import io.nexus.statemachine.command.ReleaseUnused;
 import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.command.StaticCommand;
 import io.nexus.statemachine.model.AllocType;
@@ -96,6 +97,8 @@ public final class CommandCodec {
             writer.vint31(reclaim.generation()).vint(reclaim.renewedAtSeconds());
         } else if (command instanceof Renew renew) {
             RenewalCodec.write(writer, renew);
+        } else if (command instanceof ReleaseUnused unused) {
+            ReleaseCodec.write(writer, unused);
         } else if (command instanceof Release release) {
             ReleaseCodec.write(writer, release);
         } else if (command instanceof DedupCommand dedup) {
@@ -246,6 +249,7 @@ public final class CommandCodec {
             case RECLAIM -> new Reclaim(readAllocate(reader), reader.vint31(), reader.vint());
             case FORESEE -> new Foresee(readAllocate(reader));
             case ReleaseCodec.RELEASE,
+                    ReleaseCodec.RELEASE_UNUSED,
                     ReleaseCodec.RELEASE_GENERATION,
                     ReleaseCodec.RELEASE_AT_BNG,
                     ReleaseCodec.DECLINE,

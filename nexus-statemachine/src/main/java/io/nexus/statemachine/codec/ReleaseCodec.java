@@ -3,6 +3,7 @@ package io.nexus.statemachine.codec;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Command.Decline;
 import io.nexus.statemachine.command.Command.Release;
+import io.nexus.statemachine.command.ReleaseUnused;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Prefix;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +19,15 @@ final class ReleaseCodec {
 
     static final int DECLINE_AT_BNG = 21;
 
+    static final int RELEASE_UNUSED = 143;
+
     private ReleaseCodec() {}
+
+    static void write(ByteWriter writer, ReleaseUnused command) {
+        Release release = command.step();
+        write(writer.u8(RELEASE_UNUSED), release.instance(), release.holder(), release.prefix());
+        writer.vint31(release.generation()).string(release.gateway()).u64(command.renewedAtSeconds());
+    }
 
     static void write(ByteWriter writer, Release release) {
         boolean anyGeneration = release.generation() == 0;
@@ -54,6 +63,9 @@ final class ReleaseCodec {
             case RELEASE -> new Release(instance, holder, prefix);
             case RELEASE_GENERATION -> new Release(instance, holder, prefix, CommandCodec.readGeneration(reader));
             case RELEASE_AT_BNG -> new Release(instance, holder, prefix, reader.vint31(), readBngId(reader));
+            case RELEASE_UNUSED ->
+                new ReleaseUnused(
+                        new Release(instance, holder, prefix, reader.vint31(), reader.string()), reader.u64());
             case DECLINE -> new Decline(instance, holder, prefix, reader.vint31(), "");
             default -> new Decline(instance, holder, prefix, reader.vint31(), readBngId(reader));
         };

@@ -77,6 +77,7 @@ public sealed interface DedupCommand extends Command.Further {
                     || command instanceof Retry
                     || command instanceof LastResort
                     || command instanceof ImportSession
+                    || command instanceof ReleaseUnused
                     || command instanceof SessionCommand
                     || command instanceof Command.Allocate
                     || command instanceof Command.Offer

@@ -49,10 +49,12 @@ public sealed interface SessionCommand extends Command.Further {
             return attempt.featureLevel();
         }
 
-        /** The step of a login or of an {@link ImportSession}; any other command as it is. */
+        /** The step of a login, an {@link ImportSession} or a {@link ReleaseUnused}; any other command as it is. */
         public static Command unwrap(Command command) {
             if (command instanceof ImportSession imported) {
                 return imported.step();
+            } else if (command instanceof ReleaseUnused unused) {
+                return unused.step();
             }
             return command instanceof Login login ? login.step : command;
         }

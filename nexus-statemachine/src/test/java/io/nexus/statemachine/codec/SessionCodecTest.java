@@ -12,6 +12,7 @@ import io.nexus.statemachine.command.LastResort;
 import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.RecordBackup;
+import io.nexus.statemachine.command.ReleaseUnused;
 import io.nexus.statemachine.command.RestoreCommand;
 import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.command.StaticCommand;
@@ -192,6 +193,10 @@ final class SessionCodecTest {
         assertBytes(
                 new ImportSession(allocate),
                 "8e" + HEX.formatHex(CommandCodec.encode(allocate)).substring(4));
+        Command.Release release = new Command.Release(1, Identity.of("a"), address, 3, "b");
+        assertBytes(
+                new ReleaseUnused(release, 7),
+                "8f" + HEX.formatHex(CommandCodec.encode(release)).substring(4) + "0000000000000007");
         assertBytes(new StaticCommand.Add(1, address, "a", StaticOrigin.FILE), "8801200a000005016101");
         assertBytes(new StaticCommand.Move(1, address, "a", "b"), "8901200a00000501610162");
         assertBytes(new StaticCommand.End(1, address, "a", StaticCommand.Cause.LAPSE), "8a01200a000005016102");

@@ -259,6 +259,7 @@ public final class AllocationService {
             ReleaseSpec spec = ReleaseSpec.of(request, false, router.featureLevel());
             String subscriber = spec.identity().subscriber();
             boolean namesOneLease = spec.generation() != 0
+                    || spec.unusedSince() != 0
                     || !spec.bng().isEmpty()
                     || !spec.identity().equals(Identity.of(subscriber));
             CompletableFuture<Released> leases = release(spec, context);

@@ -4,6 +4,8 @@ import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.ReleaseUnused;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
@@ -16,6 +18,7 @@ import io.nexus.statemachine.model.Prefix;
  * @param ip the address that the caller expects; empty for any
  * @param generation the allocation generation that the caller expects; 0 for any
  * @param bng the caller's BNG, whose request must not end an allocation that has moved to another BNG; empty for any
+ * @param unusedSince the time for a {@link ReleaseUnused}; 0 for an ordinary release
  */
 record ReleaseSpec(
         Identity identity,
@@ -24,6 +27,7 @@ record ReleaseSpec(
         String ip,
         int generation,
         String bng,
+        long unusedSince,
         Idempotency idempotency) {
     /** Throws a {@code ProblemException} for the first invalid field. */
     static ReleaseSpec of(ReleaseRequest request, boolean isDecline, int featureLevel) {
@@ -35,6 +39,7 @@ record ReleaseSpec(
                 request.getIp(),
                 RequestValidator.generation(request.getGeneration()),
                 RequestValidator.bngId(request.getGatewayId()),
+                featureLevel >= FeatureLevel.LEVEL_3 ? request.getUnusedSince() : 0,
                 Idempotency.of(request.getRequestId(), request.getRetryAgeMs()));
     }
 
@@ -52,8 +57,10 @@ record ReleaseSpec(
     Command command(PoolEntry pool, Identity holder, int defaultGeneration) {
         Prefix prefix = RequestValidator.requested(ip, pool.spec());
         int expected = generation == 0 ? defaultGeneration : generation;
-        return isDecline
-                ? new Command.Decline(pool.instance(), holder, prefix, expected, bng)
-                : new Command.Release(pool.instance(), holder, prefix, expected, bng);
+        if (isDecline) {
+            return new Command.Decline(pool.instance(), holder, prefix, expected, bng);
+        }
+        Command.Release release = new Command.Release(pool.instance(), holder, prefix, expected, bng);
+        return unusedSince == 0 ? release : new ReleaseUnused(release, unusedSince);
     }
 }

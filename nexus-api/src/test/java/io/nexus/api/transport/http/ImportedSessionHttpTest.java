@@ -1,13 +1,15 @@
 package io.nexus.api.transport.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.v1.AllocateRequest;
+import io.nexus.api.v1.ReleaseRequest;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests an imported session whose first report comes after its lease has expired. */
+/** Tests how the lease of an imported session ends. */
 class ImportedSessionHttpTest extends RadiusHttpTestBase {
     @ParameterizedTest
     @ValueSource(strings = {"", "bng-1"})
@@ -31,5 +33,45 @@ class ImportedSessionHttpTest extends RadiusHttpTestBase {
         ann.report("Stop");
 
         assertThat(line("cid", 3).query("pool_id=p").up().ip()).isEqualTo("10.1.0.2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"none", "login", "report", "renewal"})
+    void conditionalRelease_endsOnlyAnUnusedLease(String use) {
+        http.pool("p", "10.1.0.0/28", "\"ttl\":180");
+        AllocateRequest request = AllocateRequest.newBuilder()
+                .setPoolId("p")
+                .setSubscriberId("ann")
+                .setIp("10.1.0.2")
+                .setRunningSession(true)
+                .build();
+        http.cluster.allocations.allocate(request, LocalCluster.deadline()).join();
+        if (use.equals("login")) {
+            line("ann", 1).query("pool_id=p").up();
+        } else if (use.equals("report")) {
+            line("ann", 1).with("Framed-IP-Address", "10.1.0.2").report("Interim-Update");
+        }
+        long renewedAt = http.cluster
+                        .allocations
+                        .allocate(request, LocalCluster.deadline())
+                        .join()
+                        .view()
+                        .allocation()
+                        .renewedAtMillis()
+                / 1_000;
+        ReleaseRequest release = ReleaseRequest.newBuilder()
+                .setPoolId("p")
+                .setSubscriberId("ann")
+                .setUnusedSince(use.equals("renewal") ? renewedAt - 1 : renewedAt)
+                .build();
+
+        var released = http.cluster.allocations.release(release, LocalCluster.deadline());
+
+        if (use.equals("none")) {
+            assertThat(released.join().views()).hasSize(1);
+        } else {
+            assertThatThrownBy(released::join).hasMessageContaining("is not generation");
+            assertThat(RadiusLine.holder(http, "10.1.0.2")).isEqualTo("ann");
+        }
     }
 }

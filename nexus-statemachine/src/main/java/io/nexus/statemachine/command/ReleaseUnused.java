@@ -1,0 +1,17 @@
+package io.nexus.statemachine.command;
+
+import io.nexus.crdt.Internal;
+import io.nexus.statemachine.model.FeatureLevel;
+
+/**
+ * Releases an allocation only if no RADIUS login or report has used it, and nobody has renewed it since the caller read it.
+ *
+ * @param renewedAtSeconds the time of the last renewal that the caller has read
+ */
+@Internal
+public record ReleaseUnused(Command.Release step, long renewedAtSeconds) implements Command.Further {
+    @Override
+    public int requiredFeatureLevel() {
+        return FeatureLevel.LEVEL_3;
+    }
+}
