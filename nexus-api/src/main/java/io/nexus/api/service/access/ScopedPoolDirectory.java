@@ -4,6 +4,7 @@ import io.nexus.api.service.directory.AllocationRateTracker;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.PoolForecast;
 import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.rows.BngRow;
@@ -81,6 +82,13 @@ record ScopedPoolDirectory(PoolDirectory directory, Scope scope) implements Pool
     @Override
     public long shownIntervalSeconds(int instance, Bng bng) {
         return byInstance(instance) == null ? Long.MAX_VALUE : directory.shownIntervalSeconds(instance, bng);
+    }
+
+    @Override
+    public List<PoolUnit> reservedFor(Claimant claimant) {
+        return directory.reservedFor(claimant).stream()
+                .filter(unit -> byInstance(unit.instance()) != null)
+                .toList();
     }
 
     @Override

@@ -11,11 +11,14 @@ import io.nexus.statemachine.command.SeatCommand.TakeSeat;
 import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -141,5 +144,17 @@ record AllocationSpec(
 
     private Command forLogin(Command command) {
         return login == null ? command : new SessionCommand.Login(command, login);
+    }
+
+    /** Returns the claimants whose reservations apply to this request. */
+    List<Claimant> claimants() {
+        List<Claimant> claimants = new ArrayList<>(List.of(Claimant.subscriber(holder.subscriber())));
+        if (holder.duid().length > 0) {
+            claimants.add(Claimant.duid(holder.duid(), holder.iaid()));
+        }
+        if (mac.length > 0) {
+            claimants.add(Claimant.mac(mac));
+        }
+        return claimants;
     }
 }

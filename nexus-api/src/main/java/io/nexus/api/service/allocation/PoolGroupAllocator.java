@@ -16,6 +16,7 @@ import io.nexus.statemachine.command.LastResort;
 import io.nexus.statemachine.command.SeatCommand;
 import io.nexus.statemachine.command.SeatCommand.LeaveSeat;
 import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
@@ -25,11 +26,13 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -140,12 +143,29 @@ final class PoolGroupAllocator {
     }
 
     private void choosePools() {
-        pools = group.candidates(spec.ip(), spec.prefixLength());
+        pools = withReservedPoolsFirst(group.candidates(spec.ip(), spec.prefixLength()));
         if (spec.login() != null) {
             pools = withFullPoolsLast(pools);
         }
         firstPool = 0;
         isLastResort = false;
+    }
+
+    /** A pool knows only its own reservations, so an earlier pool with room would give the client another address. */
+    private List<PoolEntry> withReservedPoolsFirst(List<PoolEntry> candidates) {
+        Set<Integer> reserved = new HashSet<>();
+        for (Claimant claimant : spec.claimants()) {
+            context.directory().reservedFor(claimant).forEach(unit -> reserved.add(unit.instance()));
+        }
+        if (reserved.isEmpty()) {
+            return candidates;
+        }
+        Predicate<PoolEntry> isPreferred = pool -> reserved.contains(pool.instance())
+                && (spec.prefixLength() == 0
+                        || pool.spec().unitLength() == candidates.get(0).spec().unitLength());
+        return candidates.stream()
+                .sorted(Comparator.comparing(isPreferred.negate()::test))
+                .toList();
     }
 
     /** Asking a full pool costs a command and a round trip. The local replica may lag, so such pools are still tried last. */

@@ -3,6 +3,7 @@ package io.nexus.api.service.directory;
 import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
 import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.rows.BlockSummaryRow;
@@ -106,6 +107,11 @@ public interface PoolDirectory {
 
     /** An address or prefix, by its index in a pool instance. */
     record PoolUnit(int instance, long unit) {}
+
+    /** Returns the addresses that an operator or an import has reserved for exactly this claimant. */
+    default List<PoolUnit> reservedFor(Claimant claimant) {
+        return List.of();
+    }
 
     /** Returns the static addresses of exactly this user name. */
     default List<PoolUnit> staticsOf(String subscriber) {

@@ -8,6 +8,7 @@ import io.nexus.crdt.Step;
 import io.nexus.statemachine.codec.PoolEntryCodec;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Restoration;
@@ -82,7 +83,7 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     private final PoolAddressIndex addressIndex = new PoolAddressIndex();
     private final CatalogueDirectory catalogueDirectory = new CatalogueDirectory();
     private final BngDirectory bngs = new BngDirectory();
-    private final StaticDirectory statics = new StaticDirectory();
+    private final ReservationDirectory reservations = new ReservationDirectory();
     private final PoolFillRates fillRates = new PoolFillRates();
     private final AllocationRateTracker allocationRates = new AllocationRateTracker(System::nanoTime);
     private volatile CrossingListener crossingListener = (pool, from, to, usage) -> {};
@@ -239,13 +240,18 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     }
 
     @Override
+    public List<PoolUnit> reservedFor(Claimant claimant) {
+        return reservations.reservedFor(claimant);
+    }
+
+    @Override
     public List<PoolUnit> staticsOf(String subscriber) {
-        return statics.unitsOf(subscriber);
+        return reservations.staticsOf(subscriber);
     }
 
     @Override
     public @Nullable String staticHolder(PoolUnit unit) {
-        return statics.nameOf(unit);
+        return reservations.staticHolder(unit);
     }
 
     @Override
@@ -358,7 +364,7 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
             learning.remove(pool.instance());
             bngs.forget(pool.instance());
         }
-        statics.forget(pools.stream().map(PoolEntry::instance).collect(Collectors.toSet()));
+        reservations.forget(pools.stream().map(PoolEntry::instance).collect(Collectors.toSet()));
         pools.forEach(pool -> reindex(pool.instance()));
     }
 
@@ -377,7 +383,7 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
                 case RowKeys.RESTORATION -> applyRestoration(instance, value);
                 case RowKeys.LEARNING ->
                     learning.compute(instance, (same, before) -> value == null ? null : LearningRow.decode(value));
-                case RowKeys.RESERVATION -> statics.apply(key, value);
+                case RowKeys.RESERVATION -> reservations.apply(key, value);
                 case RowKeys.BNG -> bngs.apply(key, value);
                 case RowKeys.BLOCK_SUMMARY ->
                     blocks.compute(instance, (same, before) -> value == null ? null : BlockSummaryRow.decode(value));

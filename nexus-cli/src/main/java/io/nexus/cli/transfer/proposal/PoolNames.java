@@ -175,7 +175,7 @@ final class PoolNames {
 
     /**
      * Returns the pools of a name and of the names that it overflows to. Stated pools displace guesses. Pools without a dynamic range
-     * come first, because a group finds a reservation only in a pool that it asks.
+     * come first, because a node of release 0.2 asks the pools in order, even for a client with a reservation.
      */
     private List<String> reachedBy(String name, RadiusAttribute attribute, Map<String, List<PoolDraft>> byName) {
         List<String> ids = new ArrayList<>();
