@@ -2,10 +2,13 @@ package io.nexus.cli.transfer.source;
 
 import java.io.IOException;
 import java.io.Reader;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Reads lines that end with LF, CR LF or CR, and refuses one above {@link SourceLimits#ROW_CHARS_MAX}. */
 public final class LineReader {
+    private static final Pattern COLOUR_CODE = Pattern.compile("\\e(?:\\[[0-9;:]*+[mK]|\\(B)");
+
     private final Reader in;
     private final String file;
     private final char[] buffer = new char[1 << 14];
@@ -29,7 +32,7 @@ public final class LineReader {
         return new RowPosition(file, line);
     }
 
-    /** Returns the next line without its terminator, or null at the end of the input. */
+    /** Returns the next line without its terminator and colour codes, or null at the end of the input. */
     public @Nullable String next() throws IOException {
         if (isAfterCarriageReturn && fill() && buffer[index] == '\n') {
             index++;
@@ -55,7 +58,12 @@ public final class LineReader {
                 break;
             }
         } while (fill());
-        return text.toString();
+        return withoutColours(text.toString());
+    }
+
+    /** Removes a terminal's colour codes, such as those of {@code grep --color}, which would hide a keyword. */
+    public static String withoutColours(String line) {
+        return line.indexOf('\033') < 0 ? line : COLOUR_CODE.matcher(line).replaceAll("");
     }
 
     private boolean fill() throws IOException {

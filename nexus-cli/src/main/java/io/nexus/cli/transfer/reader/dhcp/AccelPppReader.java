@@ -46,8 +46,6 @@ public final class AccelPppReader implements SourceReader {
             Pattern.compile(" (?:pppoe|ipoe|l2tp|pptp|sstp) *+(?:\\||$)", Pattern.MULTILINE);
     private static final Pattern HEADER = Pattern.compile("[ a-z0-9-]++\\|[ a-z0-9|-]++");
     private static final Pattern RULE = Pattern.compile("-++\\+[-+]++");
-    /** A terminal's colour codes, such as those of {@code grep --color}, and the NULs of a terminal log. */
-    private static final Pattern TERMINAL_CODE = Pattern.compile("\\e\\[[0-9;]*+[mK]|\\x00");
     /** The prompt of accel-ppp's console or of a shell. */
     private static final Pattern PROMPT = Pattern.compile("[^|$#]*+[$#](?: .*)?");
 
@@ -153,7 +151,10 @@ public final class AccelPppReader implements SourceReader {
 
     /** Undoes what a terminal or a web page adds to a copied line. */
     private static String plain(String line) {
-        return TERMINAL_CODE.matcher(line).replaceAll("").replace('\u00a0', ' ').strip();
+        return LineReader.withoutColours(line)
+                .replace("\0", "")
+                .replace('\u00a0', ' ')
+                .strip();
     }
 
     private static List<String> split(String line) {
