@@ -2,6 +2,7 @@ package io.nexus.cli.transfer;
 
 import io.nexus.api.v1.AllocType;
 import io.nexus.cli.transfer.ImportRow.State;
+import io.nexus.statemachine.allocator.session.LoginRules;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -19,7 +20,8 @@ import java.util.function.Predicate;
  *
  * <p>The <em>primary</em> row is the address that the client uses now: a permanent one, or else the newest lease. It keeps
  * the file's IAID, so the client's allocate and renew requests find it. Each <em>secondary</em> row gets the lowest free
- * IAID. RADIUS logins recognise such small IAIDs as imported lines and take their leases over.
+ * IAID. RADIUS logins recognise such small IAIDs as imported lines and take their leases over. A Stop does not release those,
+ * so a running session gets a larger IAID.
  */
 final class SharedHolders {
     /** A client whose requests find an older row, because the cluster already has that row under the file's IAID. */
@@ -82,12 +84,15 @@ final class SharedHolders {
                     .forEach(older -> outdated.add(new Outdated(primary, older)));
         });
         rowsByHolder.forEach((holder, rows) -> {
-            int iaid = 0;
+            int nextLine = 0;
+            int nextSession = LoginRules.LINES_MAX + 1;
             for (ImportRow row : rows) {
                 if (row.state() == State.NEW && !placed.contains(row)) {
-                    while (!claim(holder, iaid)) {
-                        iaid++;
-                    }
+                    boolean endsAtStop = row.isSession() && !row.isStatic();
+                    int iaid;
+                    do {
+                        iaid = endsAtStop ? nextSession++ : nextLine++;
+                    } while (!claim(holder, iaid));
                     row.setHolder(holder.subscriber(), iaid);
                 }
             }

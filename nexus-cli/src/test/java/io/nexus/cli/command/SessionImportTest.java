@@ -77,6 +77,21 @@ class SessionImportTest {
     }
 
     @Test
+    void stop_releasesEachSessionOfOneName() throws IOException {
+        Path sessions = file(RADACCT + "2,USER,BNG,,," + address(21) + "\n", "ann", 20);
+        load(ExitCode.OK, sessions);
+        assertThat(load(ExitCode.OK, sessions)).contains("2 unchanged");
+
+        post(
+                "accounting",
+                "ann",
+                Map.of("Acct-Session-Id", "second", "Acct-Status-Type", "Stop", "Framed-IP-Address", address(21)));
+        assertThat(allocations()).contains(address(20)).doesNotContain(address(21));
+        report("Stop", "ann", 20);
+        assertThat(allocations()).doesNotContain(address(20));
+    }
+
+    @Test
     void laterFile_replacesASession() throws IOException {
         load(ExitCode.OK, file(RADACCT, "ann", 20));
         load(ExitCode.OK, file(RADACCT, "bob", 20), "--replace");

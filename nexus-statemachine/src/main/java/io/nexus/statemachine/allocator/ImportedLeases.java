@@ -32,6 +32,13 @@ public final class ImportedLeases {
         return holder.duid().length == 0 && holder.iaid() > 0 && holder.iaid() <= LoginRules.LINES_MAX;
     }
 
+    /** True if the identity has an IAID with which an import numbers further running sessions. A Stop releases such a lease. */
+    public static boolean isNumberedSession(Identity holder) {
+        return holder.duid().length == 0
+                && holder.iaid() > LoginRules.LINES_MAX
+                && holder.iaid() <= 2 * LoginRules.LINES_MAX;
+    }
+
     /** True if the lease records the login's device or circuit. It does not show whether the lease is in use. */
     public static boolean recordsLineOf(AllocationRow lease, LoginAttempt login, Attachment attachment) {
         LeaseUsage.Binding binding = lease.usage().binding();

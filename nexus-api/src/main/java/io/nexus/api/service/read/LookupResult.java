@@ -37,7 +37,7 @@ public record LookupResult(List<Allocation> allocations, List<ReadPosition> asOf
         for (int i = 0; i < ordered.size(); i++) {
             Allocation lease = ordered.get(i);
             Identity holder = lease.holder();
-            if (ImportedLeases.isNumberedLine(holder)) {
+            if (ImportedLeases.isNumberedLine(holder) || ImportedLeases.isNumberedSession(holder)) {
                 firstNumbered.putIfAbsent(lease.poolId(), i);
             } else if (holder.iaid() == 0 && holder.duid().length == 0) {
                 Collections.swap(ordered, i, firstNumbered.getOrDefault(lease.poolId(), i));

@@ -89,6 +89,10 @@ public record IdentityOrder(
         return ordered;
     }
 
+    private boolean hasUnusedFixedAddress(List<StoredUnit> units) {
+        return any(units, unit -> isPermanent(unit.lineLease()) && has.test(LineRule.UNUSED::equals, unit));
+    }
+
     private static boolean isPermanent(@Nullable AllocationRow lease) {
         return lease != null && lease.type() == AllocType.PERMANENT;
     }
@@ -99,7 +103,9 @@ public record IdentityOrder(
         List<AllocationRow> vacant = new ArrayList<>();
         for (StoredUnit unit : filter(units, each -> has.test(LineRule.UNUSED::equals, each))) {
             AllocationRow lease = Objects.requireNonNull(unit.lineLease());
-            if (lease.holder().equals(plain) || ImportedLeases.hasImportedIdentity(lease)) {
+            if (lease.holder().equals(plain)
+                    || ImportedLeases.hasImportedIdentity(lease)
+                    || (ImportedLeases.isNumberedSession(lease.holder()) && !hasUnusedFixedAddress(units))) {
                 vacant.add(lease);
             }
         }
