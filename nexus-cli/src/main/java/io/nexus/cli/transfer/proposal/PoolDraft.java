@@ -135,6 +135,21 @@ final class PoolDraft {
         return members.wholePrefixes(shape.length());
     }
 
+    /** Returns the fixed addresses outside the dynamic ranges that this import adds to a pool with stated ranges. */
+    List<AddressRange> newFixedMembers(AddressSet blocked) {
+        if (!isStated) {
+            return List.of();
+        }
+        AddressSet pooled = new AddressSet();
+        if (existing != null && wasStated) {
+            exclusions(existing.spec()).gapsIn(existing.addresses()).forEach(pooled::add);
+        }
+        parts.stream().filter(part -> part.use() == Use.DYNAMIC).forEach(part -> pooled.add(part.addresses()));
+        return members(blocked).ranges().stream()
+                .flatMap(range -> pooled.gapsIn(range).stream())
+                .toList();
+    }
+
     /** Returns the members and the addresses of the file's leases that the pool has yet to allocate. */
     AddressSet withNewLeases(AddressSet members) {
         List<Part> outside = parts.stream()

@@ -16,6 +16,7 @@ import io.nexus.cli.transfer.validation.KnownPool;
 import io.nexus.cli.transfer.validation.StatedNetwork;
 import io.nexus.cli.transfer.validation.UncoveredAddress;
 import io.nexus.statemachine.model.AddressRange;
+import io.nexus.statemachine.model.Family;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -120,6 +121,13 @@ final class ProposalBuilder {
         }
         layout.drafts().forEach(draft -> add(space, draft, blocked, networks));
         describe(layout);
+        List<AddressRange> unpooled = layout.drafts().stream()
+                .flatMap(draft -> draft.newFixedMembers(blocked).stream())
+                .toList();
+        if (!unpooled.isEmpty()) {
+            notes.add("Warning: The old system did not pool the fixed addresses " + examples(unpooled)
+                    + ". A newcomer can get one that is released, or whose row conflicts, unless you exclude it.");
+        }
     }
 
     private void add(String space, PoolDraft draft, AddressSet blocked, SpaceNetworks networks) {
@@ -160,6 +168,12 @@ final class ProposalBuilder {
             notes.add("Warning: The file gives no bounds for " + examples(guessed.ranges())
                     + ", so the range is a guess: it has only the addresses in use, and none for newcomers. To correct it, import"
                     + " the pool table or the configuration with --create-pools.");
+            layout.drafts().stream()
+                    .filter(draft ->
+                            guessed.overlaps(draft.span) && draft.span.first().family() == Family.IPV4)
+                    .findFirst()
+                    .ifPresent(draft -> notes.add("Without such a file, import one with the line `/ip pool add name="
+                            + draft.name + " ranges=FIRST-LAST`."));
         }
         if (!fixed.ranges().isEmpty()) {
             notes.add("The file gives no bounds for " + examples(fixed.ranges())

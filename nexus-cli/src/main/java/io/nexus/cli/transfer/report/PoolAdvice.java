@@ -2,11 +2,13 @@ package io.nexus.cli.transfer.report;
 
 import io.nexus.api.common.ShellWords;
 import io.nexus.api.service.pool.PoolSuggestions;
+import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.common.Plurals;
 import io.nexus.cli.transfer.PoolChanges;
 import io.nexus.cli.transfer.proposal.AddressSet;
 import io.nexus.cli.transfer.proposal.PoolProposal;
 import io.nexus.cli.transfer.validation.ImportFile;
+import io.nexus.cli.transfer.validation.ImportMark;
 import io.nexus.cli.transfer.validation.KnownPool;
 import io.nexus.cli.transfer.validation.UncoveredAddress;
 import io.nexus.statemachine.model.AddressRange;
@@ -18,11 +20,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Writes the commands that fit the cluster's pools to a file. The caller escapes the lines for the terminal. */
 public final class PoolAdvice {
     private static final int COMMANDS_MAX = 1_000;
+    private static final int LISTED_GUESSES_MAX = 4;
 
     private final ImportFile file;
     private final List<String> connection;
@@ -55,7 +60,9 @@ public final class PoolAdvice {
                                 + ". These commands create pools that cover the file:");
         addCommands(
                 lines,
-                Stream.concat(proposal.pools().stream().map(PoolSuggestions::command), groupCommands(proposal))
+                Stream.concat(
+                                proposal.pools().stream().map(PoolSuggestions::command),
+                                groupCommands(proposal.changes()))
                         .toList());
         lines.addAll(proposal.notes());
         lines.add("Add --create-pools to let the import create the pools. Without --apply, it lists them all.");
@@ -65,12 +72,28 @@ public final class PoolAdvice {
     /** Returns the lines that list every change of {@code --create-pools}, or none. */
     public List<String> createdPools(PoolProposal proposal, boolean isApplied) {
         List<String> lines = new ArrayList<>();
+        Map<String, List<PoolSpec>> guesses = largeGuesses(proposal);
         if (!proposal.pools().isEmpty()) {
             lines.add((isApplied ? "The import created " : "With --apply, the import creates ")
                     + Plurals.count(proposal.pools().size(), "pool") + ", equivalent to:");
-            proposal.pools().forEach(pool -> lines.add(line(PoolSuggestions.command(pool))));
+            proposal.pools().stream()
+                    .filter(pool -> !guesses.containsKey(guessedName(pool)))
+                    .forEach(pool -> lines.add(line(PoolSuggestions.command(pool))));
+            guesses.forEach((name, pools) ->
+                    lines.add("  " + pools.size() + " guessed pools for the addresses in use, from "
+                            + KnownPool.of(pools.get(0)).addresses().first().address() + " to "
+                            + KnownPool.of(pools.get(pools.size() - 1))
+                                    .addresses()
+                                    .last()
+                                    .address() + ", in the pool group " + name));
         }
-        PoolChanges changes = proposal.changes();
+        PoolChanges all = proposal.changes();
+        PoolChanges changes = new PoolChanges(
+                all.beforeRows(),
+                all.afterRows(),
+                all.groups().stream()
+                        .filter(group -> !guesses.containsKey(group.id()))
+                        .toList());
         if (!changes.equals(PoolChanges.NONE)) {
             lines.add(isApplied ? "The import made these changes:" : "With --apply, the import makes these changes:");
             Stream.concat(changes.beforeRows().stream(), changes.afterRows().stream())
@@ -80,14 +103,37 @@ public final class PoolAdvice {
                                     ? ""
                                     : " without " + String.join(",", pool.getExclusionsList()))
                             + "."));
-            groupCommands(proposal).forEach(command -> lines.add(line(command)));
+            groupCommands(changes).forEach(command -> lines.add(line(command)));
         }
         lines.addAll(proposal.notes());
         return lines;
     }
 
-    private static Stream<List<String>> groupCommands(PoolProposal proposal) {
-        return proposal.changes().groups().stream()
+    /** Returns the guessed pools of each pool group that has too many of them to list. */
+    private static Map<String, List<PoolSpec>> largeGuesses(PoolProposal proposal) {
+        Map<String, List<PoolSpec>> byName =
+                proposal.pools().stream().collect(Collectors.groupingBy(PoolAdvice::guessedName));
+        Map<String, List<PoolSpec>> large = new TreeMap<>();
+        for (PoolChanges.GroupChange group : proposal.changes().groups()) {
+            List<PoolSpec> pools = byName.getOrDefault(group.id(), List.of());
+            if (pools.size() > LISTED_GUESSES_MAX
+                    && pools.stream()
+                            .map(PoolSpec::getId)
+                            .collect(Collectors.toSet())
+                            .equals(Set.copyOf(group.pools()))) {
+                large.put(group.id(), pools);
+            }
+        }
+        return large;
+    }
+
+    private static String guessedName(PoolSpec pool) {
+        ImportMark mark = ImportMark.of(pool);
+        return mark == null || mark.isStated() ? "" : mark.name();
+    }
+
+    private static Stream<List<String>> groupCommands(PoolChanges changes) {
+        return changes.groups().stream()
                 .map(group -> Stream.concat(
                                 Stream.of("group", group.isNew() ? "create" : "update", group.id()),
                                 group.pools().stream())

@@ -17,7 +17,7 @@ public record ImportMark(String name, boolean isStated) {
     public static final String KEY = "import";
 
     /** Returns the mark of a pool, or null if an import must leave the pool alone. */
-    static @Nullable ImportMark of(PoolSpec pool) {
+    public static @Nullable ImportMark of(PoolSpec pool) {
         String text = pool.getMetadataOrDefault(KEY, "");
         int slash = text.indexOf('/');
         if (slash < 1

@@ -8,6 +8,7 @@ import io.nexus.cli.transfer.migration.Migration.Line;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -137,5 +138,69 @@ class PoolCorrectionTest {
                 "ann~ Cleartext-Password := \"made-up\"\n\tDelegated-IPv6-Prefix = 2001:db8:~:10::/64\n");
 
         assertThat(migration.fill("pd~")).containsExactly("2001:db8:~:11::/64");
+    }
+
+    @Test
+    void manyGuessedPools_getAShortReportWhoseAdviceWorks() {
+        String report = migration.importFile(IntStream.rangeClosed(1, 6)
+                .mapToObj(i -> "u~-" + i + ",10.~.0." + 2 * i + ",3600\n")
+                .collect(Collectors.joining("", "subscriber_id,ip,ttl_seconds\n", "")));
+        assertThat(report)
+                .contains("6 guessed pools", "from 10.~.0.2 to 10.~.0.12")
+                .doesNotContain("nexus pool create", "nexus group");
+
+        migration.importFile(report.split("`", -1)[1].replace("FIRST-LAST", "10.~.0.2-10.~.0.12") + "\n");
+
+        assertThat(migration.login(new Line("u~-3", 1), "pool-10-~-0-0")).isEqualTo("10.~.0.6");
+        assertThat(migration.fill("pool-10-~-0-0"))
+                .containsExactlyInAnyOrder("10.~.0.3", "10.~.0.5", "10.~.0.7", "10.~.0.9", "10.~.0.11");
+    }
+
+    @Test
+    void reservationInALaterPoolOfTheGroup_isFound() {
+        migration.importFile(pools("name=homes~ ranges=10.~.0.3-10.~.0.4,10.~.90.3-10.~.90.5"));
+        migration.importFile("subscriber_id,mac,ip\nann~,,10.~.90.4\n,02:ab:00:00:00:02,10.~.90.5\n", "--reservations");
+
+        assertThat(migration.login(new Line("ann~", 1), "homes~")).isEqualTo("10.~.90.4");
+        assertThat(migration.login(new Line("bob~", 2), "homes~")).isEqualTo("10.~.90.5");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void fixedAddressOutsideTheRanges_causesAWarningIfItJoinsThem(boolean isInOneFile) {
+        String ranges = pools("name=homes~ ranges=10.~.0.3,10.~.0.9");
+        String secrets = "/ppp secret\nadd name=ann~ remote-address=10.~.0.3\nadd name=bob~ remote-address=10.~.0.5\n";
+
+        String report = isInOneFile
+                ? migration.importFile(ranges + secrets)
+                : migration.importFile(ranges) + migration.importFile(secrets);
+
+        assertThat(report).containsOnlyOnce("did not pool the fixed addresses 10.~.0.5. ");
+    }
+
+    @Test
+    void colourCodes_hideNoRestriction() {
+        String report = migration.importFile("""
+                subnet 10.~.0.0 netmask 255.255.255.0 {
+                  pool { range 10.~.0.10; \033[01;31m\033[Kallow\033[m\033[K members of "flat-7"; }
+                  pool { range 10.~.0.100; }
+                }
+                """);
+
+        assertThat(report).contains("Warning", "flat-7");
+        assertThat(migration.fill("pool-10-~-0-0")).containsExactly("10.~.0.100");
+    }
+
+    @Test
+    void twoSessionsOfOneName_keepTheirAddressesWhenTheyRedial() {
+        migration.importFile(pools("name=homes~ ranges=10.~.0.3-10.~.0.4,10.~.90.3-10.~.90.9"));
+        migration.importFile("""
+                pool_name,framedipaddress,nasipaddress,callingstationid,expiry_time,username,pool_key
+                homes~,10.~.90.5,192.0.2.~,02:ab:00:00:00:01,,shop~,17
+                homes~,10.~.90.6,192.0.2.~,02:ab:00:00:00:02,,shop~,18
+                """);
+
+        assertThat(migration.login(new Line("shop~", 2), "homes~")).isEqualTo("10.~.90.6");
+        assertThat(migration.login(new Line("shop~", 1), "homes~")).isEqualTo("10.~.90.5");
     }
 }
