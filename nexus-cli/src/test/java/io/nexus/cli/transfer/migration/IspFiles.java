@@ -21,8 +21,13 @@ final class IspFiles {
     static final String ROUTER_OS = "# 2026-01-05 10:00:00 by RouterOS 7.16\n";
     private static final DateTimeFormatter SQL_TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
-    private static final Instant LEASE_END = Instant.now().plus(Duration.ofDays(1));
-    static final String STARTED = SQL_TIME.format(Instant.now().minus(Duration.ofMinutes(10)));
+
+    // The importer reads the real clock, and all files of a run must agree on their times.
+    @SuppressWarnings("TimeInStaticInitializer")
+    private static final Instant NOW = Instant.now();
+
+    private static final Instant LEASE_END = NOW.plus(Duration.ofDays(1));
+    static final String STARTED = SQL_TIME.format(NOW.minus(Duration.ofMinutes(10)));
     static final String EXPIRES = SQL_TIME.format(LEASE_END);
 
     private final InventedIsp isp;
