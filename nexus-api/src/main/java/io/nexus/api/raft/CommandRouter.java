@@ -39,6 +39,11 @@ public interface CommandRouter {
         long deadlineNanos();
 
         Author author();
+
+        /** Returns how much longer a command may wait to share a log entry with others; 0 if it is urgent. */
+        default long deferralNanos() {
+            return 0;
+        }
     }
 
     /**

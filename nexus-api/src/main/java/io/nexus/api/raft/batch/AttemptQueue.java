@@ -72,4 +72,13 @@ final class AttemptQueue {
     boolean hasCallers() {
         return callers.get() > 0;
     }
+
+    boolean hasDueDeferredAttempt(long nowNanos) {
+        for (CommandAttempt attempt : attempts) {
+            if (attempt.isDeferred() && attempt.nanosUntilDue(nowNanos) == 0) {
+                return true;
+            }
+        }
+        return false;
+    }
 }

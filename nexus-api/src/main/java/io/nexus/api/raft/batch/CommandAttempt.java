@@ -11,16 +11,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * One attempt to submit a command, queued in a local batcher or on a forwarding link. An attempt can be withdrawn until
  * it is taken from the queue, and a withdrawn attempt is guaranteed not to have been proposed. Thread-safe.
+ *
+ * <p>A <em>deferred</em> attempt causes no frame or log entry until it is due. It keeps its place in the queue, so it
+ * leaves earlier if another command does, and no command overtakes it.
  */
 public final class CommandAttempt {
     private static final int QUEUED = 0;
     private static final int TAKEN = 1;
     private static final int WITHDRAWN = 2;
+    /** A deferral takes at most one part in this many of the time until the deadline. */
+    private static final int DEFERRAL_DIVISOR = 4;
 
     private final int segment;
     private final Envelope envelope;
     private final byte[] encoded;
     private final long deadlineNanos;
+    private final long deferralNanos;
     private final Callback callback;
     private final long createdNanos = System.nanoTime();
     private final AtomicInteger state = new AtomicInteger(QUEUED);
@@ -37,6 +43,7 @@ public final class CommandAttempt {
         this.encoded = encoded;
         this.deadlineNanos = deadlineNanos;
         this.callback = callback;
+        this.deferralNanos = Math.min(callback.deferralNanos(), (deadlineNanos - createdNanos) / DEFERRAL_DIVISOR);
     }
 
     public int segment() {
@@ -60,9 +67,18 @@ public final class CommandAttempt {
         return deadlineNanos;
     }
 
-    /** Returns whether a client waits for the response. Such a client may send its next command right afterwards. */
+    public boolean isDeferred() {
+        return deferralNanos > 0;
+    }
+
+    /** Returns how much longer the attempt may wait; 0 if it is due or not deferred. */
+    public long nanosUntilDue(long nowNanos) {
+        return isDeferred() ? Math.max(0, createdNanos + deferralNanos - nowNanos) : 0;
+    }
+
+    /** Returns whether a client needs the response at once. Such a client may send its next command right afterwards. */
     boolean hasCaller() {
-        return callback.hasCaller();
+        return callback.hasCaller() && !isDeferred();
     }
 
     public Author author() {
@@ -105,6 +121,11 @@ public final class CommandAttempt {
         /** Returns false for commands that the node proposes by itself, such as lease expiry. */
         default boolean hasCaller() {
             return true;
+        }
+
+        /** Returns how long a new attempt may be deferred. */
+        default long deferralNanos() {
+            return 0;
         }
 
         default Author author() {

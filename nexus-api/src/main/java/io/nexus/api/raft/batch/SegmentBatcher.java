@@ -131,7 +131,7 @@ public final class SegmentBatcher {
      * non-blocking.
      *
      * <p>If clients were active recently, an internal command waits for the next client command or for {@link #wake},
-     * so that it needs no log entry of its own.
+     * so that it needs no log entry of its own. A deferred attempt waits likewise, at most until {@link #wakeIfDue}.
      */
     public void offer(CommandAttempt attempt) {
         LeaderStatus status = closed ? LeaderStatus.CLOSED : log.leaderStatus();
@@ -140,7 +140,7 @@ public final class SegmentBatcher {
             return;
         }
         int ahead = queue.reserve(attempt);
-        boolean triggersBatch = attempt.hasCaller() || !lastOfferHadCaller;
+        boolean triggersBatch = attempt.hasCaller() || (!lastOfferHadCaller && !attempt.isDeferred());
         lastOfferHadCaller = attempt.hasCaller();
         long waitNanos = estimateWaitNanos(ahead);
         if (ahead >= limits.maxQueueLength || wouldMissDeadline(attempt, ahead, waitNanos)) {
@@ -161,6 +161,13 @@ public final class SegmentBatcher {
             if (nowNanos - proposed.proposedNanos > limits.responseTimeout.toNanos()) {
                 complete(proposed, SubmitRefusal.of(SubmitFailure.UNKNOWN));
             }
+        }
+    }
+
+    /** Proposes the queue if a deferred attempt is due and no caller's command will take it along. Called periodically. */
+    void wakeIfDue(long nowNanos) {
+        if (!queue.hasCallers() && queue.hasDueDeferredAttempt(nowNanos)) {
+            wake();
         }
     }
 

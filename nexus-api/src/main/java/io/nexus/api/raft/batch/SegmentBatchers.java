@@ -91,6 +91,11 @@ public final class SegmentBatchers implements AutoCloseable {
         return cpuMonitor.pressure();
     }
 
+    /** Proposes the deferred attempts that are due. Called every few milliseconds. */
+    public void proposeDue(long nowNanos) {
+        batchers.values().forEach(batcher -> batcher.wakeIfDue(nowNanos));
+    }
+
     /** Times out batches and slow rounds, and samples the CPU load. Called periodically by one thread. */
     public void tick(long nowNanos) {
         batchers.values().forEach(batcher -> batcher.failTimedOutBatches(nowNanos));

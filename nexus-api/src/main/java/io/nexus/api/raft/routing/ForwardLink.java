@@ -29,6 +29,8 @@ import org.slf4j.LoggerFactory;
 final class ForwardLink {
     private static final Logger LOG = LoggerFactory.getLogger(ForwardLink.class);
     private static final long FIRST_BACKOFF_NANOS = 50_000_000;
+    /** A deferred attempt leaves this long before it is due, so that it meets those of other nodes at the leader. */
+    private static final long DEFERRAL_LEAD_NANOS = 25_000_000;
 
     private final String nodeId;
     private final Supplier<@Nullable Channel> channel;
@@ -80,7 +82,19 @@ final class ForwardLink {
             return;
         }
         queue.add(attempt);
-        sendTask.wake();
+        if (!attempt.isDeferred()) {
+            sendTask.wake();
+        }
+    }
+
+    /** Sends the queue if a deferred attempt is nearly due. Any thread may call this. */
+    void sendIfDue(long nowNanos) {
+        for (CommandAttempt attempt : queue) {
+            if (attempt.nanosUntilDue(nowNanos) <= DEFERRAL_LEAD_NANOS) {
+                sendTask.wake();
+                return;
+            }
+        }
     }
 
     /** Cancels the stream if it is stuck. Called periodically. */
@@ -190,6 +204,7 @@ final class ForwardLink {
         if (open.silentNanos(nowNanos) > limits.responseTimeout().toNanos()) {
             open.cancel("The peer did not respond in time");
         } else if (!queue.isEmpty()
+                && !open.isReady()
                 && open.blockedNanos(nowNanos) > limits.writeTimeout().toNanos()) {
             open.cancel(open.wasReady() ? "The peer stopped reading" : "The peer is not reachable");
         }

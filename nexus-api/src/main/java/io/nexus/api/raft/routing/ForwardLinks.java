@@ -65,6 +65,11 @@ public final class ForwardLinks implements AutoCloseable {
         links.computeIfAbsent(nodeId, this::link).send(attempt);
     }
 
+    /** Sends the deferred attempts that are nearly due. Called every few milliseconds. */
+    void sendDue(long nowNanos) {
+        links.values().forEach(link -> link.sendIfDue(nowNanos));
+    }
+
     /** Cancels the streams that are stuck. Called periodically. */
     public void check(long nowNanos) {
         links.values().forEach(link -> link.check(nowNanos));

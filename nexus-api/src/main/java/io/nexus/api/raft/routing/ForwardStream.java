@@ -112,6 +112,7 @@ final class ForwardStream implements ClientResponseObserver<ForwardFrame, Forwar
                     .setCommand(UnsafeByteOperations.unsafeWrap(attempt.encoded()))
                     .setCredentialId(attempt.author().credentialId())
                     .setAdministrative(attempt.author().isAdministrative())
+                    .setDeferMs((int) TimeUnit.NANOSECONDS.toMillis(attempt.nanosUntilDue(now)))
                     .setBudgetMs(TimeUnit.NANOSECONDS.toMillis(attempt.deadlineNanos() - now)));
         }
         frames().onNext(frame.build());

@@ -26,12 +26,14 @@ final class ForwardedAttempt implements CommandAttempt.Callback {
     private static final Logger LOG = LoggerFactory.getLogger(ForwardedAttempt.class);
 
     private final long id;
+    private final long deferralNanos;
     private final Author author;
     private final Author.Check check;
     private final ForwardReplyWriter replies;
 
     private ForwardedAttempt(ForwardedCommand command, Author.Check check, ForwardReplyWriter replies) {
         this.id = command.getId();
+        this.deferralNanos = TimeUnit.MILLISECONDS.toNanos(command.getDeferMs());
         this.author = new Author(command.getCredentialId(), command.getAdministrative());
         this.check = check;
         this.replies = replies;
@@ -100,6 +102,11 @@ final class ForwardedAttempt implements CommandAttempt.Callback {
     @Override
     public @Nullable SubmitFailure authorFailure(int segment) {
         return check.failure(author, segment);
+    }
+
+    @Override
+    public long deferralNanos() {
+        return deferralNanos;
     }
 
     private void refuse(SubmitRefusal refusal) {

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * The number of pending commands is bounded.
  *
  * <p>Any thread may call {@link #submit}, which never blocks. One thread calls {@link #sweep} every few milliseconds to
- * handle all retries and deadlines.
+ * handle all retries, deferrals and deadlines.
  */
 public final class LeaderCommandRouter implements CommandRouter, RoutedCommand.Listener {
     private static final long MAX_TIMEOUT_NANOS = TimeUnit.DAYS.toNanos(1);
@@ -119,15 +119,21 @@ public final class LeaderCommandRouter implements CommandRouter, RoutedCommand.L
 
     @Override
     public CompletableFuture<CommandResult> submit(int segment, long commandId, Command command, long deadlineNanos) {
-        return submit(segment, new Envelope(commandId, command), deadlineNanos, Author.NONE);
+        return submit(segment, new Envelope(commandId, command), deadlineNanos, Author.NONE, 0);
     }
 
     @Override
     public CompletableFuture<CommandResult> submit(int segment, long commandId, Command command, Origin origin) {
-        return submit(segment, new Envelope(commandId, command), origin.deadlineNanos(), origin.author());
+        return submit(
+                segment,
+                new Envelope(commandId, command),
+                origin.deadlineNanos(),
+                origin.author(),
+                origin.deferralNanos());
     }
 
-    private CompletableFuture<CommandResult> submit(int segment, Envelope envelope, long deadlineNanos, Author author) {
+    private CompletableFuture<CommandResult> submit(
+            int segment, Envelope envelope, long deadlineNanos, Author author, long deferralNanos) {
         Command command = envelope.command();
         byte[] encoded = CommandCodec.encode(command);
         Problem inadmissible = admissionProblem(command, encoded.length);
@@ -151,6 +157,7 @@ public final class LeaderCommandRouter implements CommandRouter, RoutedCommand.L
         }
         RoutedCommand routed = new RoutedCommand(
                 segment, envelope, encoded, responseDeadline(segment, deadlineNanos, now), author, this);
+        routed.deferBy(deferralNanos);
         pending.add(routed);
         route(routed);
         return routed.future();
@@ -273,9 +280,11 @@ public final class LeaderCommandRouter implements CommandRouter, RoutedCommand.L
 
     /** Fails commands that have timed out, retries those that are due, and reroutes those sent to a former leader. */
     public void sweep(long nowNanos) {
+        batchers.proposeDue(nowNanos); // includes the commands of other nodes, which are not pending here
         if (pendingCount.get() == 0) {
             return;
         }
+        links.sendDue(nowNanos);
         Map<Integer, String> leaders = new HashMap<>();
         for (RoutedCommand command : pending) {
             if (command.isTimedOut(nowNanos)) {

@@ -44,6 +44,8 @@ final class RoutedCommand implements CommandAttempt.Callback {
     /** Written only by the thread that starts an attempt, and only one thread does so at a time. */
     private int attemptCount;
 
+    private long firstDeferralNanos;
+
     /** Receives the results of attempts, on any thread. */
     interface Listener {
         void applied(RoutedCommand command, CommandResult result);
@@ -118,6 +120,16 @@ final class RoutedCommand implements CommandAttempt.Callback {
     @Override
     public @Nullable SubmitFailure authorFailure(int ofSegment) {
         return listener.authorFailure(author, ofSegment);
+    }
+
+    /** Defers the first attempt, which the same thread must start. A retry is late already, so it is never deferred. */
+    void deferBy(long nanos) {
+        firstDeferralNanos = nanos;
+    }
+
+    @Override
+    public long deferralNanos() {
+        return attemptCount == 0 ? firstDeferralNanos : 0;
     }
 
     int attemptCount() {

@@ -8,6 +8,7 @@ import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.PoolEntry;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -25,6 +26,7 @@ public final class CallContext implements CommandRouter.Origin {
     private final Author author;
     private final RevocationFence fence;
     private final long deadlineNanos;
+    private final OptionalLong dueNanos;
 
     /** A scope, and the components that it restricts. All unlimited calls share one instance. */
     record Caller(
@@ -36,6 +38,12 @@ public final class CallContext implements CommandRouter.Origin {
             TenantIds tenantIds) {}
 
     CallContext(Caller caller, Author author, RevocationFence fence, long deadlineNanos) {
+        this(caller, author, fence, deadlineNanos, OptionalLong.empty());
+    }
+
+    private CallContext(
+            Caller caller, Author author, RevocationFence fence, long deadlineNanos, OptionalLong dueNanos) {
+        this.dueNanos = dueNanos;
         this.caller = caller;
         this.author = author;
         this.fence = fence;
@@ -61,6 +69,18 @@ public final class CallContext implements CommandRouter.Origin {
     /** Returns the same caller's context for a step with its own deadline, such as a rollback. */
     public CallContext withDeadline(long stepDeadlineNanos) {
         return new CallContext(caller, author, fence, stepDeadlineNanos);
+    }
+
+    /** Returns a context whose commands may wait for fuller batches, for this time in total. {@link #withDeadline} ends that. */
+    public CallContext deferredBy(long nanos) {
+        return nanos <= 0
+                ? this
+                : new CallContext(caller, author, fence, deadlineNanos, OptionalLong.of(System.nanoTime() + nanos));
+    }
+
+    @Override
+    public long deferralNanos() {
+        return dueNanos.isEmpty() ? 0 : Math.max(0, dueNanos.getAsLong() - System.nanoTime());
     }
 
     public Scope scope() {

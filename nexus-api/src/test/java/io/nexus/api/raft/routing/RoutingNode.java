@@ -69,9 +69,13 @@ final class RoutingNode implements AutoCloseable, RaftGroupView, Peers {
     }
 
     RoutingNode(String id, List<String> seats, String clusterId) {
+        this(id, seats, clusterId, BATCHING);
+    }
+
+    RoutingNode(String id, List<String> seats, String clusterId, SegmentBatcher.Limits batching) {
         this.id = id;
         ConsensusMetrics metrics = new ConsensusMetrics(meters);
-        batchers = new SegmentBatchers(TimestampSource.of(InstantSource.system()), BATCHING, metrics);
+        batchers = new SegmentBatchers(TimestampSource.of(InstantSource.system()), batching, metrics);
         pauses = new PauseGuard(PAUSES, metrics);
         links = new ForwardLinks(this, clusterId, forwarder, FORWARDING, metrics);
         List<String> others = seats.stream().filter(seat -> !seat.equals(id)).toList();
@@ -146,6 +150,14 @@ final class RoutingNode implements AutoCloseable, RaftGroupView, Peers {
     CompletableFuture<CommandResult> submit(int segment, long commandId, Duration time) {
         return router.submit(
                 segment, commandId, new Command.FindPool("p" + commandId), System.nanoTime() + time.toNanos());
+    }
+
+    int queued(int segment) {
+        return batchers.get(segment).queued();
+    }
+
+    void checkLinks(long nowNanos) {
+        links.check(nowNanos);
     }
 
     LeaderCommandRouter router() {

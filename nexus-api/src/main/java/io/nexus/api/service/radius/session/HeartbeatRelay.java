@@ -31,6 +31,7 @@ public final class HeartbeatRelay {
 
     private static final int ORIGINS_MAX = 65_536;
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long DEFERRAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private record Origin(int instance, Bng bng, @Nullable String path) {}
 
@@ -104,7 +105,7 @@ public final class HeartbeatRelay {
                 var unused = leases.submit(
                         pool.spec().id(),
                         found -> new ExpiryCommand.RelayHeartbeat(other, row.bng(), heartbeat, origin.path),
-                        context.withDeadline(System.nanoTime() + TIMEOUT_NANOS));
+                        context.withDeadline(System.nanoTime() + TIMEOUT_NANOS).deferredBy(DEFERRAL_NANOS));
             }
         });
     }
