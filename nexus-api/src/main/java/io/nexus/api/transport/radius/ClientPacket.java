@@ -12,6 +12,8 @@ import java.net.InetSocketAddress;
  */
 public record ClientPacket(RadiusClient client, InetSocketAddress source, RadiusMessage message, long receivedSeconds) {
     private static final Attribute INTERIM_UPDATE = Attribute.integer(Attribute.ACCT_STATUS_TYPE, 3);
+    private static final Attribute START = Attribute.integer(Attribute.ACCT_STATUS_TYPE, 1);
+    private static final Attribute NO_DELAY = Attribute.integer(Attribute.ACCT_DELAY_TIME, 0);
 
     boolean isAccounting() {
         return message.code() == RadiusMessage.ACCOUNTING_REQUEST;
@@ -19,5 +21,15 @@ public record ClientPacket(RadiusClient client, InetSocketAddress source, Radius
 
     boolean isInterimUpdate() {
         return isAccounting() && INTERIM_UPDATE.equals(message.first(Attribute.ACCT_STATUS_TYPE));
+    }
+
+    boolean isStart() {
+        return isAccounting() && START.equals(message.first(Attribute.ACCT_STATUS_TYPE));
+    }
+
+    /** Returns whether the report has waited at its sender (RFC 2866, section 5.2). */
+    boolean isDelayed() {
+        Attribute delay = message.first(Attribute.ACCT_DELAY_TIME);
+        return delay != null && !NO_DELAY.equals(delay);
     }
 }

@@ -247,6 +247,11 @@ public final class ClusterDecisions implements RadiusDecisions {
     /** Yields the final refusal, if there is one. */
     @Override
     public CompletableFuture<Optional<Problem>> account(ClientPacket request) {
+        return account(request, 0);
+    }
+
+    @Override
+    public CompletableFuture<Optional<Problem>> account(ClientPacket request, long deferralNanos) {
         RadiusClient client = request.client();
         RadiusPacket packet = reportOf(request);
         if (client.replyRules().ignored().stream().anyMatch(rule -> rule.matches(packet::values))) {
@@ -258,7 +263,8 @@ public final class ClusterDecisions implements RadiusDecisions {
                     if (packet.isCopy()) {
                         observeCopy(client, packet, context);
                     }
-                    return reports.report(packet, client.space(), client.ignoresAccountingOn(), context);
+                    return reports.report(
+                            packet, client.space(), client.ignoresAccountingOn(), context.deferredBy(deferralNanos));
                 }),
                 done -> CompletableFuture.completedFuture(Optional.empty()),
                 problem -> {

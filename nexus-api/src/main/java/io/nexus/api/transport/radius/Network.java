@@ -15,6 +15,9 @@ interface Network {
     /** Runs the task on the endpoint's thread. */
     void execute(Runnable task);
 
+    /** Runs the task on the endpoint's thread, no sooner than after the delay. */
+    void schedule(long delayNanos, Runnable task);
+
     /** Returns a monotonic time. */
     long nanos();
 

@@ -22,6 +22,8 @@ final class PendingRequest {
     boolean isDeciding;
 
     long queuedNanos;
+    /** The time until which the commit may wait; see {@link ReportDeferral}. */
+    long dueNanos;
     /** True once a quorum has the accounting report. */
     boolean isCommitted;
 
@@ -44,5 +46,6 @@ final class PendingRequest {
         this.packet = packet;
         this.signers = signers;
         this.admittedNanos = admittedNanos;
+        this.dueNanos = admittedNanos;
     }
 }

@@ -26,6 +26,11 @@ public interface RadiusDecisions {
     /** Completes when a quorum has the report, or has refused it for good. */
     CompletableFuture<?> account(ClientPacket request);
 
+    /** Like {@link #account(ClientPacket)}, but the report may wait this long to share a log entry with other commands. */
+    default CompletableFuture<?> account(ClientPacket request, long deferralNanos) {
+        return account(request);
+    }
+
     /** Yields whether the cluster can miss a report whose commit is late or has failed. It needs no quorum, and never fails. */
     CompletableFuture<Boolean> mayAcknowledgeUncommitted(ClientPacket request);
 

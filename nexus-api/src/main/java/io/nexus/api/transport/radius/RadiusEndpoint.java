@@ -49,7 +49,8 @@ public final class RadiusEndpoint implements AutoCloseable {
         PacketMonitor monitor = new PacketMonitor(meters, dependencies.listener());
         loop = new UdpLoop(source);
         gate = new RequestGate(dependencies.clients(), monitor, dependencies.clock(), loop::nanos);
-        dispatcher = new RequestDispatcher(loop, dependencies.decisions(), monitor, dependencies.canServe());
+        dispatcher = new RequestDispatcher(
+                loop, dependencies.decisions(), monitor, dependencies.canServe(), dependencies.clock());
         fatal = dependencies.fatal();
         meters.gauge(MetricNames.RADIUS_PENDING, () -> pendingRequests);
         meters.gauge(MetricNames.RADIUS_SILENT_UPSTREAMS, () -> silentUpstreams.size());

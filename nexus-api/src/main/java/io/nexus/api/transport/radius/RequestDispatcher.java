@@ -10,6 +10,7 @@ import io.nexus.api.transport.radius.codec.PacketSigner;
 import io.nexus.api.transport.radius.codec.RadiusMessage;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  *       {@link RadiusDecisions}.
  *   <li>An accounting report goes to both at once, and is acknowledged when both have it (RFC 2866, section 4.1).
  *       If its commit is late or fails, {@link UncommittedReports} may permit the response all the same.
+ *   <li>A report that {@link ReportDeferral} defers stays queued until its cycle ends or another decision starts.
  *   <li>A retransmission repeats only the step that has not finished and is not running.
  * </ul>
  *
@@ -68,6 +70,7 @@ final class RequestDispatcher {
     private final PacketMonitor monitor;
     private final BooleanSupplier canServe;
     private final Upstreams upstreams;
+    private final ReportDeferral deferral;
     private final ResponseCache cache = new ResponseCache();
     /** In the order of admission. */
     private final Map<PendingRequest.Key, PendingRequest> pending = new LinkedHashMap<>();
@@ -83,13 +86,19 @@ final class RequestDispatcher {
     private int dropsInTick;
 
     /** @param canServe tells whether this node is in contact with a majority */
-    RequestDispatcher(Network network, RadiusDecisions decisions, PacketMonitor monitor, BooleanSupplier canServe) {
+    RequestDispatcher(
+            Network network,
+            RadiusDecisions decisions,
+            PacketMonitor monitor,
+            BooleanSupplier canServe,
+            InstantSource clock) {
         this.network = network;
         this.decisions = decisions;
         this.monitor = monitor;
         this.canServe = canServe;
         this.shedsUntilNanos = network.nanos();
         this.upstreams = new Upstreams(network, monitor, this::onUpstreamResponse);
+        this.deferral = new ReportDeferral(network, clock, this::scheduleDecisions);
     }
 
     /** Drops a new login before its signature is checked, if the dispatcher sheds load. Returns whether it did. */
@@ -165,6 +174,7 @@ final class RequestDispatcher {
             pending.put(request.key, request);
             recentLogins += isFollowUp ? 0 : 1;
             monitor.received(request.packet);
+            request.dueNanos += deferral.admit(request.packet);
             advance(request);
         }
     }
@@ -233,7 +243,9 @@ final class RequestDispatcher {
             request.queuedNanos = network.nanos();
             queue.addLast(request);
             queuedLogins += request.packet.isAccounting() ? 0 : 1;
-            scheduleDecisions();
+            if (request.dueNanos - request.queuedNanos <= ReportDeferral.TRANSIT_NANOS) {
+                scheduleDecisions();
+            }
         }
     }
 
@@ -290,7 +302,9 @@ final class RequestDispatcher {
     /** Yields the response of a login, or nothing for a report. */
     private CompletableFuture<Optional<RadiusMessage>> decide(PendingRequest request) {
         return request.packet.isAccounting()
-                ? decisions.account(request.packet).thenApply(committed -> Optional.empty())
+                ? decisions
+                        .account(request.packet, Math.max(0, request.dueNanos - network.nanos()))
+                        .thenApply(committed -> Optional.empty())
                 : decisions
                         .login(request.packet, Objects.requireNonNull(request.upstreamResponse))
                         .thenApply(Optional::of);
@@ -369,6 +383,7 @@ final class RequestDispatcher {
         }
         byte[] datagram = sign(request, response);
         cache.put(request.key, request.packet.message().authenticator(), datagram, network.nanos());
+        deferral.responded(request.packet);
         monitor.responded(response, request.isCommitted);
         send(request, datagram);
     }

@@ -1,5 +1,6 @@
 package io.nexus.api.transport.radius;
 
+import io.nexus.api.common.concurrent.Scheduler;
 import io.nexus.api.transport.radius.codec.RadiusMessage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -84,6 +85,11 @@ final class UdpLoop implements Network {
     public void execute(Runnable task) {
         tasks.add(task);
         selector.wakeup();
+    }
+
+    @Override
+    public void schedule(long delayNanos, Runnable task) {
+        Scheduler.SYSTEM.schedule(TimeUnit.NANOSECONDS.toMillis(delayNanos) + 1, () -> execute(task));
     }
 
     @Override

@@ -5,15 +5,20 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.ProtocolException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Queue;
+import java.util.TreeMap;
 
 /** A {@link Network} without sockets or threads, whose time the test advances. */
 final class FakeNetwork implements Network {
     private final List<Datagram> sent = new ArrayList<>();
     private final Queue<Runnable> tasks = new ArrayDeque<>();
+    private final NavigableMap<Long, List<Runnable>> timers = new TreeMap<>();
     private long nanos;
     int openSockets;
 
@@ -87,8 +92,21 @@ final class FakeNetwork implements Network {
         return nanos;
     }
 
+    @Override
+    public void schedule(long delayNanos, Runnable task) {
+        timers.computeIfAbsent(nanos + delayNanos, due -> new ArrayList<>()).add(task);
+    }
+
     void advance(Duration time) {
         nanos += time.toNanos();
+        while (!timers.isEmpty() && timers.firstKey() <= nanos) {
+            tasks.addAll(timers.pollFirstEntry().getValue());
+        }
+    }
+
+    /** Returns a wall clock that follows {@link #nanos}. */
+    InstantSource clock() {
+        return () -> Instant.EPOCH.plusNanos(nanos);
     }
 
     /** Returns what the endpoint has sent since the last call. */

@@ -69,7 +69,8 @@ final class RequestDispatcherTest {
         }
     });
     private final RequestGate gate = new RequestGate(() -> clients, monitor, InstantSource.system(), network::nanos);
-    private final RequestDispatcher dispatcher = new RequestDispatcher(network, new Cluster(), monitor, () -> canServe);
+    private final RequestDispatcher dispatcher =
+            new RequestDispatcher(network, new Cluster(), monitor, () -> canServe, network.clock());
     private final FakeNetwork.FakeSocket auth = listen(ACCESS_REQUEST);
     private final FakeNetwork.FakeSocket accounting = listen(ACCOUNTING_REQUEST);
 
@@ -133,6 +134,25 @@ final class RequestDispatcherTest {
         assertThat(signer.verifyResponse(response.message(), request.authenticator()))
                 .isEqualTo(PacketSigner.Verdict.SIGNED);
         assertThat(afterSignature(response)).containsExactly(unknown, state, ADDRESS);
+    }
+
+    @Test
+    void deferredUpdate_reachesBillingAtOnce_andTheClusterAfterItsCycleOrBeforeAnUrgentRequest() {
+        for (int i = 0; i < 3; i++) {
+            send(update(i));
+        }
+        network.advance(Duration.ofMillis(200));
+        assertThat(answer(only(send(update(3))), ACCOUNTING_RESPONSE)).isEmpty();
+        assertThat(decisions).hasSize(3);
+
+        send(report(4));
+        assertThat(only(decide(3)).message().identifier()).isEqualTo(3);
+
+        send(update(5));
+        assertThat(decisions).hasSize(5);
+        network.advance(Duration.ofMillis(200));
+        network.take();
+        assertThat(decisions).hasSize(6);
     }
 
     @Test

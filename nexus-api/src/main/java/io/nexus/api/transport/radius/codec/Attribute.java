@@ -25,6 +25,7 @@ public record Attribute(int type, byte[] value) {
     public static final int NAS_IDENTIFIER = 32;
     public static final int PROXY_STATE = 33;
     public static final int ACCT_STATUS_TYPE = 40;
+    public static final int ACCT_DELAY_TIME = 41;
     public static final int ACCT_SESSION_ID = 44;
     public static final int EVENT_TIMESTAMP = 55;
     public static final int EAP_MESSAGE = 79;
