@@ -4,6 +4,7 @@ import io.nexus.cli.bench.load.Job;
 import io.nexus.cli.bench.load.LoadModel;
 import io.nexus.cli.bench.load.LoadResult;
 import io.nexus.cli.bench.rivals.RoundRunner.Round;
+import io.nexus.cli.bench.rivals.RoundRunner.WarmupJob;
 import io.nexus.cli.bench.rivals.process.PostgresServer;
 import io.nexus.cli.bench.rivals.process.ServerProcess;
 import io.nexus.cli.bench.workload.ProgressListener;
@@ -36,11 +37,6 @@ public final class Comparison {
 
     private static final int STREAMED_IN_FLIGHT = 1_024;
     private static final int LIGHT_CALLS_PER_SECOND = 300;
-    private static final List<ComparedSystem> PROXY_SYSTEMS = List.of(
-            ComparedSystem.login_proxy,
-            ComparedSystem.login_cold,
-            ComparedSystem.login_reconnect,
-            ComparedSystem.login_overload);
 
     /**
      * The results of one system.
@@ -60,12 +56,21 @@ public final class Comparison {
     private final PeersOptions options;
     private final RoundRunner runner;
     private final RadiusComparison radius;
+    private final ProxyComparison proxy;
+    private final SqlIpPoolComparison sqlIpPool;
 
     /** @param workDir the directory for logs and data; a system's files are removed unless it fails */
     public Comparison(PeersOptions options, Path workDir, ProgressListener progress) {
         this.options = options;
         this.runner = new RoundRunner(workDir, progress);
         this.radius = new RadiusComparison(options, runner);
+        this.proxy = new ProxyComparison(options, runner);
+        this.sqlIpPool = new SqlIpPoolComparison(options, runner);
+    }
+
+    /** Returns the notes on the systems that have run. */
+    List<String> notes() {
+        return runner.notes();
     }
 
     private interface RivalFactory {
@@ -99,9 +104,10 @@ public final class Comparison {
             }
             case radius_http -> radius.httpRoutes();
             case login_nexus -> radius.nexusLogins();
-            case login_proxy, login_cold, login_reconnect, login_overload ->
-                isFirstSelected(system, PROXY_SYSTEMS) ? radius.proxyLogins(warmup(COLD_START)) : List.of();
-            case login_sqlippool -> radius.sqlIpPoolLogins(warmup(NATIVE_WARMUP));
+            case login_proxy, login_cold, login_reconnect, login_overload, accounting_proxy, accounting_even ->
+                isFirstSelected(system, ProxyComparison.SYSTEMS) ? proxy.run(warmup(COLD_START)) : List.of();
+            case login_sqlippool, accounting_sqlippool ->
+                isFirstSelected(system, SqlIpPoolComparison.SYSTEMS) ? sqlIpPool.run(warmup(NATIVE_WARMUP)) : List.of();
         };
     }
 
@@ -203,7 +209,7 @@ public final class Comparison {
             throws InterruptedException {
         LoadModel loadModel = new LoadModel.Closed(inFlight);
         Job allocate = rival.allocate();
-        runner.run(name + ": warm up", allocate, loadModel, warmup, warmupCallsMax);
+        runner.warmUp(name + ": allocate", List.of(new WarmupJob(allocate, warmupCallsMax)), loadModel, warmup);
         long callsEach = options.addresses() * 2L / 3 / options.rounds() / (options.lightLoad() ? 2 : 1);
         Round allocated = median(name + ": allocate", rival, allocate, loadModel, callsEach);
         List<Row> rows = new ArrayList<>();
@@ -217,7 +223,7 @@ public final class Comparison {
                     callsEach / 2));
         }
         Job lookup = rival.lookup();
-        runner.run(name + ": warm up", lookup, loadModel, lookupWarmup, Long.MAX_VALUE);
+        runner.warmUp(name + ": look up", List.of(new WarmupJob(lookup, Long.MAX_VALUE)), loadModel, lookupWarmup);
         Round found = median(name + ": look up", rival, lookup, loadModel, Long.MAX_VALUE);
         rows.add(
                 0,
@@ -248,10 +254,6 @@ public final class Comparison {
 
     private Round median(String phase, Rival rival, Job job, LoadModel loadModel, long countEach)
             throws InterruptedException {
-        List<Round> rounds = new ArrayList<>();
-        for (int i = 0; i < options.rounds(); i++) {
-            rounds.add(runner.round(phase, rival::cpuSeconds, job, loadModel, options.duration(), countEach));
-        }
-        return Round.median(rounds);
+        return runner.median(options.rounds(), phase, rival::cpuSeconds, job, loadModel, options.duration(), countEach);
     }
 }

@@ -33,22 +33,27 @@ public final class ComparisonReport {
                     "login_nexus_of_sqlippool",
                     "Logins with Nexus / with rlm_sqlippool",
                     RadiusComparison.LOGIN_NEXUS,
-                    RadiusComparison.LOGIN_SQLIPPOOL),
+                    SqlIpPoolComparison.LOGIN_SQLIPPOOL),
             new NamedRatio(
                     "login_proxy_of_sqlippool",
                     "Logins through the proxy / with rlm_sqlippool at its best",
-                    RadiusComparison.LOGIN_PROXY,
-                    RadiusComparison.LOGIN_SQLIPPOOL_BEST),
+                    ProxyComparison.LOGIN_PROXY,
+                    SqlIpPoolComparison.LOGIN_SQLIPPOOL + SqlIpPoolComparison.BEST),
             new NamedRatio(
                     "login_cold_of_sqlippool",
                     "Logins through a cold proxy / with rlm_sqlippool at its best",
-                    RadiusComparison.LOGIN_COLD,
-                    RadiusComparison.LOGIN_SQLIPPOOL_BEST),
+                    ProxyComparison.LOGIN_COLD,
+                    SqlIpPoolComparison.LOGIN_SQLIPPOOL + SqlIpPoolComparison.BEST),
             new NamedRatio(
                     "login_overload_of_capacity",
                     "Logins under overload / capacity",
-                    RadiusComparison.LOGIN_OVERLOAD,
-                    RadiusComparison.LOGIN_PROXY),
+                    ProxyComparison.LOGIN_OVERLOAD,
+                    ProxyComparison.LOGIN_PROXY),
+            new NamedRatio(
+                    "accounting_proxy_of_sqlippool",
+                    "Interim-Updates through the proxy / with rlm_sqlippool at its best",
+                    ProxyComparison.ACCOUNTING_PROXY,
+                    SqlIpPoolComparison.ACCOUNTING_SQLIPPOOL + SqlIpPoolComparison.BEST),
             new NamedRatio("one_caller_of_etcd", "One caller, Nexus / etcd", "nexus one caller", "etcd one caller"));
 
     /** The quotient of two systems' allocation rates. */
@@ -59,7 +64,7 @@ public final class ComparisonReport {
     private final List<String> notes;
 
     /**
-     * @param notes explanations of skipped systems
+     * @param notes remarks on the run, such as skipped systems
      */
     public ComparisonReport(PeersOptions options, List<Comparison.Row> rows, List<String> notes) {
         this.options = options;
@@ -145,8 +150,8 @@ public final class ComparisonReport {
     public List<String> notes() {
         List<String> all = new ArrayList<>();
         row("nexus cold").ifPresent(row -> all.add(coldStartNote("allocations", row.allocate())));
-        row(RadiusComparison.LOGIN_COLD).ifPresent(row -> all.add(coldStartNote("logins", row.allocate())));
-        row(RadiusComparison.LOGIN_RECONNECT)
+        row(ProxyComparison.LOGIN_COLD).ifPresent(row -> all.add(coldStartNote("logins", row.allocate())));
+        row(ProxyComparison.LOGIN_RECONNECT)
                 .ifPresent(row -> all.add(String.format(
                         Locale.ROOT,
                         "%,d subscribers reconnected in %.0f s",

@@ -11,7 +11,6 @@ import io.nexus.cli.command.bench.Benchmarks.PeersOptions;
 import io.nexus.cli.command.bench.CallMode;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
-import io.nexus.cli.common.Version;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -50,7 +49,7 @@ public final class NexusSystem implements Rival {
 
     @Override
     public String version() {
-        return "Nexus " + Version.number();
+        return "Nexus " + fleet.status().getVersion();
     }
 
     @Override

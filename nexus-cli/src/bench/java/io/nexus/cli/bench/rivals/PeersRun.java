@@ -22,14 +22,6 @@ public final class PeersRun {
     private static final Set<ComparedSystem> REQUIRED = Set.of(
             ComparedSystem.nexus, ComparedSystem.nexus_streamed, ComparedSystem.nexus_cold, ComparedSystem.radius_http);
 
-    /** These measure Nexus too, and are skipped only if they cannot start. */
-    private static final Set<ComparedSystem> NEED_FREERADIUS = Set.of(
-            ComparedSystem.login_nexus,
-            ComparedSystem.login_proxy,
-            ComparedSystem.login_cold,
-            ComparedSystem.login_reconnect,
-            ComparedSystem.login_overload);
-
     private PeersRun() {}
 
     public static void run(PeersOptions options, PrintWriter out, ProgressLine progress) throws InterruptedException {
@@ -52,12 +44,16 @@ public final class PeersRun {
                 rows.addAll(comparison.run(system));
             } catch (CommandException e) {
 
-                if (REQUIRED.contains(system) || (NEED_FREERADIUS.contains(system) && e.code() != ExitCode.REFUSED)) {
+                // These measure Nexus too, and are skipped only if they cannot start.
+                boolean needsFreeRadius =
+                        system == ComparedSystem.login_nexus || ProxyComparison.SYSTEMS.contains(system);
+                if (REQUIRED.contains(system) || (needsFreeRadius && e.code() != ExitCode.REFUSED)) {
                     throw e;
                 }
                 notes.add(system + " was skipped: " + e.getMessage());
             }
         }
+        notes.addAll(comparison.notes());
         return new ComparisonReport(options, rows, notes);
     }
 

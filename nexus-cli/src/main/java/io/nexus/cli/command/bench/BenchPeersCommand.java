@@ -8,6 +8,7 @@ import io.nexus.cli.command.bench.Benchmarks.PeersOptions;
 import io.nexus.cli.command.cluster.DemoCommand;
 import io.nexus.cli.command.option.DurationConverter;
 import io.nexus.cli.common.ExitCode;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -52,7 +53,8 @@ public final class BenchPeersCommand implements Callable<Integer> {
             paramLabel = DurationConverter.LABEL,
             converter = DurationConverter.FractionalSeconds.class,
             description =
-                    "Warm-up time per system. The echo server gets at most 60 seconds, and other systems than"
+                    "Maximum warm-up time per system. A warm-up ends sooner once the JIT compiler is nearly idle."
+                            + " The echo server gets at most 60 seconds, and other systems than"
                             + " Nexus at most 20. nexus_cold and login_cold measure its first 60 seconds. Default: ${DEFAULT-VALUE}")
     double warmupSeconds = 60;
 
@@ -81,7 +83,8 @@ public final class BenchPeersCommand implements Callable<Integer> {
     @Option(
             names = "--addresses",
             paramLabel = "N",
-            description = "Number of addresses to allocate from. Default: ${DEFAULT-VALUE}")
+            description =
+                    "Number of addresses to allocate from, and of sessions that report. Default: ${DEFAULT-VALUE}")
     int addresses = 1_500_000;
 
     @Option(names = "--base-port", paramLabel = "PORT", description = "First of 40 local ports to use. Default: 9700")
@@ -90,6 +93,13 @@ public final class BenchPeersCommand implements Callable<Integer> {
     @Option(names = "--json", paramLabel = "FILE", description = "Also write the results to FILE as JSON.")
     @Nullable
     Path json;
+
+    @Option(
+            names = "--launcher",
+            paramLabel = "FILE",
+            description = "The bin/nexus of another build, which then runs the nodes. Default: this build's")
+    @Nullable
+    Path launcher;
 
     @Spec
     @Nullable
@@ -104,6 +114,9 @@ public final class BenchPeersCommand implements Callable<Integer> {
         require(rounds >= 1 && rounds <= 99, "--rounds must be between 1 and 99.");
         require(pools >= 1 && pools <= 256, "--pools must be between 1 and 256.");
         require(segments >= 0 && segments <= 64, "--segments must be between 1 and 64.");
+        require(
+                launcher == null || (Files.isRegularFile(launcher) && Files.isExecutable(launcher)),
+                "--launcher must name an executable file.");
         CommandLine command = Objects.requireNonNull(spec).commandLine();
         Benchmarks benchmarks = Benchmarks.load();
         PeersOptions options = new PeersOptions(
@@ -116,7 +129,7 @@ public final class BenchPeersCommand implements Callable<Integer> {
                 pools,
                 segments,
                 lightLoad,
-                DemoCommand.launcher(),
+                launcher == null ? DemoCommand.launcher() : launcher.toAbsolutePath(),
                 basePort,
                 json);
         benchmarks.comparePeers(options, command.getOut(), command.getErr());

@@ -44,7 +44,13 @@ public interface Benchmarks {
         /** One subscriber for each of the addresses logs in through the proxy, and then all log in again. */
         login_reconnect,
         /** New subscribers arrive at three times the rate of {@link #login_proxy}. */
-        login_overload;
+        login_overload,
+        /** Interim-Updates through the proxy. It and the next share their cluster with {@link #login_proxy}. */
+        accounting_proxy,
+        /** The nodes' CPU time per Interim-Update at an even rate and in bursts. */
+        accounting_even,
+        /** Interim-Updates with rlm_sqlippool. It shares its database with {@link #login_sqlippool}. */
+        accounting_sqlippool;
 
         /** The systems that run without {@code --systems}, in the order of measurement. */
         public static List<ComparedSystem> defaults() {
@@ -55,7 +61,7 @@ public interface Benchmarks {
     /**
      * The options of {@code bench peers}.
      *
-     * @param warmup the time spent allocating before the measurement; only Nexus gets more than a minute
+     * @param warmup the upper limit of the warm-up; only Nexus gets more than a minute
      * @param duration the maximum length of one round
      * @param rounds the number of measurements after one warm-up; the median is reported
      * @param addresses the pool size; Nexus gets additional addresses for its longer warm-up

@@ -27,6 +27,7 @@ public final class NexusBackend implements FreeRadius.Backend, AutoCloseable {
     private final Path shipped;
     private final BenchCluster cluster;
     private final List<Integer> httpPorts;
+    private final String version;
 
     /** @param environment the additional environment variables of each node, counted from 0 */
     public NexusBackend(
@@ -45,20 +46,30 @@ public final class NexusBackend implements FreeRadius.Backend, AutoCloseable {
                     .map(node ->
                             Integer.valueOf(node.http().substring(node.http().lastIndexOf(':') + 1)))
                     .toList();
-            for (int pool = 0; pool < subscribers.pools(); pool++) {
-                CreatePoolRequest request = CreatePoolRequest.newBuilder()
-                        .setSpec(PoolSpec.newBuilder()
-                                .setId(Subscribers.poolName(pool))
-                                .setCidr(subscribers.cidr(pool))
-                                .setAllAddresses(true)
-                                .setDefaultTtlSeconds(Subscribers.LEASE_SECONDS))
-                        .build();
-                Fleet.await(() -> fleet.admin().createPool(request).join());
-            }
+            this.version = "Nexus " + fleet.status().getVersion();
+            createPools(fleet, subscribers.pools(), subscribers::cidr);
         } catch (RuntimeException e) {
             cluster.close();
             throw e;
         }
+    }
+
+    /** Creates the pools that {@link Subscribers#poolName} names. */
+    public static void createPools(Fleet fleet, int count, IntFunction<String> cidr) {
+        for (int pool = 0; pool < count; pool++) {
+            CreatePoolRequest request = CreatePoolRequest.newBuilder()
+                    .setSpec(PoolSpec.newBuilder()
+                            .setId(Subscribers.poolName(pool))
+                            .setCidr(cidr.apply(pool))
+                            .setAllAddresses(true)
+                            .setDefaultTtlSeconds(Subscribers.LEASE_SECONDS))
+                    .build();
+            Fleet.await(() -> fleet.admin().createPool(request).join());
+        }
+    }
+
+    public String version() {
+        return version;
     }
 
     public static FreeRadius.Installation requireFreeRadius() {

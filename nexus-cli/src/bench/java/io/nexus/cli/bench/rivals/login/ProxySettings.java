@@ -32,17 +32,20 @@ public final class ProxySettings {
         try {
             Path secret = Files.writeString(dir.resolve("bngs.secret"), FreeRadius.SECRET);
             Files.setPosixFilePermissions(secret, PosixFilePermissions.fromString("rw-------"));
-            Files.writeString(dir.resolve("aaa.secret"), (SEPARATE_SECRET ? "separate-" : "") + FreeRadius.SECRET);
-            Files.writeString(clientsFile, """
+            Files.writeString(dir.resolve("aaa.secret"), "separate-" + FreeRadius.SECRET);
+            // Released nodes do not know upstream_secret_file, so the file has that key only if it is needed.
+            Files.writeString(
+                    clientsFile,
+                    """
                     - name: bngs
                       networks: [127.0.0.1/32]
                       secret_file: bngs.secret
-                      upstream_secret_file: aaa.secret
                       mode: proxy
                       upstreams: ["127.0.0.1:%s:%s"]
                       pools: ["{Called-Station-Id}"]
                       unsigned: [upstreams]
-                    """.formatted(upstream.authentication(), upstream.accounting()));
+                    """.formatted(upstream.authentication(), upstream.accounting())
+                            + (SEPARATE_SECRET ? "  upstream_secret_file: aaa.secret\n" : ""));
         } catch (IOException e) {
             throw new CommandException(ExitCode.FAILED, "Cannot configure the RADIUS proxy: " + e);
         }
@@ -58,7 +61,9 @@ public final class ProxySettings {
         environment.put("NEXUS_RADIUS_AUTH_ADDR", "127.0.0.1:" + ports.get(node).authentication());
         environment.put("NEXUS_RADIUS_ACCT_ADDR", "127.0.0.1:" + ports.get(node).accounting());
         environment.put("NEXUS_RADIUS_CLIENTS_FILE", clientsFile.toString());
-        environment.put("NEXUS_RADIUS_SOURCE_ADDR", SEPARATE_SECRET ? "127.0.0.2" : "127.0.0.1");
+        if (SEPARATE_SECRET) {
+            environment.put("NEXUS_RADIUS_SOURCE_ADDR", "127.0.0.2");
+        }
         return environment;
     }
 }

@@ -49,7 +49,7 @@ public final class Subscribers {
         return (capacity + pools - 1) / pools;
     }
 
-    static String poolName(int pool) {
+    public static String poolName(int pool) {
         return "pool-" + pool;
     }
 
