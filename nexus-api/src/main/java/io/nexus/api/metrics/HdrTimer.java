@@ -1,5 +1,8 @@
 package io.nexus.api.metrics;
 
+import com.codahale.metrics.Clock;
+import com.codahale.metrics.Histogram;
+import com.codahale.metrics.Meter;
 import com.codahale.metrics.Timer;
 
 /**
@@ -7,6 +10,12 @@ import com.codahale.metrics.Timer;
  * needs.
  */
 final class HdrTimer extends Timer {
+    /** Prometheus derives rates from the count. Dropwizard's moving averages would read the clock at every update. */
+    private static final Meter NO_RATES = new Meter() {
+        @Override
+        public void mark(long events) {}
+    };
+
     private final HdrReservoir reservoir;
 
     HdrTimer() {
@@ -14,7 +23,7 @@ final class HdrTimer extends Timer {
     }
 
     private HdrTimer(HdrReservoir reservoir) {
-        super(reservoir);
+        super(NO_RATES, new Histogram(reservoir), Clock.defaultClock());
         this.reservoir = reservoir;
     }
 

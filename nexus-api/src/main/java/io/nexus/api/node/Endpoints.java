@@ -19,10 +19,10 @@ import io.nexus.api.transport.grpc.AlertEndpoint;
 import io.nexus.api.transport.grpc.AllocationEndpoint;
 import io.nexus.api.transport.grpc.BlockEndpoint;
 import io.nexus.api.transport.grpc.BngEndpoint;
+import io.nexus.api.transport.grpc.CallDeadlines;
 import io.nexus.api.transport.grpc.ClockEndpoint;
 import io.nexus.api.transport.grpc.ClusterEndpoint;
 import io.nexus.api.transport.grpc.CredentialEndpoint;
-import io.nexus.api.transport.grpc.DeadlineInterceptor;
 import io.nexus.api.transport.grpc.DiagnosticsEndpoint;
 import io.nexus.api.transport.grpc.DisconnectEndpoint;
 import io.nexus.api.transport.grpc.EventEndpoint;
@@ -52,7 +52,7 @@ final class Endpoints implements AutoCloseable {
     private final StreamEndpoint streams;
     private final BackupEndpoint backups;
     private final ServerServiceDefinition clusterEndpoint;
-    private final DeadlineInterceptor deadlines;
+    private final CallDeadlines deadlines;
     private final GrpcServer grpc;
     private final HttpServer http;
 
@@ -75,7 +75,7 @@ final class Endpoints implements AutoCloseable {
         clusterEndpoint = ServerInterceptors.intercept(
                 new ClusterEndpoint(services.cluster, services.members),
                 new NamespaceCheck(base.setup().config().clset().namespace()));
-        deadlines = new DeadlineInterceptor(settings.defaultDeadline(), settings.maxDeadline(), base.meters());
+        deadlines = new CallDeadlines(settings.defaultDeadline(), settings.maxDeadline(), base.meters());
         grpc = new GrpcServer(settings, grpcEndpoints(), access, base.meters());
         grpc.reportServing(readiness::servesLookups);
         grpc.reportReadiness(readiness::ready, readiness::writable);
@@ -149,7 +149,7 @@ final class Endpoints implements AutoCloseable {
                         ClusterServiceGrpc.getJoinMethod().getFullMethodName()))
                 .build();
         return () -> ServerInterceptors.intercept(
-                join, deadlines, new JoinAuthorizer(tls, PeerAuthorizer.PORT), new AccessInterceptor(access));
+                join, new JoinAuthorizer(tls, PeerAuthorizer.PORT), new AccessInterceptor(access, deadlines));
     }
 
     List<Warning> warnings() {

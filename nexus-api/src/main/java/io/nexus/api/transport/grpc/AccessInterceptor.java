@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -43,21 +44,36 @@ import org.jspecify.annotations.Nullable;
  * its next message after its credential has expired or was revoked.
  */
 public final class AccessInterceptor implements ServerInterceptor {
-    private static final Context.Key<Admission> ADMISSION = Context.key("nexus-admission");
+    private static final Context.Key<AdmittedCall> CALL = Context.key("nexus-admission");
 
     private static final List<Metadata.Key<String>> HEADER_KEYS = Stream.of(CredentialHeader.values())
             .map(header -> Metadata.Key.of(header.headerName(), Metadata.ASCII_STRING_MARSHALLER))
             .toList();
 
     private final AccessControl access;
+    private final ToLongFunction<MethodDescriptor<?, ?>> deadlines;
 
-    public AccessInterceptor(AccessControl access) {
+    /** One context value holds both, because gRPC attaches and detaches each further context at every event of a call. */
+    private record AdmittedCall(Admission admission, long deadlineNanos) {}
+
+    /** Creates an interceptor for services that never ask for a {@link #context()}, such as health and reflection. */
+    AccessInterceptor(AccessControl access) {
         this.access = access;
+        this.deadlines = method -> System.nanoTime();
+    }
+
+    public AccessInterceptor(AccessControl access, CallDeadlines deadlines) {
+        this.access = access;
+        this.deadlines = deadlines::deadlineNanos;
+    }
+
+    private static AdmittedCall currentCall() {
+        return Objects.requireNonNull(CALL.get(), "AccessInterceptor is not installed.");
     }
 
     /** Returns the admission of the call that the current thread is handling. */
     static Admission admission() {
-        return Objects.requireNonNull(ADMISSION.get(), "AccessInterceptor is not installed.");
+        return currentCall().admission();
     }
 
     /** Returns the scope of the call that the current thread is handling. */
@@ -72,7 +88,8 @@ public final class AccessInterceptor implements ServerInterceptor {
 
     /** Creates the context of the call that the current thread is handling. */
     public static CallContext context() {
-        return admission().context(DeadlineInterceptor.deadlineNanos());
+        AdmittedCall call = currentCall();
+        return call.admission().context(call.deadlineNanos());
     }
 
     @Override
@@ -86,7 +103,7 @@ public final class AccessInterceptor implements ServerInterceptor {
             close(call, refusal);
             return new ServerCall.Listener<>() {};
         }
-        Context context = Context.current().withValue(ADMISSION, admission);
+        Context context = Context.current().withValue(CALL, new AdmittedCall(admission, deadlines.applyAsLong(method)));
         if (!admission.mayBeAudited()
                 && !admission.needsAdmin()
                 && method.getType() != MethodDescriptor.MethodType.SERVER_STREAMING) {

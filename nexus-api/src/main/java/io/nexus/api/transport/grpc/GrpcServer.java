@@ -96,11 +96,11 @@ public final class GrpcServer implements AutoCloseable {
                 .addService(ServerInterceptors.intercept(UnreadableMessages.guard(ReflectionServices::v1Alpha), guard));
         applyTls(builder);
         MetricsInterceptor metrics = new MetricsInterceptor(meters);
-        DeadlineInterceptor deadlines =
-                new DeadlineInterceptor(settings.defaultDeadline(), settings.maxDeadline(), meters);
+        AccessInterceptor guardWithDeadlines = new AccessInterceptor(
+                access, new CallDeadlines(settings.defaultDeadline(), settings.maxDeadline(), meters));
         for (BindableService service : services) {
             builder.addService(
-                    ServerInterceptors.intercept(UnreadableMessages.guard(service), deadlines, guard, metrics));
+                    ServerInterceptors.intercept(UnreadableMessages.guard(service), guardWithDeadlines, metrics));
         }
         Server built = builder.build();
         built.getServices()

@@ -1,5 +1,7 @@
 package io.nexus.api.transport.grpc;
 
+import com.codahale.metrics.Counter;
+import com.codahale.metrics.Timer;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -10,12 +12,19 @@ import io.grpc.Status;
 import io.nexus.api.error.GrpcErrors;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Counts and times gRPC calls, including those that the client cancels. */
 public final class MetricsInterceptor implements ServerInterceptor {
     private final Meters meters;
+
+    /** The series that almost every call updates, by method name. Finding a series by its labels costs more than the update. */
+    private final Map<String, Counter> successes = new ConcurrentHashMap<>();
+
+    private final Map<String, Timer> latencies = new ConcurrentHashMap<>();
 
     public MetricsInterceptor(Meters meters) {
         this.meters = meters;
@@ -32,6 +41,26 @@ public final class MetricsInterceptor implements ServerInterceptor {
                 super.onCancel();
             }
         };
+    }
+
+    private Counter requests(String method, Status.Code code) {
+        Counter counter = code == Status.Code.OK ? successes.get(method) : null;
+        if (counter == null) {
+            counter = meters.counter(MetricNames.GRPC_REQUESTS, "method", method, "code", code.name());
+            if (code == Status.Code.OK) {
+                successes.put(method, counter);
+            }
+        }
+        return counter;
+    }
+
+    private Timer latency(String method) {
+        Timer timer = latencies.get(method);
+        if (timer == null) {
+            timer = meters.timer(MetricNames.GRPC_LATENCY, "method", method);
+            latencies.put(method, timer);
+        }
+        return timer;
     }
 
     private final class MeasuredCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
@@ -52,11 +81,9 @@ public final class MetricsInterceptor implements ServerInterceptor {
         void finished(Status.Code code) {
             if (finished.compareAndSet(false, true)) {
                 String method = getMethodDescriptor().getFullMethodName();
-                meters.counter(MetricNames.GRPC_REQUESTS, "method", method, "code", code.name())
-                        .inc();
+                requests(method, code).inc();
                 if (getMethodDescriptor().getType().serverSendsOneMessage()) {
-                    meters.timer(MetricNames.GRPC_LATENCY, "method", method)
-                            .update(System.nanoTime() - startNanos, TimeUnit.NANOSECONDS);
+                    latency(method).update(System.nanoTime() - startNanos, TimeUnit.NANOSECONDS);
                 }
             }
         }
