@@ -14,7 +14,9 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -32,6 +34,9 @@ final class ProfileTrainingLoad {
     private static final int MAX_SUBSCRIBERS = 100_000;
 
     private static final int SUBSCRIBERS_PER_ROUND = 32;
+
+    /** A session's accounting takes seconds, so it continues during later rounds, for at most this many sessions. */
+    private static final int ACCOUNTING_SESSIONS_MAX = 512;
 
     /** One subscriber in this many logs in over HTTP, and as many renew and release their leases. */
     private static final int VARIANT_INTERVAL = 4;
@@ -84,14 +89,21 @@ final class ProfileTrainingLoad {
     private void serveSubscribers(Duration duration) {
         long end = System.nanoTime() + duration.toNanos();
         int served = 0;
+        Deque<CompletableFuture<?>> accounting = new ArrayDeque<>();
         do {
             List<CompletableFuture<?>> round = new ArrayList<>();
             for (int i = 0; i < SUBSCRIBERS_PER_ROUND; i++, served++) {
                 round.add(served % VARIANT_INTERVAL == 0 ? logIn(served) : lease(served));
-                round.add(proxy.runSession(nodeIndex(served), served, pool(served)));
+                CompletableFuture<ProxyTraining.Session> login = proxy.logIn(nodeIndex(served), served, pool(served));
+                round.add(login);
+                accounting.addLast(login.thenCompose(proxy::account));
             }
             round.forEach(CompletableFuture::join);
+            while (accounting.size() > ACCOUNTING_SESSIONS_MAX) {
+                accounting.removeFirst().join();
+            }
         } while (System.nanoTime() - end < 0 && served < MAX_SUBSCRIBERS);
+        accounting.forEach(CompletableFuture::join);
     }
 
     private CompletableFuture<?> lease(int number) {

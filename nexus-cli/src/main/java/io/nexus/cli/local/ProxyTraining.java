@@ -19,7 +19,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Takes the sessions of a training run through the nodes' RADIUS proxy. It plays the BNG, and an AAA server on loopback that
@@ -29,7 +31,17 @@ final class ProxyTraining implements AutoCloseable {
     private static final int START = 1;
     private static final int STOP = 2;
     private static final int INTERIM_UPDATE = 3;
-    /** Most packets of a reconnect storm are logins and Starts, so only one session in this many goes further. */
+    private static final int ACCT_DELAY_TIME = 41;
+    private static final int ACCT_INPUT_OCTETS = 42;
+    private static final int ACCT_OUTPUT_OCTETS = 43;
+    private static final int ACCT_SESSION_TIME = 46;
+    private static final int OCTETS_PER_SECOND = 100_000;
+
+    /** RADIUS counts time in seconds, so a report that follows sooner might change nothing. */
+    private static final Executor A_SECOND_LATER =
+            CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run);
+
+    /** Logins, Starts and Interim-Updates dominate a node's load, so only one session in this many stops. */
     private static final int STOP_INTERVAL = 5;
 
     private final String secret = UUID.randomUUID().toString();
@@ -38,6 +50,9 @@ final class ProxyTraining implements AutoCloseable {
     private final Path clientsFile;
     /** Each node's authentication port, followed by its accounting port. */
     private final List<Integer> ports = new ArrayList<>();
+
+    /** An accepted login, with the attributes that each of its Accounting-Requests repeats. */
+    record Session(int node, int number, List<Attribute> attributes, long startNanos) {}
 
     /** Writes the clients file and its secret to {@code dir}. */
     ProxyTraining(Path dir, int nodes) throws IOException {
@@ -72,8 +87,8 @@ final class ProxyTraining implements AutoCloseable {
                 clientsFile.toString());
     }
 
-    /** Logs a subscriber in and reports its session. Fails unless the subscriber gets an address. */
-    CompletableFuture<?> runSession(int node, int number, String pool) {
+    /** Logs a subscriber in. Fails unless the subscriber gets an address. */
+    CompletableFuture<Session> logIn(int node, int number, String pool) {
         List<Attribute> line = List.of(
                 Attribute.text(Attribute.USER_NAME, "user" + number + "@isp.example"),
                 Attribute.text(Attribute.ACCT_SESSION_ID, "session-" + number),
@@ -90,25 +105,40 @@ final class ProxyTraining implements AutoCloseable {
         byte[] authenticator = new byte[RadiusMessage.AUTHENTICATOR_BYTES];
         ThreadLocalRandom.current().nextBytes(authenticator);
         return bng.send(ports.get(2 * node), new RadiusMessage(RadiusMessage.ACCESS_REQUEST, 0, authenticator, line))
-                .thenCompose(accept -> {
+                .thenApply(accept -> {
                     if (!accept.has(Attribute.FRAMED_IP_ADDRESS)) {
                         throw new IllegalStateException("The RADIUS proxy assigned no address.");
                     }
-                    CompletableFuture<RadiusMessage> started = report(node, START, line, accept);
-                    return number % STOP_INTERVAL != 0
-                            ? started
-                            : started.thenCompose(done -> report(node, INTERIM_UPDATE, line, accept))
-                                    .thenCompose(done -> report(node, STOP, line, accept));
+                    List<Attribute> attributes = new ArrayList<>(line);
+                    attributes.addAll(accept.all(Attribute.FRAMED_IP_ADDRESS));
+                    attributes.addAll(accept.all(Attribute.CLASS));
+                    return new Session(node, number, attributes, System.nanoTime());
                 });
     }
 
-    private CompletableFuture<RadiusMessage> report(int node, int status, List<Attribute> line, RadiusMessage accept) {
-        List<Attribute> attributes = new ArrayList<>(line);
+    /** Sends the session's Start and an Interim-Update. Some sessions go on to a second Interim-Update and a Stop. */
+    CompletableFuture<?> account(Session session) {
+        CompletableFuture<RadiusMessage> updated =
+                report(session, START).thenComposeAsync(done -> report(session, INTERIM_UPDATE), A_SECOND_LATER);
+        return session.number % STOP_INTERVAL != 0
+                ? updated
+                : updated.thenComposeAsync(done -> report(session, INTERIM_UPDATE), A_SECOND_LATER)
+                        .thenCompose(done -> report(session, STOP));
+    }
+
+    private CompletableFuture<RadiusMessage> report(Session session, int status) {
+        List<Attribute> attributes = new ArrayList<>(session.attributes);
         attributes.add(Attribute.integer(Attribute.ACCT_STATUS_TYPE, status));
         attributes.add(Attribute.integer(Attribute.EVENT_TIMESTAMP, (int) (System.currentTimeMillis() / 1_000)));
-        attributes.addAll(accept.all(Attribute.FRAMED_IP_ADDRESS));
-        attributes.addAll(accept.all(Attribute.CLASS));
-        return bng.send(ports.get(2 * node + 1), new RadiusMessage(RadiusMessage.ACCOUNTING_REQUEST, 0, attributes));
+        attributes.add(Attribute.integer(ACCT_DELAY_TIME, 0));
+        if (status != START) {
+            int seconds = (int) TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - session.startNanos);
+            attributes.add(Attribute.integer(ACCT_SESSION_TIME, seconds));
+            attributes.add(Attribute.integer(ACCT_INPUT_OCTETS, seconds * OCTETS_PER_SECOND));
+            attributes.add(Attribute.integer(ACCT_OUTPUT_OCTETS, seconds * OCTETS_PER_SECOND));
+        }
+        return bng.send(
+                ports.get(2 * session.node + 1), new RadiusMessage(RadiusMessage.ACCOUNTING_REQUEST, 0, attributes));
     }
 
     private void acceptAll() {
