@@ -84,9 +84,7 @@ public record Baseline(String note, Map<Ratio, Entry> ratios) {
             if (entry != null) {
                 Map<String, Object> fields = new LinkedHashMap<>();
                 fields.put("value", Math.round(entry.value() * 1e4) / 1e4);
-                ratio.floor()
-                        .ifPresentOrElse(
-                                floor -> fields.put("floor", floor), () -> fields.put("tolerance", entry.tolerance()));
+                fields.put("tolerance", entry.tolerance());
                 fields.put("better", ratio.better().name().toLowerCase(java.util.Locale.ROOT));
                 fields.put("meaning", ratio.meaning());
                 entries.put(ratio.name(), fields);

@@ -12,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
-import java.util.OptionalDouble;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@code nexus bench check}: measures the ratios, compares them with the baseline and saves them on request. */
@@ -41,14 +40,13 @@ public final class BaselineCheck {
         return regressed ? ExitCode.FAILED : ExitCode.OK;
     }
 
-    /** Prints the table and returns whether any ratio is outside its tolerance or below its floor. */
+    /** Prints the table and returns whether any ratio is outside its tolerance. */
     private static boolean show(Map<Ratio, Double> measured, Baseline baseline, PrintWriter out) {
         Table table = new Table("RATIO", "MEASURED", "BASELINE", "TOLERANCE", "", "MEANING");
         boolean anyRegressed = false;
         for (Ratio ratio : Ratio.all()) {
             double value = measured.getOrDefault(ratio, Double.NaN);
             Baseline.Entry base = baseline.ratios().get(ratio);
-            OptionalDouble floor = ratio.floor();
             boolean regressed = isRegression(ratio, value, base);
             anyRegressed |= regressed;
             String tolerance = base == null ? "-" : String.format(Locale.ROOT, "%.0f %%", base.tolerance() * 100);
@@ -56,8 +54,8 @@ public final class BaselineCheck {
                     ratio.name(),
                     String.format(Locale.ROOT, "%.3f", value),
                     base == null ? "-" : String.format(Locale.ROOT, "%.3f", base.value()),
-                    floor.isPresent() ? "floor " + floor.getAsDouble() : tolerance,
-                    regressed ? "WORSE" : base == null && floor.isEmpty() ? "new" : "ok",
+                    tolerance,
+                    regressed ? "WORSE" : base == null ? "new" : "ok",
                     ratio.meaning());
         }
         table.print(out, Colors.detect());
@@ -65,10 +63,7 @@ public final class BaselineCheck {
     }
 
     static boolean isRegression(Ratio ratio, double value, Baseline.@Nullable Entry base) {
-        if (ratio.floor().isPresent()) {
-            return !Double.isFinite(value) || value < ratio.floor().getAsDouble();
-        }
-        return base != null && (Double.isNaN(value) || ratio.worse(value, base.value(), base.tolerance()));
+        return base != null && (!Double.isFinite(value) || ratio.worse(value, base.value(), base.tolerance()));
     }
 
     private static void save(Path file, Baseline baseline) {

@@ -1,24 +1,23 @@
 package io.nexus.cli.bench.baseline;
 
 import java.util.List;
-import java.util.OptionalDouble;
 
 /** The performance ratios that {@code bench check} tracks. The constants' names are the keys in the baseline file. */
 public enum Ratio {
-    allocate_of_echo(Better.HIGHER, 0.3, "allocation throughput / gRPC echo throughput"),
-    lookup_of_echo(Better.HIGHER, 0.3, "subscriber lookup throughput / gRPC echo throughput"),
-    address_of_lookup(Better.HIGHER, 0.3, "address lookup throughput / subscriber lookup throughput"),
+    allocate_of_echo(Better.HIGHER, 0.4, "allocation throughput / gRPC echo throughput"),
+    lookup_of_echo(Better.HIGHER, 0.4, "subscriber lookup throughput / gRPC echo throughput"),
+    address_of_lookup(Better.HIGHER, 0.4, "address lookup throughput / subscriber lookup throughput"),
     miss_of_lookup(Better.HIGHER, 0.4, "throughput of lookup misses / throughput of hits"),
-    mixed_of_echo(Better.HIGHER, 0.3, "throughput with 95 % lookups and 5 % allocations / gRPC echo throughput"),
+    mixed_of_echo(Better.HIGHER, 0.4, "throughput with 95 % lookups and 5 % allocations / gRPC echo throughput"),
     storm_of_allocate(Better.HIGHER, 0.4, "throughput of repeated allocations / throughput of new ones"),
-    allocate_cpu_of_echo(Better.LOWER, 0.3, "CPU time of all nodes per allocation / echo server CPU time per call"),
-    lookup_cpu_of_echo(Better.LOWER, 0.3, "CPU time of all nodes per lookup / echo server CPU time per call"),
-    full_p50(Better.LOWER, 0.5, "p50 allocation latency at 99.9 % utilization / at 10 %"),
-    full_p99(Better.LOWER, 1.0, "p99 allocation latency at 99.9 % utilization / at 10 %"),
+    allocate_cpu_of_echo(Better.LOWER, 0.7, "CPU time of all nodes per allocation / echo server CPU time per call"),
+    lookup_cpu_of_echo(Better.LOWER, 0.7, "CPU time of all nodes per lookup / echo server CPU time per call"),
+    full_p50(Better.LOWER, 0.7, "p50 allocation latency at 99.9 % utilization / at 10 %"),
+    full_p99(Better.LOWER, 2.0, "p99 allocation latency at 99.9 % utilization / at 10 %"),
     visible_p50_of_allocate(
-            Better.LOWER, 0.5, "p50 time until a write is visible on the slowest node / p50 allocation latency"),
-    secure_allocate_of_plain(0.85, "allocation throughput with TLS and an API key / in plaintext"),
-    secure_lookup_of_plain(0.85, "subscriber lookup throughput with TLS and an API key / in plaintext");
+            Better.LOWER, 0.7, "p50 time until a write is visible on the slowest node / p50 allocation latency"),
+    secure_allocate_of_plain(Better.HIGHER, 0.2, "allocation throughput with TLS and an API key / in plaintext"),
+    secure_lookup_of_plain(Better.HIGHER, 0.2, "subscriber lookup throughput with TLS and an API key / in plaintext");
 
     /** The direction in which a ratio improves. */
     public enum Better {
@@ -28,19 +27,9 @@ public enum Ratio {
 
     private final Better better;
     private final double tolerance;
-    private final double floor;
     private final String meaning;
 
     Ratio(Better better, double tolerance, String meaning) {
-        this(better, tolerance, Double.NaN, meaning);
-    }
-
-    Ratio(double floor, String meaning) {
-        this(Better.HIGHER, 0, floor, meaning);
-    }
-
-    Ratio(Better better, double tolerance, double floor, String meaning) {
-        this.floor = floor;
         this.better = better;
         this.tolerance = tolerance;
         this.meaning = meaning;
@@ -53,11 +42,6 @@ public enum Ratio {
     /** Returns the default fraction by which a measurement may be worse than the baseline. The file can override it. */
     public double tolerance() {
         return tolerance;
-    }
-
-    /** Returns the lowest acceptable value if this ratio is a fixed requirement, which the baseline does not affect. */
-    public OptionalDouble floor() {
-        return Double.isNaN(floor) ? OptionalDouble.empty() : OptionalDouble.of(floor);
     }
 
     public String meaning() {

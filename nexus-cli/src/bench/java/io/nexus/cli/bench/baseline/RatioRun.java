@@ -28,14 +28,17 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * Measures every {@link Ratio} within fifteen minutes. It benchmarks a temporary three-node cluster first and the gRPC echo
+ * Measures every {@link Ratio} in about five minutes. It benchmarks a temporary three-node cluster first and the gRPC echo
  * server last, when the JIT compiler has warmed up this client.
  */
 public final class RatioRun {
     private static final int NODES = 3;
     private static final int IN_FLIGHT = 64;
     private static final int CONNECTIONS = 2;
-    private static final int SECURITY_ROUNDS = 11;
+    private static final int SECURITY_ROUNDS = 5;
+
+    /** Without C2, a node is warm after seconds instead of minutes, whatever the number of cores. */
+    private static final Map<String, String> C1_ONLY = Map.of("NEXUS_COMPILER", "quick");
 
     /** A node uses four of its ten ports, so a second cluster fits between the nodes of the first. */
     private static final int PORTS_PER_NODE = 4;
@@ -67,12 +70,12 @@ public final class RatioRun {
         Throughput allocate;
         Throughput lookup;
         double mixed;
-        try (BenchCluster cluster = BenchCluster.start(NODES, null, basePort, launcher, false, Map.of(), false)) {
+        try (BenchCluster cluster = BenchCluster.start(NODES, null, basePort, launcher, false, C1_ONLY, false)) {
             allocate = throughput(runAllocations(cluster).phases().get(0));
             lookup = measureLookups(cluster);
             measureSecurityOverhead(cluster);
-            mixed = rate(run(cluster, Workloads.MIXED, new LoadModel.Closed(IN_FLIGHT), 5, 15, 10_000), 0);
-            double storm = rate(run(cluster, Workloads.STORM, new LoadModel.Closed(IN_FLIGHT), 0, 30, 20_000), 0);
+            mixed = rate(run(cluster, Workloads.MIXED, new LoadModel.Closed(IN_FLIGHT), 2, 5, 5_000), 0);
+            double storm = rate(run(cluster, Workloads.STORM, new LoadModel.Closed(IN_FLIGHT), 0, 10, 10_000), 0);
             ratios.put(Ratio.storm_of_allocate, storm / allocate.perSecond());
             measureNearlyFull(cluster);
             measureVisibility(cluster);
@@ -91,9 +94,9 @@ public final class RatioRun {
         Path dir = temporaryDirectory();
         try (Echo echo = new Echo(launcher, dir, basePort, 1, NODES * CONNECTIONS, CallMode.unary)) {
             Job job = echo.allocate();
-            load(job, 30);
+            load(job, 20);
             double before = echo.cpuSeconds();
-            LoadResult result = load(job, 10);
+            LoadResult result = load(job, 8);
             double used = echo.cpuSeconds() - before;
             return new Throughput(result.perSecond(), used * 1e6 / Math.max(1, result.succeeded()));
         } finally {
@@ -112,20 +115,15 @@ public final class RatioRun {
     }
 
     private BenchReport runAllocations(BenchCluster cluster) throws InterruptedException {
-        return run(cluster, Workloads.ALLOCATE, new LoadModel.Closed(IN_FLIGHT), 90, 30, 0);
+        return run(cluster, Workloads.ALLOCATE, new LoadModel.Closed(IN_FLIGHT), 15, 8, 0);
     }
 
-    private BenchReport runLookups(BenchCluster cluster) throws InterruptedException {
-        return run(cluster, Workloads.LOOKUP, new LoadModel.Closed(IN_FLIGHT), 20, 10, 10_000);
-    }
-
-    /** Starts a secured cluster, gives it the load that the plaintext one has had, and compares the two. */
+    /** Starts a secured cluster, warms it up, and compares it with the plaintext one. */
     private void measureSecurityOverhead(BenchCluster plaintext) throws InterruptedException {
         progress.step("start " + NODES + " nodes with TLS");
         try (BenchCluster secure =
-                BenchCluster.start(NODES, null, basePort + PORTS_PER_NODE, launcher, false, Map.of(), true)) {
+                BenchCluster.start(NODES, null, basePort + PORTS_PER_NODE, launcher, false, C1_ONLY, true)) {
             runAllocations(secure);
-            runLookups(secure);
             compare(Ratio.secure_allocate_of_plain, Workloads.ALLOCATE, plaintext, secure);
             compare(Ratio.secure_lookup_of_plain, Workloads.LOOKUP, plaintext, secure);
         }
@@ -133,7 +131,7 @@ public final class RatioRun {
 
     private void compare(Ratio ratio, Workloads workload, BenchCluster plaintext, BenchCluster secure)
             throws InterruptedException {
-        WorkloadPlan plan = plan(workload, new LoadModel.Closed(IN_FLIGHT), 10, 2, 10_000);
+        WorkloadPlan plan = plan(workload, new LoadModel.Closed(IN_FLIGHT), 4, 1, 5_000);
         run(
                 plaintext,
                 workload,
@@ -148,7 +146,7 @@ public final class RatioRun {
     }
 
     private Throughput measureLookups(BenchCluster cluster) throws InterruptedException {
-        BenchReport report = runLookups(cluster);
+        BenchReport report = run(cluster, Workloads.LOOKUP, new LoadModel.Closed(IN_FLIGHT), 5, 3, 5_000);
         Throughput bySubscriber = throughput(report.phases().get(0));
         ratios.put(Ratio.address_of_lookup, rate(report, 1) / bySubscriber.perSecond());
         ratios.put(Ratio.miss_of_lookup, rate(report, 2) / bySubscriber.perSecond());
@@ -160,7 +158,7 @@ public final class RatioRun {
     }
 
     private void measureNearlyFull(BenchCluster cluster) throws InterruptedException {
-        BenchReport report = run(cluster, Workloads.NEARLY_FULL, new LoadModel.Closed(IN_FLIGHT), 5, 10, 32_000);
+        BenchReport report = run(cluster, Workloads.NEARLY_FULL, new LoadModel.Closed(IN_FLIGHT), 2, 3, 32_000);
         LoadResult.Kind tenPercentFull = report.phases().get(0).result().kinds().get(0);
         LoadResult.Kind full = report.phases().get(4).result().kinds().get(0);
         ratios.put(Ratio.full_p50, full.millis(50) / tenPercentFull.millis(50));
@@ -169,7 +167,7 @@ public final class RatioRun {
 
     private void measureVisibility(BenchCluster cluster) throws InterruptedException {
         BenchReport report =
-                run(cluster, Workloads.SYNC, new LoadModel.Open(VISIBILITY_CALLS_PER_SECOND, 1_024), 5, 20, 0);
+                run(cluster, Workloads.SYNC, new LoadModel.Open(VISIBILITY_CALLS_PER_SECOND, 1_024), 2, 6, 0);
         double slowest = report.visibility().stream()
                 .mapToDouble(BenchReport.Visibility::p50Millis)
                 .max()

@@ -18,8 +18,8 @@ import picocli.CommandLine.Spec;
         name = "check",
         description = {
             "Check performance ratios against a baseline.",
-            "Runs temporary three-node clusters for up to fifteen minutes. The exit code is 1 if a ratio"
-                    + " is worse than the baseline by more than its tolerance, or below its floor."
+            "Runs temporary three-node clusters for about five minutes. The exit code is 1 if a ratio"
+                    + " is worse than the baseline by more than its tolerance."
         },
         footerHeading = "%nExamples:%n",
         footer = {

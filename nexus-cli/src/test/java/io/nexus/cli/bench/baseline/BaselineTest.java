@@ -40,22 +40,21 @@ class BaselineTest {
     }
 
     @Test
-    void committedBaseline_knowsEveryRatioWithoutAFloor() {
+    void committedBaseline_knowsEveryRatio() {
         assertThat(Baseline.read(Path.of("../docs/bench-baseline.json")).ratios())
-                .containsKeys(Ratio.all().stream()
-                        .filter(ratio -> ratio.floor().isEmpty())
-                        .toArray(Ratio[]::new));
+                .containsOnlyKeys(Ratio.all());
     }
 
     @Test
-    void ratioWithAFloor_ignoresTheBaseline() {
+    void regression_isRelativeToTheBaseline_andIncludesAFailedMeasurement() {
         Ratio ratio = Ratio.secure_lookup_of_plain;
-        assertThat(BaselineCheck.isRegression(ratio, 0.84, null)).isTrue();
-        assertThat(BaselineCheck.isRegression(ratio, 0.84, new Baseline.Entry(0.5, 0.5)))
+        Baseline.Entry base = new Baseline.Entry(0.8, 0.2);
+        assertThat(BaselineCheck.isRegression(ratio, 0.65, base)).isFalse();
+        assertThat(BaselineCheck.isRegression(ratio, 0.63, base)).isTrue();
+        assertThat(BaselineCheck.isRegression(ratio, Double.NaN, base)).isTrue();
+        assertThat(BaselineCheck.isRegression(ratio, Double.POSITIVE_INFINITY, base))
                 .isTrue();
-        assertThat(BaselineCheck.isRegression(ratio, Double.NaN, null)).isTrue();
-        assertThat(BaselineCheck.isRegression(ratio, 0.85, new Baseline.Entry(1, 0)))
-                .isFalse();
+        assertThat(BaselineCheck.isRegression(ratio, 0.1, null)).isFalse();
     }
 
     @Test
