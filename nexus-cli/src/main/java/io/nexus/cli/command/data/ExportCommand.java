@@ -32,6 +32,7 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -80,7 +81,7 @@ public final class ExportCommand implements Callable<Integer> {
     @Option(
             names = {"-p", "--pool"},
             paramLabel = "POOL",
-            description = "Export only this pool. Repeatable.")
+            description = "Export only this pool or pool group. Repeatable.")
     List<String> pools = new ArrayList<>();
 
     @Option(
@@ -186,13 +187,19 @@ public final class ExportCommand implements Callable<Integer> {
     private List<Pool> selectPools(NexusClient client) {
         ListPoolsResponse response = Responses.await(client.listPools(""));
         List<Pool> all = response.getPoolsList();
-        List<Pool> found = all.stream()
-                .filter(pool -> pools.isEmpty() || pools.contains(pool.getSpec().getId()))
-                .toList();
+        Set<String> wanted = new HashSet<>();
         for (String id : pools) {
-            if (found.stream().noneMatch(pool -> pool.getSpec().getId().equals(id))) {
-                throw new CommandException(ExitCode.NOT_FOUND, "Pool " + id + " does not exist.");
-            }
+            wanted.addAll(
+                    all.stream().anyMatch(pool -> pool.getSpec().getId().equals(id))
+                            ? List.of(id)
+                            : groupMembers(client, id));
+        }
+        List<Pool> found = all.stream()
+                .filter(pool ->
+                        pools.isEmpty() || wanted.contains(pool.getSpec().getId()))
+                .toList();
+        if (found.size() < wanted.size()) {
+            throw new CommandException(ExitCode.UNAVAILABLE, "A pool group has just changed. Try again.");
         }
         Set<Integer> segments = found.stream().map(Pool::getSegment).collect(Collectors.toSet());
         requireFresh(response.getAsOfList().stream()
@@ -200,6 +207,14 @@ public final class ExportCommand implements Callable<Integer> {
                         position.getSegment() == CATALOGUE_SEGMENT || segments.contains(position.getSegment()))
                 .toList());
         return found;
+    }
+
+    private static List<String> groupMembers(NexusClient client, String id) {
+        return Responses.await(client.catalogue().listGroups()).getGroupsList().stream()
+                .filter(group -> group.getId().equals(id))
+                .findAny()
+                .orElseThrow(() -> new CommandException(ExitCode.NOT_FOUND, "Pool " + id + " does not exist."))
+                .getPoolsList();
     }
 
     /** Keeps a starting or partitioned node from replacing a good export with incomplete data. */
