@@ -239,6 +239,10 @@ public final class ApiV1Json {
         if (options.sharedRange() != null) {
             json.put("shared_range", options.sharedRange().toString());
         }
+        if (!options.onRequest().isEmpty()) {
+            ArrayNode ranges = json.putArray("on_request");
+            options.onRequest().forEach(range -> ranges.add(range.toString()));
+        }
         if (options.blockLength() != 0) {
             json.put("block_length", options.blockLength());
         }

@@ -50,7 +50,8 @@ public final class PoolMapper {
                         spec.getAllAddresses(),
                         spec.getRadiusAttribute(),
                         spec.getBlockLength(),
-                        spec.getSharedRange()));
+                        spec.getSharedRange(),
+                        spec.getOnRequestList()));
     }
 
     public static Requests.PoolChange request(UpdatePoolRequest request) {
@@ -179,6 +180,7 @@ public final class PoolMapper {
         spec.setAllAddresses(options.allAddresses())
                 .setBlockLength(options.blockLength())
                 .setSharedRange(Objects.toString(options.sharedRange(), ""));
+        options.onRequest().forEach(range -> spec.addOnRequest(range.toString()));
         if (options.range() != null) {
             spec.setRange(options.range().addresses().firstToLast());
         }

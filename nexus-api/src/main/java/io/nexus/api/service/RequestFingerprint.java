@@ -88,6 +88,7 @@ final class RequestFingerprint {
                 + ", radiusAttribute=" + options.radiusAttribute()
                 + (options.blockLength() == 0 ? "" : ", blockLength=" + options.blockLength())
                 + (options.sharedRange().isEmpty() ? "" : ", sharedRange=" + options.sharedRange())
+                + (options.onRequest().isEmpty() ? "" : ", onRequest=" + text(options.onRequest()))
                 + "]";
     }
 

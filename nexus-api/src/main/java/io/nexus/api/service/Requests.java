@@ -99,8 +99,13 @@ public final class Requests {
      * @param sharedRange the addresses of another allocator; empty for none
      */
     public record PoolOptions(
-            String range, boolean allAddresses, String radiusAttribute, int blockLength, String sharedRange) {
-        public static final PoolOptions DEFAULT = new PoolOptions("", false, "", 0, "");
+            String range,
+            boolean allAddresses,
+            String radiusAttribute,
+            int blockLength,
+            String sharedRange,
+            List<String> onRequest) {
+        public static final PoolOptions DEFAULT = new PoolOptions("", false, "", 0, "", List.of());
     }
 
     /**

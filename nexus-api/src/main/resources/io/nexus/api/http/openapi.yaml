@@ -3339,6 +3339,11 @@ components:
         shared_range:
           type: string
           description: The range that another allocator hands out. Nexus records its use, but never chooses from it.
+        on_request:
+          type: array
+          items:
+            type: string
+          description: The ranges that the pool allocates only if a request or a reservation names the address.
         radius_attribute:
           type: string
           description: >-
@@ -3385,6 +3390,11 @@ components:
         shared_range:
           type: string
           description: The range that another allocator hands out. Nexus records its use, but never chooses from it.
+        on_request:
+          type: array
+          items:
+            type: string
+          description: The ranges that the pool allocates only if a request or a reservation names the address.
         radius_attribute:
           type: string
           description: >-
@@ -3442,6 +3452,11 @@ components:
         shared_range:
           type: string
           description: The range that another allocator hands out. Nexus records its use, but never chooses from it.
+        on_request:
+          type: array
+          items:
+            type: string
+          description: The ranges that the pool allocates only if a request or a reservation names the address.
         radius_attribute:
           type: string
           description: >-

@@ -259,7 +259,7 @@ class RequestHashTest {
                 metadata,
                 new Requests.Terms(policy, holdPolicy, 1L, 2L, 3L, 4L, 5, 6L, true, List.of(80L, 90L), 7L),
                 3,
-                new Requests.PoolOptions("10.1.0.10-10.1.0.99", true, "Framed-IP-Address", 0, ""));
+                new Requests.PoolOptions("10.1.0.10-10.1.0.99", true, "Framed-IP-Address", 0, "", List.of()));
     }
 
     private CompletableFuture<?> update(Requests.NewPool body) {

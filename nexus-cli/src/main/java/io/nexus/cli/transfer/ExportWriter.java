@@ -34,12 +34,13 @@ public final class ExportWriter {
         this(out, format, List.of());
     }
 
-    /** A CSV file of pools omits the trailing columns {@code block_length} and {@code shared_range} unless a pool needs them. */
+    /** A CSV file of pools omits the trailing columns from {@code block_length} on unless a pool needs them. */
     public ExportWriter(PrintWriter out, Format format, List<PoolSpec> pools) {
         boolean hasBlocks = pools.stream().anyMatch(pool -> pool.getBlockLength() != 0);
         boolean isShared =
                 pools.stream().anyMatch(pool -> !pool.getSharedRange().isEmpty());
-        this.omittedPoolColumns = isShared ? 0 : hasBlocks ? 1 : 2;
+        boolean hasOnRequest = pools.stream().anyMatch(pool -> pool.getOnRequestCount() > 0);
+        this.omittedPoolColumns = hasOnRequest ? 0 : isShared ? 1 : hasBlocks ? 2 : 3;
         this.out = out;
         this.format = format;
     }

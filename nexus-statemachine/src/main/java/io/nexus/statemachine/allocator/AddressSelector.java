@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * only a verified unit, or one that a report or an API caller names as in use.
  *
  * <p>A unit in a {@linkplain WidePrefixIndex wide prefix} of a session is in use, so no rule selects it. Rules 5 to 9
- * also skip the <em>shared range</em>, whose addresses another allocator hands out.
+ * also skip the <em>shared range</em>, whose addresses another allocator hands out, and the addresses that are available only on request.
  */
 final class AddressSelector {
     /** The number of expired leases that are examined when the pool has no other unit. Expire commands end the rest. */

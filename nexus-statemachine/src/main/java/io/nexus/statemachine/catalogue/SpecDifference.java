@@ -29,6 +29,7 @@ final class SpecDifference {
         add(fields, "range", a.range() == null ? null : a.addresses(), b.range() == null ? null : b.addresses());
         add(fields, "all_addresses", a.options().allAddresses(), b.options().allAddresses());
         add(fields, "shared_range", a.options().sharedRange(), b.options().sharedRange());
+        add(fields, "on_request", a.options().onRequest(), b.options().onRequest());
         add(fields, "block_length", a.options().blockLength(), b.options().blockLength());
         add(fields, "radius_attribute", a.radiusAttribute(), b.radiusAttribute());
         add(fields, "prefix_length", a.unitLength(), b.unitLength());

@@ -1,5 +1,6 @@
 package io.nexus.statemachine.codec;
 
+import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.PoolOptions;
 import io.nexus.statemachine.model.PoolRange;
 import io.nexus.statemachine.model.RadiusAttribute;
@@ -12,6 +13,7 @@ final class PoolOptionsCodec {
     private static final int RANGE = 0x04;
     private static final int BLOCK_LENGTH = 0x08;
     private static final int SHARED_RANGE = 0x10;
+    private static final int ON_REQUEST = 0x20;
 
     /** An attribute is stored as its index in this list. */
     private static final List<RadiusAttribute> ATTRIBUTES = List.of(
@@ -29,7 +31,8 @@ final class PoolOptionsCodec {
                 | (options.allAddresses() ? ALL_ADDRESSES : 0)
                 | (range != null ? RANGE : 0)
                 | (options.blockLength() != 0 ? BLOCK_LENGTH : 0)
-                | (options.sharedRange() != null ? SHARED_RANGE : 0));
+                | (options.sharedRange() != null ? SHARED_RANGE : 0)
+                | (options.onRequest().isEmpty() ? 0 : ON_REQUEST));
         if (attribute != null) {
             writer.vint31(ATTRIBUTES.indexOf(attribute));
         }
@@ -48,11 +51,16 @@ final class PoolOptionsCodec {
         if (options.sharedRange() != null) {
             PrefixCodec.writeRange(writer, options.sharedRange());
         }
+        if (!options.onRequest().isEmpty()) {
+            ListCodec.write(writer, options.onRequest(), PrefixCodec::writeRange);
+        }
     }
 
     static PoolOptions read(ByteReader reader) {
         int flags = reader.u8();
-        if (flags == 0 || (flags & ~(RADIUS_ATTRIBUTE | ALL_ADDRESSES | RANGE | BLOCK_LENGTH | SHARED_RANGE)) != 0) {
+        if (flags == 0
+                || (flags & ~(RADIUS_ATTRIBUTE | ALL_ADDRESSES | RANGE | BLOCK_LENGTH | SHARED_RANGE | ON_REQUEST))
+                        != 0) {
             throw reader.malformed("Invalid pool option flags " + flags);
         }
         return new PoolOptions(
@@ -60,7 +68,8 @@ final class PoolOptionsCodec {
                 (flags & ALL_ADDRESSES) != 0,
                 (flags & RANGE) != 0 ? readRange(reader) : null,
                 (flags & BLOCK_LENGTH) != 0 ? readBlockLength(reader) : 0,
-                (flags & SHARED_RANGE) != 0 ? PrefixCodec.readRange(reader) : null);
+                (flags & SHARED_RANGE) != 0 ? PrefixCodec.readRange(reader) : null,
+                (flags & ON_REQUEST) != 0 ? readOnRequest(reader) : List.of());
     }
 
     private static int readBlockLength(ByteReader reader) {
@@ -77,5 +86,13 @@ final class PoolOptionsCodec {
                 PrefixCodec.read(reader),
                 PrefixCodec.readRange(reader),
                 reader.bool() ? PrefixCodec.readRange(reader) : null);
+    }
+
+    private static List<AddressRange> readOnRequest(ByteReader reader) {
+        List<AddressRange> ranges = ListCodec.read(reader, 2 * PrefixCodec.BYTES_MIN, PrefixCodec::readRange);
+        if (ranges.isEmpty()) {
+            throw reader.malformed("An empty on_request list is not stored");
+        }
+        return ranges;
     }
 }

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * Maps between the units of a pool and their prefixes, and computes which units are withheld from allocation. A unit is
@@ -43,6 +44,7 @@ public final class AddressPlan {
     private final List<UnitRange> own;
     private final List<UnitRange> staying;
     private final List<UnitRange> withheld;
+    private final List<UnitRange> offLimits;
     private final long allocatable;
 
     private AddressPlan(PoolSpec spec) {
@@ -68,6 +70,7 @@ public final class AddressPlan {
         }
         this.unitCount = 1L << unitBits;
         this.withheld = List.of();
+        this.offLimits = List.of();
         this.allocatable = unitCount;
         this.own = List.of();
         this.staying = List.of();
@@ -83,6 +86,7 @@ public final class AddressPlan {
         this.unitLength = base.unitLength;
         this.unitCount = base.unitCount;
         this.withheld = List.copyOf(withheld);
+        this.offLimits = base.computeOffLimits(this.withheld);
         this.allocatable =
                 unitCount - withheld.stream().mapToLong(UnitRange::count).sum();
     }
@@ -170,22 +174,28 @@ public final class AddressPlan {
         return contains(withheld, unit);
     }
 
-    /** Returns the units that the pool never chooses, ascending: the withheld ones, and those of another allocator. */
+    /** Returns the units that the pool never chooses, ascending: the withheld ones, those on request, and those of another allocator. */
     @Internal
     public List<UnitRange> offLimits() {
-        AddressRange shared = spec.options().sharedRange();
-        if (shared == null || !shared.overlaps(cidr)) {
-            return withheld;
+        return offLimits;
+    }
+
+    private List<UnitRange> computeOffLimits(List<UnitRange> withheldUnits) {
+        PoolOptions options = spec.options();
+        if (options.sharedRange() == null && options.onRequest().isEmpty()) {
+            return withheldUnits;
         }
-        List<UnitRange> ranges = new ArrayList<>(withheld);
-        ranges.addAll(units(shared.within(cidr)));
-        return merged(ranges);
+        List<UnitRange> ranges = new ArrayList<>(withheldUnits);
+        Stream.concat(Stream.ofNullable(options.sharedRange()), options.onRequest().stream())
+                .filter(range -> range.overlaps(cidr))
+                .forEach(range -> ranges.addAll(units(range.within(cidr))));
+        return List.copyOf(merged(ranges));
     }
 
     /** True if the unit is one of {@link #offLimits}. */
     @Internal
     public boolean isOffLimits(long unit) {
-        return isWithheld(unit) || (spec.options().sharedRange() != null && spec.isShared(prefix(unit)));
+        return contains(offLimits, unit);
     }
 
     private static UnitRange bounds(List<UnitRange> ascending) {

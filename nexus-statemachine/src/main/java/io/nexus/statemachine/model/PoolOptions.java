@@ -1,5 +1,6 @@
 package io.nexus.statemachine.model;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,14 +13,21 @@ import org.jspecify.annotations.Nullable;
  *     0 for none
  * @param sharedRange the addresses that another allocator hands out, which need {@link FeatureLevel#LEVEL_3}; null for none. The
  *     pool records their use, but never chooses one of them
+ * @param onRequest the addresses that the pool allocates only if a request or a reservation names them, which need
+ *     {@link FeatureLevel#LEVEL_3}
  */
 public record PoolOptions(
         @Nullable RadiusAttribute radiusAttribute,
         boolean allAddresses,
         @Nullable PoolRange range,
         int blockLength,
-        @Nullable AddressRange sharedRange) {
+        @Nullable AddressRange sharedRange,
+        List<AddressRange> onRequest) {
     public static final PoolOptions DEFAULT = new PoolOptions(null, false);
+
+    public PoolOptions {
+        onRequest = List.copyOf(onRequest);
+    }
 
     /** For a pool without another allocator. */
     public PoolOptions(
@@ -27,7 +35,7 @@ public record PoolOptions(
             boolean allAddresses,
             @Nullable PoolRange range,
             int blockLength) {
-        this(radiusAttribute, allAddresses, range, blockLength, null);
+        this(radiusAttribute, allAddresses, range, blockLength, null, List.of());
     }
 
     /** For a pool without blocks. */
@@ -41,14 +49,18 @@ public record PoolOptions(
     }
 
     PoolOptions withRange(@Nullable PoolRange newRange) {
-        return new PoolOptions(radiusAttribute, allAddresses, newRange, blockLength, sharedRange);
+        return new PoolOptions(radiusAttribute, allAddresses, newRange, blockLength, sharedRange, onRequest);
     }
 
     public PoolOptions withBlockLength(int length) {
-        return new PoolOptions(radiusAttribute, allAddresses, range, length, sharedRange);
+        return new PoolOptions(radiusAttribute, allAddresses, range, length, sharedRange, onRequest);
     }
 
     public PoolOptions withSharedRange(@Nullable AddressRange addresses) {
-        return new PoolOptions(radiusAttribute, allAddresses, range, blockLength, addresses);
+        return new PoolOptions(radiusAttribute, allAddresses, range, blockLength, addresses, onRequest);
+    }
+
+    public PoolOptions withOnRequest(List<AddressRange> ranges) {
+        return new PoolOptions(radiusAttribute, allAddresses, range, blockLength, sharedRange, ranges);
     }
 }

@@ -222,10 +222,15 @@ public record PoolSpec(
                 .map(remaining::intersection)
                 .toList();
         PoolSpec next = with(part, kept, origin, replicas, new PoolExtent(extent.widest(), null));
+        PoolOptions keptOptions = options.withOnRequest(options.onRequest().stream()
+                .filter(remaining::overlaps)
+                .map(remaining::intersection)
+                .toList());
         PoolRange range = range();
-        return range == null
-                ? next
-                : next.withOptions(options.withRange(new PoolRange(remaining, range.subnet(), range.widest(), null)));
+        return next.withOptions(
+                range == null
+                        ? keptOptions
+                        : keptOptions.withRange(new PoolRange(remaining, range.subnet(), range.widest(), null)));
     }
 
     private PoolSpec with(
@@ -278,7 +283,7 @@ public record PoolSpec(
 
     /** The lowest {@link FeatureLevel} at which a node may store this pool. */
     public int requiredFeatureLevel() {
-        if (options.sharedRange() != null) {
+        if (options.sharedRange() != null || !options.onRequest().isEmpty()) {
             return FeatureLevel.LEVEL_3;
         }
         if (options.blockLength() != 0) {

@@ -71,6 +71,16 @@ public final class PoolRequestValidator {
                             withAddresses.stayingText())
                     .exception();
         }
+        List<AddressRange> onRequest = spec.options().onRequest();
+        if (onRequest.size() > PoolRules.EXCLUSIONS_MAX
+                || !onRequest.stream().allMatch(withAddresses.addresses()::overlaps)) {
+            throw Problem.field(
+                            "on_request",
+                            "must be at most %d ranges that overlap %s",
+                            PoolRules.EXCLUSIONS_MAX,
+                            withAddresses.addressesText())
+                    .exception();
+        }
         return withAddresses;
     }
 
@@ -82,6 +92,9 @@ public final class PoolRequestValidator {
                                 : RequestValidator.value("radius_attribute", RadiusAttribute.parse(attribute)),
                         requested.allAddresses())
                 .withBlockLength(requested.blockLength())
+                .withOnRequest(requested.onRequest().stream()
+                        .map(text -> RequestValidator.value("on_request", TypedAddresses.range(text)))
+                        .toList())
                 .withSharedRange(
                         requested.sharedRange().isEmpty()
                                 ? null

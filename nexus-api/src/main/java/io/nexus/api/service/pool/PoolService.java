@@ -270,6 +270,9 @@ public final class PoolService {
         if (spec.options().sharedRange() != null) {
             return "a shared_range";
         }
+        if (!spec.options().onRequest().isEmpty()) {
+            return "on_request";
+        }
         if (spec.options().blockLength() != 0) {
             return "a block_length";
         }

@@ -93,6 +93,7 @@ public final class PoolSuggestions {
         }
         addOption(words, "--gateway", pool.getGateway());
         addOption(words, "--exclude", String.join(",", pool.getExclusionsList()));
+        addOption(words, "--on-request", String.join(",", pool.getOnRequestList()));
         if (pool.getPrefixLength() > 0) {
             addOption(words, "--prefix-length", Integer.toString(pool.getPrefixLength()));
         }

@@ -26,6 +26,7 @@ final class PoolUpdateValidator {
             "radius_attribute",
             "block_length",
             "shared_range",
+            "on_request",
             "gateway",
             "exclusions",
             "dns",
@@ -135,7 +136,12 @@ final class PoolUpdateValidator {
                         : current.options().blockLength(),
                 fields.contains("shared_range")
                         ? wanted.sharedRange()
-                        : Objects.toString(current.options().sharedRange(), ""));
+                        : Objects.toString(current.options().sharedRange(), ""),
+                fields.contains("on_request")
+                        ? wanted.onRequest()
+                        : current.options().onRequest().stream()
+                                .map(AddressRange::toString)
+                                .toList());
     }
 
     private static Requests.Terms terms(PoolTerms current, Requests.Terms wanted, Collection<String> fields) {

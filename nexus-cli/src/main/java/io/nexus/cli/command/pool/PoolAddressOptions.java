@@ -53,7 +53,18 @@ final class PoolAddressOptions {
     @Nullable
     Integer blockLength;
 
+    @Option(
+            names = "--on-request",
+            paramLabel = "RANGE",
+            split = ",",
+            description = "Addresses that only a request or a reservation for them gets. '' clears the list.")
+    @Nullable
+    List<String> onRequest;
+
     PoolSpec.Builder applyTo(PoolSpec.Builder spec) {
+        if (onRequest != null) {
+            onRequest.stream().filter(text -> !text.isEmpty()).forEach(spec::addOnRequest);
+        }
         if (blockLength != null) {
             spec.setBlockLength(blockLength);
         }
@@ -87,6 +98,9 @@ final class PoolAddressOptions {
         if (blockLength != null) {
             fields.add("block_length");
         }
+        if (onRequest != null) {
+            fields.add("on_request");
+        }
         return fields;
     }
 
@@ -94,13 +108,14 @@ final class PoolAddressOptions {
     static void requireApplied(PoolSpec requested, PoolSpec created) {
         if ((!requested.getRange().isEmpty() && created.getRange().isEmpty())
                 || requested.getBlockLength() != created.getBlockLength()
+                || requested.getOnRequestCount() != created.getOnRequestCount()
                 || (requested.getAllAddresses() && !created.getAllAddresses())
                 || (!requested.getRadiusAttribute().isEmpty()
                         && created.getRadiusAttribute().isEmpty())) {
             throw new CommandException(
                     ExitCode.REFUSED,
                     "The node runs an older version and created pool " + created.getId()
-                            + " without one of --range, --all-addresses, --radius-attribute and --block-length."
+                            + " without one of --range, --on-request, --all-addresses, --radius-attribute and --block-length."
                             + " Delete the pool and finish the upgrade first.");
         }
     }
@@ -128,6 +143,9 @@ final class PoolAddressOptions {
         }
         if (!spec.getSharedRange().isEmpty()) {
             table.row("old allocator", spec.getSharedRange() + " (see `nexus pool share`)");
+        }
+        if (spec.getOnRequestCount() > 0) {
+            table.row("on request", String.join(", ", spec.getOnRequestList()));
         }
         if (hasPausedBlocks(pool)) {
             table.row("blocks paused", "until " + Texts.time(pool.getBlocksPausedUntil()));

@@ -196,7 +196,7 @@ public final class RadippoolFormat implements LeaseFormat {
         AddressPlan plan = KnownPool.of(pool.getSpec()).plan();
         for (UnitRange range : plan.ownUnits()) {
             for (long unit = range.first(); unit <= range.last(); unit++) {
-                if (plan.isWithheld(unit)) {
+                if (plan.isOffLimits(unit)) {
                     continue;
                 }
                 String address = plan.prefix(unit).address();

@@ -51,12 +51,15 @@ public record KnownPool(
                 : require("radius_attribute", RadiusAttribute.parse(pool.getRadiusAttribute()));
         List<AddressRange> exclusions = new ArrayList<>();
         pool.getExclusionsList().forEach(text -> exclusions.add(require("exclusions", TypedAddresses.range(text))));
+        List<AddressRange> onRequest = pool.getOnRequestList().stream()
+                .map(text -> require("on_request", TypedAddresses.range(text)))
+                .toList();
         Prefix gateway =
                 pool.getGateway().isEmpty() ? null : require("gateway", TypedAddresses.address(pool.getGateway()));
         try {
             var spec = new io.nexus.statemachine.model.PoolSpec(
                             pool.getId(), DEFAULT_SPACE, cidr, length, gateway, exclusions, List.of(), 0, Map.of())
-                    .withOptions(new PoolOptions(attribute, pool.getAllAddresses()));
+                    .withOptions(new PoolOptions(attribute, pool.getAllAddresses()).withOnRequest(onRequest));
             AddressPlan plan = AddressPlan.of(range == null ? spec : spec.withRange(PoolRange.of(range, cidr)));
             return new KnownPool(
                     pool,

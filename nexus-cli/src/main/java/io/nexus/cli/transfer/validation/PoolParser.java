@@ -42,6 +42,12 @@ final class PoolParser {
                     require("exclusions", TypedAddresses.range(pool.getExclusions(i)))
                             .toString());
         }
+        for (int i = 0; i < pool.getOnRequestCount(); i++) {
+            pool.setOnRequest(
+                    i,
+                    require("on_request", TypedAddresses.range(pool.getOnRequest(i)))
+                            .toString());
+        }
         if (!pool.getGateway().isEmpty()) {
             pool.setGateway(require("gateway", TypedAddresses.address(pool.getGateway()))
                     .address());

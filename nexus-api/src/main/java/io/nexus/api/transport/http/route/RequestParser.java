@@ -165,7 +165,8 @@ final class RequestParser {
                         body.flag("all_addresses"),
                         body.text("radius_attribute"),
                         (int) body.integer("block_length", 0, 128),
-                        body.text("shared_range")));
+                        body.text("shared_range"),
+                        body.textList("on_request")));
     }
 
     static Requests.PoolChange poolUpdate(String id, JsonFields body) {

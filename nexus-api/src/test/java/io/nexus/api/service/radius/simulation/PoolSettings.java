@@ -25,7 +25,8 @@ record PoolSettings(Requests.Terms terms, boolean hasBlocks) {
     Requests.NewPool pool(String id, String cidr, int prefixLength, int ttlSeconds) {
         int blockLength = (prefixLength == 0 ? 32 : prefixLength) - 2;
         boolean fits = Integer.parseInt(cidr.substring(cidr.indexOf('/') + 1)) <= blockLength;
-        Requests.PoolOptions options = new Requests.PoolOptions("", false, "", hasBlocks && fits ? blockLength : 0, "");
+        Requests.PoolOptions options =
+                new Requests.PoolOptions("", false, "", hasBlocks && fits ? blockLength : 0, "", List.of());
         return new Requests.NewPool(
                 id, cidr, prefixLength, "", List.of(), List.of(), "", ttlSeconds, Map.of(), terms, 0, options);
     }
