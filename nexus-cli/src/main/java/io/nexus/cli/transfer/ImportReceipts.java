@@ -43,6 +43,15 @@ final class ImportReceipts implements AutoCloseable {
 
     /** Returns whether the allocation is exactly as an earlier import left it. */
     synchronized boolean isUntouched(Allocation allocation) {
+        return contains(receipt(allocation));
+    }
+
+    /** Returns whether an import has written the allocation as a running session, which no read of the cluster shows. */
+    synchronized boolean isSession(Allocation allocation) {
+        return contains(sessionReceipt(allocation));
+    }
+
+    private boolean contains(long receipt) {
         if (earlier == null) {
             try {
                 earlier = readNewest(RECEIPTS_MAX);
@@ -52,12 +61,19 @@ final class ImportReceipts implements AutoCloseable {
             }
             Arrays.sort(earlier);
         }
-        return earlier.length > 0 && Arrays.binarySearch(earlier, receipt(allocation)) >= 0;
+        return Arrays.binarySearch(earlier, receipt) >= 0;
     }
 
     /** Records an allocation that this import has written and that no session has used. */
-    synchronized void add(Allocation allocation) {
-        if (!unwritten.putLong(receipt(allocation)).hasRemaining()) {
+    synchronized void add(Allocation allocation, boolean isSession) {
+        if (isSession) {
+            append(sessionReceipt(allocation));
+        }
+        append(receipt(allocation));
+    }
+
+    private void append(long receipt) {
+        if (!unwritten.putLong(receipt).hasRemaining()) {
             flush();
         }
     }
@@ -75,6 +91,11 @@ final class ImportReceipts implements AutoCloseable {
                         + "). --replace needs it; name another with --receipts.");
     }
 
+    /** Unlike the other receipt, this one still matches after a later file has extended the allocation. */
+    private static long sessionReceipt(Allocation held) {
+        return hash(held.getPoolId() + " " + held.getIp() + " " + held.getGeneration() + " " + held.getAllocatedAt());
+    }
+
     private static long receipt(Allocation held) {
         String text = String.join(
                 "\n",
@@ -85,6 +106,10 @@ final class ImportReceipts implements AutoCloseable {
                 held.getCircuitId(),
                 held.getGeneration() + " " + held.getAllocatedAt() + " " + held.getLastRenewed() + " "
                         + held.getExpiresAt());
+        return hash(text);
+    }
+
+    private static long hash(String text) {
         UUID digest = UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8));
         return digest.getMostSignificantBits() ^ digest.getLeastSignificantBits();
     }

@@ -1,15 +1,10 @@
 package io.nexus.cli.transfer;
 
 import io.nexus.api.client.NexusClient;
-import io.nexus.api.client.ReadAt;
 import io.nexus.api.v1.Block;
-import io.nexus.api.v1.GetPoolRequest;
-import io.nexus.api.v1.ListAllocationsRequest;
-import io.nexus.api.v1.ListPoolsRequest;
 import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.common.Plurals;
-import io.nexus.cli.common.Responses;
 import io.nexus.cli.output.ProgressBar;
 import io.nexus.cli.output.Terminal;
 import io.nexus.cli.transfer.ImportResult.Counts;
@@ -45,6 +40,7 @@ public final class Importer {
     /** Addresses that are allocated before they are reserved, because the reservation would quarantine them. */
     private final Set<ImportRow.Unit> afterAllocation = new HashSet<>();
 
+    private ImportPoolReader reader;
     private PoolChanges poolChanges = PoolChanges.NONE;
     private final StaticMarks marks;
     /** Static addresses are marked before they are allocated, because a second run leaves a permanent allocation as it is. */
@@ -82,20 +78,19 @@ public final class Importer {
         this.receipts = new ImportReceipts(settings.receipts);
         this.marks = new StaticMarks(client);
         this.client = client;
+        this.reader = new ImportPoolReader(client, List.of());
         this.settings = settings;
         this.progress = progress;
     }
 
     /** Returns the cluster's pools by id, which validation needs. Blocks. */
     public Map<String, PoolSpec> existingPools() {
-        Map<String, PoolSpec> existing = new TreeMap<>();
-        ListPoolsRequest all = ListPoolsRequest.newBuilder()
-                .setConsistency(ReadAt.OWNER.consistency())
-                .build();
-        for (Pool pool : Responses.await(client.listPools(all)).getPoolsList()) {
-            existing.put(pool.getSpec().getId(), pool.getSpec());
-        }
-        return existing;
+        return reader.specs();
+    }
+
+    /** Lets a dry run see the pools as they would be after the splits. */
+    public void assume(List<PoolSplit> splits) {
+        reader = new ImportPoolReader(client, splits);
     }
 
     /** Makes the import change pools and pool groups too. Call this before it runs. */
@@ -165,10 +160,7 @@ public final class Importer {
                         spec.getId(),
                         new TargetPool(Pool.newBuilder().setSpec(spec).build())));
         for (String id : toRead) {
-            Pool pool = Responses.await(client.getPool(GetPoolRequest.newBuilder()
-                    .setId(id)
-                    .setConsistency(ReadAt.OWNER.consistency())
-                    .build()));
+            Pool pool = reader.pool(id);
             allocationsToRead += pool.getAllocated();
             targets.put(
                     id,
@@ -176,7 +168,7 @@ public final class Importer {
                             .setSpec(poolChanges.revised(pool.getSpec()))
                             .build()));
         }
-        reserved.compare(client, toRead);
+        reserved.compare(reader, toRead);
         reserved.compare(targets);
 
         ProgressBar bar = bar("compare", allocationsToRead);
@@ -200,13 +192,12 @@ public final class Importer {
         long nowSeconds = clock.instant().getEpochSecond();
         ImportPlan plan = new ImportPlan(rows, pool, nowSeconds, receipts::isUntouched);
         if (exists) {
-            ListAllocationsRequest all = ListAllocationsRequest.newBuilder()
-                    .setPoolId(id)
-                    .setConsistency(ReadAt.OWNER.consistency())
-                    .build();
-            new AllocationPages(client).forEach(all, 0, held -> {
+            reader.forEachAllocation(id, held -> {
                 plan.compare(held);
-                reserved.compare(held);
+                reserved.compare(
+                        held.getPoolId().equals(id)
+                                ? held
+                                : held.toBuilder().setPoolId(id).build());
                 bar.update(++allocationsRead, "");
             });
         }
@@ -255,7 +246,7 @@ public final class Importer {
         ImportRun run =
                 new ImportRun(client, clock, settings.maxInFlight, receipts::isUntouched, (row, written, isUnused) -> {
                     if (isUnused) {
-                        receipts.add(written);
+                        receipts.add(written, row.isSession());
                     }
                     clock.observe(row, written);
                 });

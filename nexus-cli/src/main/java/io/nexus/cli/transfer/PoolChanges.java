@@ -10,7 +10,6 @@ import io.nexus.cli.common.Responses;
 import io.nexus.statemachine.model.GroupEntry;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -43,17 +42,22 @@ public record PoolChanges(List<Update> beforeRows, List<Update> afterRows, List<
     }
 
     /** A pool group with all the pools that it is going to have. */
-    public record GroupChange(String id, List<String> pools, boolean isNew) {}
+    public record GroupChange(String id, List<String> pools, boolean isNew) {
+        void apply(NexusClient client) {
+            Responses.await(
+                    isNew
+                            ? client.catalogue().createGroup(id, pools)
+                            : client.catalogue()
+                                    .updateGroup(UpdateGroupRequest.newBuilder()
+                                            .setId(id)
+                                            .addAllPools(pools)
+                                            .build()));
+        }
+    }
 
-    /**
-     * Returns a sentence for each change that the cluster would refuse.
-     *
-     * @param featureLevel asked only if a group is too large for some level
-     */
-    public List<String> refusals(IntSupplier featureLevel) {
-        int groupPoolsMax = groups.stream().anyMatch(group -> group.pools.size() > GroupEntry.POOLS_MAX)
-                ? GroupEntry.poolsMax(featureLevel.getAsInt())
-                : GroupEntry.POOLS_MAX;
+    /** Returns a sentence for each change that the cluster would refuse. */
+    public List<String> refusals(int featureLevel) {
+        int groupPoolsMax = GroupEntry.poolsMax(featureLevel);
         List<String> refusals = new ArrayList<>();
         Stream.concat(beforeRows.stream(), afterRows.stream()).forEach(update -> {
             try {
@@ -85,15 +89,6 @@ public record PoolChanges(List<Update> beforeRows, List<Update> afterRows, List<
     /** Changes the groups last, so that no login through a group takes the address of a row. Blocks. */
     void applyAfterRows(NexusClient client) {
         afterRows.forEach(update -> update.apply(client));
-        for (GroupChange group : groups) {
-            Responses.await(
-                    group.isNew
-                            ? client.catalogue().createGroup(group.id, group.pools)
-                            : client.catalogue()
-                                    .updateGroup(UpdateGroupRequest.newBuilder()
-                                            .setId(group.id)
-                                            .addAllPools(group.pools)
-                                            .build()));
-        }
+        groups.forEach(group -> group.apply(client));
     }
 }

@@ -2,9 +2,7 @@ package io.nexus.cli.transfer;
 
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.client.NexusClientException;
-import io.nexus.api.client.ReadAt;
 import io.nexus.api.v1.Allocation;
-import io.nexus.api.v1.ListReservationsRequest;
 import io.nexus.api.v1.ReserveRequest;
 import io.nexus.api.v1.ReserveResponse;
 import io.nexus.cli.common.CommandException;
@@ -60,16 +58,10 @@ public final class ReservationPlan {
     }
 
     /** Removes the rows that are unchanged or that conflict with the reservations of these existing pools. Blocks. */
-    void compare(NexusClient client, Set<String> poolIds) {
+    void compare(ImportPoolReader reader, Set<String> poolIds) {
         List<ReservedRow> current = new ArrayList<>();
         for (String pool : poolIds) {
-            ListReservationsRequest request = ListReservationsRequest.newBuilder()
-                    .setPoolId(pool)
-                    .setConsistency(ReadAt.OWNER.consistency())
-                    .build();
-            Responses.await(client.reservations().list(request))
-                    .getReservationsList()
-                    .forEach(reservation -> current.add(ReservedRow.of(pool, reservation)));
+            reader.reservations(pool).forEach(reservation -> current.add(ReservedRow.of(pool, reservation)));
         }
         compare(current);
     }

@@ -228,13 +228,13 @@ final class ImportFormatsTest {
         assertThat(held("middle")).isEmpty();
         assertThat(refused.commands())
                 .filteredOn(command -> command.startsWith("nexus pool create"))
-                .hasSize(14)
+                .hasSize(10)
                 .allMatch(command -> command.contains("--ttl 3600"));
         assertThat(refused.text())
                 .contains(
-                        "--range 10.30.0.9-10.30.0.9 --space=Shop-VRF",
+                        "--range 10.30.0.9-10.30.0.9 --on-request 10.30.0.9 --space=Shop-VRF",
                         "--cidr 10.33.0.0/22 --range 10.33.2.9-10.33.2.9",
-                        "--range 2001:db8:33:110::-2001:db8:33:11f:ffff:ffff:ffff:ffff --prefix-length 60");
+                        "--range 2001:db8:33:110::-2001:db8:33:11f:ffff:ffff:ffff:ffff --on-request 2001:db8:33:110::/60 --prefix-length 60");
         refused.commands().forEach(ImportFormatsTest::succeed);
 
         Run applied = importText(text, "--apply --space default");

@@ -2,35 +2,27 @@ package io.nexus.cli.command.data;
 
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.mapping.CsvLine;
-import io.nexus.api.v1.GetUpgradeStatusRequest;
-import io.nexus.api.v1.Group;
 import io.nexus.api.v1.PoolSpec;
-import io.nexus.api.v1.UpgradeServiceGrpc;
 import io.nexus.cli.command.option.ClusterOptions;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.Plurals;
-import io.nexus.cli.common.Responses;
 import io.nexus.cli.common.TerminalText;
 import io.nexus.cli.transfer.AtomicFile;
 import io.nexus.cli.transfer.ImportResult;
 import io.nexus.cli.transfer.ImportRow;
 import io.nexus.cli.transfer.ImportRow.State;
 import io.nexus.cli.transfer.Importer;
-import io.nexus.cli.transfer.PoolContents;
-import io.nexus.cli.transfer.PoolPlan;
+import io.nexus.cli.transfer.PoolSplit;
+import io.nexus.cli.transfer.PoolSplitter;
 import io.nexus.cli.transfer.proposal.PoolProposal;
 import io.nexus.cli.transfer.report.ImportReport;
 import io.nexus.cli.transfer.report.PoolAdvice;
 import io.nexus.cli.transfer.validation.ImportFile;
-import io.nexus.statemachine.catalogue.CatalogueEngine;
-import io.nexus.statemachine.model.GroupEntry;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -86,71 +78,62 @@ public final class ImportCommand implements Callable<Integer> {
         try (NexusClient client = cluster.client();
                 ImportSource source = new ImportSource(file, reading, applying.createPools)) {
             Importer importer = new Importer(client, applying.settings(), cluster.rawErr());
-            Map<String, PoolSpec> existing = importer.existingPools();
-            Map<String, List<String>> groups = new HashMap<>(poolGroups(client));
-            ImportFile input = new ImportFile(settings, existing, groups);
-            String encoding = source.readInto(input);
-            // An invalid line may be the definition of a missing pool.
-            PoolProposal proposal = input.problemCount() == 0
-                    ? PoolProposal.of(input, id -> PoolContents.read(client, id))
-                    : PoolProposal.NONE;
-            if (applying.createPools
-                    && input.problemCount() == 0
-                    && !(proposal.isEmpty() && input.uncovered().isEmpty())) {
-                existing.replaceAll((id, pool) -> proposal.changes().revised(pool));
-                proposal.changes().groups().forEach(group -> groups.put(group.id(), group.pools()));
-                importer.setPoolChanges(proposal.changes());
-                // Rows are validated against their pool, and no cells are retained, so the file is read again.
-                input = new ImportFile(settings, existing, groups);
-                input.addProposedPools(proposal.pools());
-                requireCreatable(proposal, existing, groups.size(), client);
-                encoding = source.readInto(input);
+            ImportPreparation.Prepared prepared =
+                    prepare(client, importer, new ImportPreparation(client, source, settings));
+            ImportFile input = prepared.input();
+            if (applying.createPools) {
+                importer.setPoolChanges(prepared.proposal().changes());
             }
-            ImportReport report = new ImportReport(input, encoding);
-            refuseIfInvalid(input, report, proposal);
             List<PoolSpec> pools = new ArrayList<>(input.pools().values());
             pools.addAll(input.proposedPools());
             ImportResult result = importer.run(pools, input.blocks(), input.reservations(), input.rows());
-            printResult(input, report, proposal, result);
+            printResult(input, prepared.report(), prepared.proposal(), result);
             return result.hasConflicts() ? ExitCode.REFUSED.code() : ExitCode.OK.code();
         }
     }
 
-    private static void requireCreatable(
-            PoolProposal proposal, Map<String, PoolSpec> existing, int groupCount, NexusClient client) {
-        List<String> conflicts = proposal.changes()
-                .refusals(() -> Responses.await(client.ask(
-                                UpgradeServiceGrpc.getGetUpgradeStatusMethod(),
-                                GetUpgradeStatusRequest.getDefaultInstance()))
-                        .getFeatureLevel());
-        if (groupCount > GroupEntry.GROUPS_MAX
-                || existing.size() + proposal.pools().size() > CatalogueEngine.POOLS_MAX) {
-            conflicts = List.of("The file needs more pools or pool groups than a cluster can have.");
+    /** Validates the file, and then splits the pools that are in its way. */
+    private ImportPreparation.Prepared prepare(NexusClient client, Importer importer, ImportPreparation preparation)
+            throws IOException {
+        PoolSplitter splitter = new PoolSplitter(client, applying.settings().receipts());
+        if (splitter.isInterrupted()) {
+            if (!applying.apply) {
+                throw new CommandException(
+                        ExitCode.REFUSED,
+                        "An interrupted import was splitting a pool. Run it again with --apply first.");
+            }
+            splitter.resume();
         }
-        if (conflicts.isEmpty()) {
-            conflicts = new PoolPlan(proposal.pools(), existing, false).conflicts();
+        ImportPreparation.Prepared prepared = preparation.prepare(importer.existingPools(), splitter);
+        refuseIfInvalid(prepared);
+        for (PoolSplit split : prepared.splits()) {
+            if (applying.apply && !splitter.split(split)) {
+                ImportPreparation.Prepared withoutSplits = preparation.prepare(importer.existingPools(), null);
+                refuseIfInvalid(withoutSplits);
+                return withoutSplits;
+            }
+            print((applying.apply ? "The import split" : "With --apply, the import splits") + " the unused pool "
+                    + split.source().getId() + " into "
+                    + split.pieces().stream()
+                            .map(piece -> piece.getId() + " (" + piece.getRange() + ")")
+                            .collect(Collectors.joining(", "))
+                    + ".");
         }
-        if (!conflicts.isEmpty()) {
-            throw new CommandException(
-                    ExitCode.USAGE,
-                    TerminalText.escape(conflicts.get(0))
-                            + " Nothing was imported. Create a pool for these addresses with `nexus pool create`.");
+        if (!applying.apply) {
+            importer.assume(prepared.splits());
         }
+        return prepared;
     }
 
-    private static Map<String, List<String>> poolGroups(NexusClient client) {
-        return Responses.await(client.catalogue().listGroups()).getGroupsList().stream()
-                .collect(Collectors.toMap(Group::getId, Group::getPoolsList));
-    }
-
-    private void refuseIfInvalid(ImportFile input, ImportReport report, PoolProposal proposal) {
+    private void refuseIfInvalid(ImportPreparation.Prepared prepared) {
+        ImportFile input = prepared.input();
         if (input.problemCount() == 0 && input.uncovered().isEmpty()) {
             return;
         }
-        List<String> lines = new ArrayList<>(report.source());
+        List<String> lines = new ArrayList<>(prepared.report().source());
         input.problems().stream().limit(MAX_PROBLEMS_SHOWN).forEach(problem -> lines.add(problem.toString()));
         if (input.proposedPools().isEmpty()) {
-            lines.addAll(advice(input).missingPools(proposal));
+            lines.addAll(advice(input).missingPools(prepared.proposal()));
         } else if (input.problemCount() == 0) {
             lines.add("No proposed pool contains "
                     + input.uncovered().get(0).first().address() + " ("

@@ -61,6 +61,23 @@ public final class AddressSet {
         return gaps;
     }
 
+    /** Returns the smallest range that has all members inside another, or null if there are none. */
+    @Nullable
+    AddressRange spanIn(AddressRange range) {
+        Prefix from = Objects.requireNonNullElse(byFirst.floorKey(range.first()), range.first());
+        return byFirst.subMap(from, true, range.last(), true).values().stream()
+                .filter(range::overlaps)
+                .map(range::intersection)
+                .reduce(AddressRange::span)
+                .orElse(null);
+    }
+
+    AddressSet without(AddressSet other) {
+        AddressSet rest = new AddressSet();
+        ranges().forEach(range -> other.gapsIn(range).forEach(rest::add));
+        return rest;
+    }
+
     /** Returns whether a later range begins at most 2^bits prefixes of a length after the end of another. */
     static boolean areNear(AddressRange lower, AddressRange upper, int length, int bits) {
         Prefix from = lower.last();

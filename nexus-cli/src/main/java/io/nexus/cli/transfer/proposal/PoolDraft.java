@@ -13,10 +13,12 @@ import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.RadiusAttribute;
 import io.nexus.statemachine.model.TypedAddresses;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +35,9 @@ final class PoolDraft {
 
     final @Nullable KnownPool existing;
     final List<Part> parts = new ArrayList<>();
+    /** The parts of stated names that lie in the existing pool, including those that it cannot take. */
+    final List<Part> claims = new ArrayList<>();
+
     final Map<String, String> metadata = new HashMap<>();
     Shape shape;
     String id = "";
@@ -71,7 +76,7 @@ final class PoolDraft {
         this.wasStated = isStated;
         this.span = pool.addresses();
         this.subnet = pool.spec().getGateway().isEmpty() ? null : cidr(pool.spec());
-        this.pieces = pool.spec().getExclusionsCount() + 1;
+        this.pieces = pool.spec().getExclusionsCount() + pool.spec().getOnRequestCount() + 1;
         metadata.putAll(pool.spec().getMetadataMap());
     }
 
@@ -85,13 +90,19 @@ final class PoolDraft {
     }
 
     boolean hasRoomFor(PoolDraft other) {
-        return pieces + other.pieces <= (span.first().family() == Family.IPV4 ? IPV4_PIECES_MAX : IPV6_PIECES_MAX);
+        return pieces + other.pieces <= piecesMax(span);
+    }
+
+    static int piecesMax(AddressRange span) {
+        return span.first().family() == Family.IPV4 ? IPV4_PIECES_MAX : IPV6_PIECES_MAX;
     }
 
     /** Takes over the parts of a neighbouring new draft. */
     void absorb(PoolDraft other) {
         boolean continues = span.first().compareTo(other.span.first()) < 0 && AddressSet.joins(span, other.span);
-        pieces += other.pieces - (continues && !(isStated && other.has(Use.LEASED)) ? 1 : 0);
+        boolean endsDynamic = !parts.isEmpty() && parts.get(parts.size() - 1).use() == Use.DYNAMIC;
+        boolean needsEntry = isStated && (other.has(Use.LEASED) || (endsDynamic && other.has(Use.FIXED)));
+        pieces += other.pieces - (continues && !needsEntry ? 1 : 0);
         parts.addAll(other.parts);
         span = span.span(other.span);
         subnet = subnet == null ? other.subnet : subnet;
@@ -119,7 +130,7 @@ final class PoolDraft {
     AddressSet members(AddressSet blocked) {
         AddressSet members = new AddressSet();
         if (existing != null) {
-            List<AddressRange> earlier = exclusions(existing.spec()).gapsIn(existing.addresses());
+            Collection<AddressRange> earlier = members(existing).ranges();
             if (wasStated == isStated) {
                 earlier.forEach(range -> blocked.gapsIn(range).forEach(members::add));
             }
@@ -135,19 +146,28 @@ final class PoolDraft {
         return members.wholePrefixes(shape.length());
     }
 
+    static AddressSet members(KnownPool pool) {
+        AddressSet members = new AddressSet();
+        parse(pool.spec().getExclusionsList()).gapsIn(pool.addresses()).forEach(members::add);
+        return members;
+    }
+
     /** Returns the fixed addresses outside the dynamic ranges that this import adds to a pool with stated ranges. */
     List<AddressRange> newFixedMembers(AddressSet blocked) {
-        if (!isStated) {
-            return List.of();
-        }
-        AddressSet pooled = new AddressSet();
-        if (existing != null && wasStated) {
-            exclusions(existing.spec()).gapsIn(existing.addresses()).forEach(pooled::add);
-        }
-        parts.stream().filter(part -> part.use() == Use.DYNAMIC).forEach(part -> pooled.add(part.addresses()));
-        return members(blocked).ranges().stream()
-                .flatMap(range -> pooled.gapsIn(range).stream())
-                .toList();
+        return isStated ? List.copyOf(members(blocked).without(dynamicMembers()).ranges()) : List.of();
+    }
+
+    /** Returns the addresses that a newcomer may get if they are members: the stated ranges, or else the leased addresses. */
+    AddressSet dynamicMembers() {
+        AddressSet dynamic = existing != null && wasStated == isStated ? dynamicMembers(existing) : new AddressSet();
+        AddressSet fixed = existing != null ? members(existing).without(dynamic) : new AddressSet();
+        parts.forEach(
+                part -> (part.use() == (isStated ? Use.DYNAMIC : Use.LEASED) ? dynamic : fixed).add(part.addresses()));
+        return isStated ? dynamic : dynamic.without(fixed);
+    }
+
+    static AddressSet dynamicMembers(KnownPool pool) {
+        return members(pool).without(parse(pool.spec().getOnRequestList()));
     }
 
     /** Returns the members and the addresses of the file's leases that the pool has yet to allocate. */
@@ -169,7 +189,7 @@ final class PoolDraft {
         return all;
     }
 
-    PoolSpec build(String space, AddressSet members, SpaceNetworks networks) {
+    PoolSpec build(String space, AddressSet members, AddressSet dynamic, SpaceNetworks networks) {
         Family family = span.first().family();
         PoolSpec.Builder pool = existing != null
                 ? existing.spec().toBuilder()
@@ -199,16 +219,26 @@ final class PoolDraft {
                 pool.setGateway(gateway.address());
             }
         }
-        pool.setRange(span.firstToLast()).clearExclusions().putAllMetadata(metadata);
-        members.gapsIn(span).forEach(gap -> pool.addExclusions(gap.toString()));
+        setAddresses(pool.putAllMetadata(metadata), span, members, dynamic);
+        if (!isStated && pool.getOnRequestCount() > piecesMax(span)) {
+            pool.clearOnRequest().addOnRequest(span.toString()); // A guess promises newcomers no address.
+        }
         return new ImportMark(name, isStated).on(pool.build());
     }
 
-    private static AddressSet exclusions(PoolSpec pool) {
-        AddressSet excluded = new AddressSet();
-        pool.getExclusionsList()
-                .forEach(text -> excluded.add(TypedAddresses.range(text).get()));
-        return excluded;
+    /** Sets the range, excludes all but the members, and puts the members that are not dynamic on request. */
+    static void setAddresses(PoolSpec.Builder pool, AddressRange span, AddressSet members, AddressSet dynamic) {
+        pool.setRange(span.firstToLast()).clearExclusions().clearOnRequest();
+        members.gapsIn(span).forEach(gap -> pool.addExclusions(gap.toString()));
+        dynamic.gapsIn(span).stream()
+                .flatMap(gap -> Stream.ofNullable(members.spanIn(gap)))
+                .forEach(range -> pool.addOnRequest(range.toString()));
+    }
+
+    private static AddressSet parse(List<String> ranges) {
+        AddressSet set = new AddressSet();
+        ranges.forEach(text -> set.add(TypedAddresses.range(text).get()));
+        return set;
     }
 
     private static @Nullable Prefix cidr(PoolSpec pool) {

@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Divides the parts of one address space among pools. Pools cannot overlap, and an allocation cannot move to another pool. A part
+ * Divides the parts of one address space among pools. Pools cannot overlap, and only a {@link PoolCut} moves allocations. A part
  * inside a pool of an earlier import therefore goes to that pool, and any other part joins a neighbour of the same name if it can.
  */
 final class PoolLayout {
@@ -26,10 +26,9 @@ final class PoolLayout {
     private static final int NEAR_BITS = 8;
     private static final int FAR_BITS = 16;
     private static final int WIDE_GAPS_MAX = 256;
-    /** A pool whose id is the name cannot become a group, so it grows across up to a /10 of IPv4. */
+    /** A pool whose id is the name cannot become a group once it is in use, so it grows across up to a /10 of IPv4. */
     private static final int SOLE_POOL_BITS = 22;
 
-    private static final int GUESSED_POOLS_MAX = 32;
     private static final int GUESSED_IPV4_BITS_MAX = 12;
 
     private final NavigableMap<Prefix, PoolDraft> drafts = new TreeMap<>();
@@ -88,7 +87,7 @@ final class PoolLayout {
             }
             previous = part;
         }
-        merge(wideGaps > WIDE_GAPS_MAX ? FAR_BITS : NEAR_BITS, 0);
+        merge(wideGaps > WIDE_GAPS_MAX ? FAR_BITS : NEAR_BITS);
     }
 
     /** The pools of a group must agree on the RADIUS attribute, so one of them cannot change it. */
@@ -97,6 +96,7 @@ final class PoolLayout {
     }
 
     private void adopt(PoolDraft draft, Part part) {
+        draft.claims.add(part);
         if (!draft.isStated
                 && (draft.shape.equals(part.shape())
                         || (draft.shape.length() == part.shape().length() && mayChangeAttribute(draft)))) {
@@ -120,28 +120,14 @@ final class PoolLayout {
         return !around.isEmpty();
     }
 
-    /**
-     * Places the ascending parts of rows that no pool surrounds. A later file may give two neighbouring addresses different names,
-     * so the pools are the smallest aligned blocks of which there are at most {@value #GUESSED_POOLS_MAX}.
-     */
+    /** Places the ascending parts of rows that no pool surrounds. */
     void placeGuessed(List<Part> parts) {
-        int[] cutsByBits = new int[UNIT_BITS_MAX + 1];
-        Part previous = null;
         for (Part part : parts) {
             if (!placeInside(part)) {
                 drafts.put(part.first(), new PoolDraft(part, false));
-                if (previous != null && previous.shape().equals(part.shape())) {
-                    cutsByBits[
-                            Math.min(UNIT_BITS_MAX, bits(previous.addresses().span(part.addresses()), part.shape()))]++;
-                }
-                previous = part;
             }
         }
-        int blockBits = UNIT_BITS_MAX;
-        for (int cuts = 0; blockBits > 0 && cuts + cutsByBits[blockBits] < GUESSED_POOLS_MAX; blockBits--) {
-            cuts += cutsByBits[blockBits];
-        }
-        merge(NEAR_BITS, blockBits);
+        merge(NEAR_BITS);
     }
 
     private List<PoolDraft> overlapping(Part part) {
@@ -156,11 +142,11 @@ final class PoolLayout {
         return found;
     }
 
-    private void merge(int gapBits, int blockBits) {
+    private void merge(int gapBits) {
         List<PoolDraft> merged = new ArrayList<>();
         for (PoolDraft next : drafts()) {
             PoolDraft upper = next;
-            while (!merged.isEmpty() && canMerge(merged.get(merged.size() - 1), upper, gapBits, blockBits)) {
+            while (!merged.isEmpty() && canMerge(merged.get(merged.size() - 1), upper, gapBits)) {
                 PoolDraft lower = merged.remove(merged.size() - 1);
                 if (upper.existing != null) {
                     upper.absorb(lower);
@@ -175,7 +161,7 @@ final class PoolLayout {
         merged.forEach(draft -> drafts.put(draft.span.first(), draft));
     }
 
-    private boolean canMerge(PoolDraft lower, PoolDraft upper, int gapBits, int blockBits) {
+    private boolean canMerge(PoolDraft lower, PoolDraft upper, int gapBits) {
         if ((lower.existing != null && upper.existing != null)
                 || !lower.name.equals(upper.name)
                 || !lower.shape.equals(upper.shape)
@@ -193,8 +179,7 @@ final class PoolLayout {
         }
         // A pool cannot withhold its only address, so a row on a default gateway gets no pool of its own.
         if (!lower.isStated && !upper.isStated && !networks.isGateway(lower.span) && !networks.isGateway(upper.span)) {
-            return bits
-                    <= (span.first().family() == Family.IPV4 ? Math.min(blockBits, GUESSED_IPV4_BITS_MAX) : blockBits);
+            return span.first().family() == Family.IPV6 || bits <= GUESSED_IPV4_BITS_MAX;
         }
         boolean isSolePool = lower.id.equals(lower.name) || upper.id.equals(upper.name);
         return subnet != null

@@ -17,6 +17,7 @@ import io.nexus.cli.transfer.validation.StatedNetwork;
 import io.nexus.cli.transfer.validation.UncoveredAddress;
 import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.Family;
+import io.nexus.statemachine.model.FeatureLevel;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -37,8 +38,11 @@ final class ProposalBuilder {
     private final PoolChanges changes = new PoolChanges(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     private final Set<String> notes = new LinkedHashSet<>();
     private final PoolNames names;
+    private final List<PoolCut> cuts = new ArrayList<>();
+    private final boolean isLevel3;
 
-    ProposalBuilder(ImportFile file, Function<String, PoolContents> contents) {
+    ProposalBuilder(ImportFile file, Function<String, PoolContents> contents, int featureLevel) {
+        this.isLevel3 = featureLevel >= FeatureLevel.LEVEL_3;
         this.file = file;
         this.contents = contents;
         this.names = new PoolNames(file, notes);
@@ -58,7 +62,7 @@ final class ProposalBuilder {
                 .anyMatch(space -> !file.directory().hasSpace(space) && !space.equals(KnownPool.DEFAULT_SPACE))) {
             notes.add("To use the pools of an existing address space instead, name it with --space.");
         }
-        return new PoolProposal(pools, changes, List.copyOf(notes));
+        return new PoolProposal(pools, changes, cuts, List.copyOf(notes));
     }
 
     private void plan(String space, List<UncoveredAddress> rows, List<StatedNetwork> facts) {
@@ -114,6 +118,7 @@ final class ProposalBuilder {
                         .anyMatch(members -> members.size() > 1 && members.contains(id)));
         new SpacePlanner(space, networks, rows, names, notes).plan(layout, foreign, blocked);
         changes.groups().addAll(names.assign(layout.drafts()));
+        earlier.forEach(this::addCut);
         Collection<AddressRange> left = WithheldRecord.write(unrecorded, layout.drafts());
         if (!left.isEmpty() && !layout.drafts().isEmpty()) {
             notes.add("Warning: The pools have no room to record that " + examples(left)
@@ -124,9 +129,18 @@ final class ProposalBuilder {
         List<AddressRange> unpooled = layout.drafts().stream()
                 .flatMap(draft -> draft.newFixedMembers(blocked).stream())
                 .toList();
-        if (!unpooled.isEmpty()) {
+        if (!isLevel3 && !unpooled.isEmpty()) {
             notes.add("Warning: The old system did not pool the fixed addresses " + examples(unpooled)
                     + ". A newcomer can get one that is released, or whose row conflicts, unless you exclude it.");
+        }
+    }
+
+    private void addCut(PoolDraft draft) {
+        if (isLevel3 && draft.existing != null) {
+            PoolCut cut = new PoolCut(draft.existing, draft.claims, PoolDraft.piecesMax(draft.span));
+            if (cut.isNeeded() || names.isOutgrown(draft.id)) {
+                cuts.add(cut);
+            }
         }
     }
 
@@ -141,13 +155,14 @@ final class ProposalBuilder {
                 return;
             }
         }
-        PoolSpec forRows = draft.build(space, withLeases, networks);
+        AddressSet dynamic = isLevel3 ? draft.dynamicMembers() : withLeases;
+        PoolSpec forRows = draft.build(space, withLeases, dynamic, networks);
         if (draft.existing == null) {
             pools.add(forRows);
         } else if (!draft.existing.spec().equals(forRows)) {
             changes.beforeRows().add(new Update(draft.existing.spec(), forRows));
         }
-        PoolSpec last = draft.build(space, members, networks);
+        PoolSpec last = draft.build(space, members, dynamic, networks);
         if (!last.equals(forRows)) {
             changes.afterRows().add(new Update(forRows, last));
         }
@@ -157,8 +172,8 @@ final class ProposalBuilder {
         layout.unreachable().stream()
                 .collect(groupingBy(Part::name, TreeMap::new, mapping(Part::addresses, toList())))
                 .forEach((name, ranges) -> notes.add("Warning: Logins to " + name + " do not reach " + examples(ranges)
-                        + ", because an earlier import put a pool of another name or kind there. Delete that pool, and"
-                        + " import this file first."));
+                        + ", because an earlier import put a pool of another name or kind there, which this import cannot split."
+                        + " Delete that pool, and import this file first."));
         AddressSet guessed = new AddressSet();
         AddressSet fixed = new AddressSet();
         layout.drafts().stream()

@@ -102,6 +102,9 @@ public final class PoolAdvice {
                             + (pool.getExclusionsCount() == 0
                                     ? ""
                                     : " without " + String.join(",", pool.getExclusionsList()))
+                            + (pool.getOnRequestCount() == 0
+                                    ? ""
+                                    : ", with " + String.join(",", pool.getOnRequestList()) + " only on request")
                             + "."));
             groupCommands(changes).forEach(command -> lines.add(line(command)));
         }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The metadata entry that lets a later import change a pool, such as {@code import=homes/stated/1c291ca3}. It ends with a
- * checksum of the pool's range and exclusions, so the mark is void once an operator has changed those.
+ * checksum of the pool's range, exclusions and {@code on_request} list, so the mark is void once an operator has changed those.
  *
  * @param name the id of the pool or pool group by which logins reach the pool
  * @param isStated whether a file has stated the ranges of that name; otherwise the pool is a guess
@@ -45,6 +45,7 @@ public record ImportMark(String name, boolean isStated) {
     private String text(PoolSpec pool) {
         CRC32 checksum = new CRC32();
         checksum.update((pool.getRange() + "," + String.join(",", pool.getExclusionsList())).getBytes(UTF_8));
+        pool.getOnRequestList().forEach(range -> checksum.update((";" + range).getBytes(UTF_8)));
         return name + (isStated ? "/stated/" : "/guessed/") + Long.toHexString(checksum.getValue());
     }
 }

@@ -88,6 +88,15 @@ final class InventedIsp {
         populate(prefixes, features.contains(Feature.PREFIX_SESSIONS));
     }
 
+    /** Returns the first customer whose fixed address lies outside the ranges. */
+    Customer unpooled() {
+        return fixed.stream()
+                .filter(customer ->
+                        ranges.stream().noneMatch(range -> range.addresses().contains(customer.address())))
+                .findFirst()
+                .orElseThrow();
+    }
+
     String delegationBlock() {
         return "2001:db8:~:1000::/" + (delegatedLength - 2);
     }
@@ -96,7 +105,7 @@ final class InventedIsp {
         Range range = new Range(pool, take(subnet, 1 + random.nextInt(5), 1));
         ranges.add(range);
         populate(range, true);
-        if (random.nextBoolean()) {
+        if (random.nextBoolean() || ranges.size() == 1) {
             addFixed(pool, take(subnet, 1, 1).get(0));
         }
     }

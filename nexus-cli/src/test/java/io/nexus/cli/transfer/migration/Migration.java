@@ -120,6 +120,16 @@ final class Migration {
                 .asText();
     }
 
+    /** Ends the allocation of an address, as an operator does when its customer leaves. */
+    void release(String address) {
+        JsonNode held = parse(nexus.ok("lookup -o json", numbered(address)));
+        nexus.ok(
+                "release",
+                held.findPath("subscriber_id").asText(),
+                "--pool",
+                held.findPath("pool_id").asText());
+    }
+
     String login(Line line, String pool) {
         return login(line, pool, Map.of());
     }

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * An import reproduces the old system, in any order of its files: each customer keeps the address, newcomers get exactly the free
- * addresses, and a Stop frees only a dynamic address.
+ * addresses, and a Stop frees only a dynamic address. No newcomer gets a released fixed address from outside the ranges.
  *
  * <p>{@code -Dseed=N} sets the first seed, {@code -Dnexus.seeds=N} their number, and {@code -Dnexus.system=REGEX} selects old systems.
  */
@@ -48,7 +48,10 @@ class MigrationProperties {
                     f -> List.of(f.radippool(), f.users(), f.radacct())),
             new OldSystem("dump", Set.of(NAMES, AAA, ROUTES, BNG, PREFIX_SESSIONS), f -> List.of(f.databaseDump())),
             new OldSystem(
-                    "spreadsheet", Set.of(NAMES, BNG, PREFIX_SESSIONS), f -> List.of(f.radippool(), f.spreadsheet())),
+                    "spreadsheet",
+                    Set.of(NAMES, BNG, PREFIX_SESSIONS),
+                    f -> Stream.concat(f.radippoolInTwoFiles().stream(), Stream.of(f.spreadsheet()))
+                            .toList()),
             new OldSystem(
                     "routeros",
                     Set.of(NAMES, ROUTES, DELEGATED_64),
@@ -167,6 +170,7 @@ class MigrationProperties {
         }
 
         online.forEach((line, address) -> migration.report("Stop", line, address));
+        migration.release(isp.unpooled().address());
         checkNewcomers(migration, named, "after the Stops", released);
     }
 

@@ -8,6 +8,7 @@ import io.nexus.cli.transfer.migration.Migration.Line;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -109,13 +110,54 @@ class PoolCorrectionTest {
         assertThat(migration.fill("homes~")).containsExactly("10.~.0.3");
     }
 
-    @Test
-    void rangeInsideAPoolOfAnotherName_causesAWarning() {
-        migration.importFile(pools("name=homes~ ranges=10.~.0.3,10.~.0.9"));
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void rangeInsideAPoolOfAnotherName_isReached(boolean isReversed) {
+        importInOrder(isReversed, pools("name=homes~ ranges=10.~.0.3,10.~.0.9"), pools("name=shops~ ranges=10.~.0.5"));
+        assertThat(migration.fill("homes~")).containsExactlyInAnyOrder("10.~.0.3", "10.~.0.9");
+        assertThat(migration.fill("shops~")).containsExactly("10.~.0.5");
+    }
 
+    @Test
+    void manySessionsBeforeTheirBounds_reachTheirOwnNames() {
+        importInOrder(
+                false,
+                IntStream.range(0, 200)
+                        .mapToObj(i ->
+                                "%d,u~-%d,%s,%s,,10.~.0.%d\n".formatted(i + 1, i, Migration.BNG, IspFiles.STARTED, i))
+                        .collect(Collectors.joining("", IspFiles.RADACCT + "\n", "")),
+                pools("name=homes~ ranges=10.~.0.0-10.~.0.100", "name=shops~ ranges=10.~.0.101-10.~.0.200"));
+        migration.report("Stop", new Line("u~-101", 1), "10.~.0.101");
+        assertThat(migration.pools()).hasSize(2);
+        assertThat(migration.fill("homes~")).isEmpty();
+        assertThat(migration.fill("shops~")).containsExactlyInAnyOrder("10.~.0.101", "10.~.0.200");
+    }
+
+    @Test
+    void rangeInsideAPoolThatIsInUse_causesAWarning() {
+        migration.importFile(pools("name=homes~ ranges=10.~.0.3,10.~.0.9"));
+        assertThat(migration.login(new Line("ann~", 1), "homes~")).isEqualTo("10.~.0.3");
         assertThat(migration.importFile(pools("name=shops~ ranges=10.~.0.5")))
                 .contains("Warning: Logins to shops", "do not reach 10.~.0.5");
-        assertThat(migration.fill("homes~")).containsExactlyInAnyOrder("10.~.0.3", "10.~.0.9");
+        assertThat(migration.fill("homes~")).containsExactly("10.~.0.9");
+    }
+
+    @Test
+    void sessionThatOnlyTheLeaderSees_undoesTheSplit() {
+        migration.importFile("subscriber_id,ip,gateway_id\nbob~,10.~.0.2,\nann~,10.~.0.9,192.0.2.~\n");
+        assertThat(migration.login(new Line("ann~", 1), "pool-10-~-0-0")).isEqualTo("10.~.0.9");
+        assertThat(migration.importFile(pools("name=homes~ ranges=10.~.0.2-10.~.0.3", "name=shops~ ranges=10.~.0.9")))
+                .contains("Warning: Logins to shops");
+        assertThat(migration.fill("homes~")).containsExactly("10.~.0.3");
+        assertThat(migration.poolOf("10.~.0.2")).isEqualTo(migration.poolOf("10.~.0.9"));
+    }
+
+    @Test
+    void nameWithFarApartRangesInTwoFiles_becomesAGroupThatCanBeExported() {
+        importInOrder(false, pools("name=homes~ ranges=10.~.0.3"), pools("name=homes~ ranges=100.64.0.3"));
+        assertThat(migration.fill("homes~")).containsExactlyInAnyOrder("10.~.0.3", "100.64.0.3");
+        assertThat(NodeCommands.of(node.grpc()).ok("export --format csv --pool homes" + isps))
+                .hasLineCount(3);
     }
 
     @Test
@@ -141,19 +183,27 @@ class PoolCorrectionTest {
     }
 
     @Test
-    void manyGuessedPools_getAShortReportWhoseAdviceWorks() {
+    void guess_isOnePoolAndTheAdviceWorks() {
         String report = migration.importFile(IntStream.rangeClosed(1, 6)
                 .mapToObj(i -> "u~-" + i + ",10.~.0." + 2 * i + ",3600\n")
                 .collect(Collectors.joining("", "subscriber_id,ip,ttl_seconds\n", "")));
-        assertThat(report)
-                .contains("6 guessed pools", "from 10.~.0.2 to 10.~.0.12")
-                .doesNotContain("nexus pool create", "nexus group");
+        assertThat(report).containsOnlyOnce("nexus pool create").doesNotContain("nexus group");
 
         migration.importFile(report.split("`", -1)[1].replace("FIRST-LAST", "10.~.0.2-10.~.0.12") + "\n");
 
         assertThat(migration.login(new Line("u~-3", 1), "pool-10-~-0-0")).isEqualTo("10.~.0.6");
         assertThat(migration.fill("pool-10-~-0-0"))
                 .containsExactlyInAnyOrder("10.~.0.3", "10.~.0.5", "10.~.0.7", "10.~.0.9", "10.~.0.11");
+    }
+
+    @Test
+    void manyGuessedPools_getAShortReport() {
+        String report = migration.importFile(IntStream.rangeClosed(1, 6)
+                .mapToObj(i -> "u~-" + i + ",10.~." + 15 * i + ".1,3600\n")
+                .collect(Collectors.joining("", "subscriber_id,ip,ttl_seconds\n", "")));
+        assertThat(report)
+                .contains("6 guessed pools", "from 10.~.15.1 to 10.~.90.1")
+                .doesNotContain("nexus pool create", "nexus group");
     }
 
     @Test
@@ -167,7 +217,7 @@ class PoolCorrectionTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void fixedAddressOutsideTheRanges_causesAWarningIfItJoinsThem(boolean isInOneFile) {
+    void fixedAddressOutsideTheRanges_goesOnlyToOneLoginThatNamesIt(boolean isInOneFile) {
         String ranges = pools("name=homes~ ranges=10.~.0.3,10.~.0.9");
         String secrets = "/ppp secret\nadd name=ann~ remote-address=10.~.0.3\nadd name=bob~ remote-address=10.~.0.5\n";
 
@@ -175,7 +225,13 @@ class PoolCorrectionTest {
                 ? migration.importFile(ranges + secrets)
                 : migration.importFile(ranges) + migration.importFile(secrets);
 
-        assertThat(report).containsOnlyOnce("did not pool the fixed addresses 10.~.0.5. ");
+        assertThat(report).containsPattern("--on-request 10.~.0.5|10.~.0.5 only on request");
+        migration.release("10.~.0.3");
+        migration.release("10.~.0.5");
+        assertThat(migration.fill("homes~")).containsExactlyInAnyOrder("10.~.0.3", "10.~.0.9");
+        Map<String, String> reply = Map.of(Migration.ADDRESS, "10.~.0.5");
+        assertThat(migration.login(new Line("cy~", 3), "homes~", reply)).isEqualTo("10.~.0.5");
+        assertThat(migration.login(new Line("dee~", 4), "homes~", reply)).contains("ADDRESS_TAKEN");
     }
 
     @Test

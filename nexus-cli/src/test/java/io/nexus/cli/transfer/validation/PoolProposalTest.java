@@ -137,9 +137,8 @@ final class PoolProposalTest {
         assertThat(PoolProposal.of(file).pools())
                 .map(pool -> String.join(" ", command(pool)))
                 .containsExactly(
-                        "pool create pool-10-0-1-0 --cidr 10.0.1.0/24 --range 10.0.1.0-10.0.1.0 --ttl 3600",
-                        "pool create pool-2001-db8-5-1 --cidr 2001:db8:5::/127 --range 2001:db8:5::-2001:db8:5:: --prefix-length 128 --ttl 3600",
-                        "pool create pool-2001-db8-5-2 --cidr 2001:db8:5::/127 --range 2001:db8:5::1-2001:db8:5::1 --prefix-length 128 --ttl 3600");
+                        "pool create pool-10-0-1-0 --cidr 10.0.1.0/24 --range 10.0.1.0-10.0.1.0 --on-request 10.0.1.0 --ttl 3600",
+                        "pool create pool-2001-db8-5 --cidr 2001:db8:5::/127 --range 2001:db8:5::-2001:db8:5::1 --on-request 2001:db8:5::/127 --prefix-length 128 --ttl 3600");
     }
 
     @Test
@@ -166,7 +165,7 @@ final class PoolProposalTest {
 
         assertThat(commands())
                 .containsExactly("homes --cidr 10.0.0.0/24 --range 10.0.0.5-10.0.0.200 --gateway 10.0.0.2"
-                        + " --exclude 10.0.0.6-10.0.0.9,10.0.0.77 --ttl 3600");
+                        + " --exclude 10.0.0.6-10.0.0.9,10.0.0.77 --on-request 10.0.0.5 --ttl 3600");
         assertThat(new PoolAdvice(read(), List.of()).unprotectedAddresses()).isEmpty();
     }
 
@@ -183,7 +182,7 @@ final class PoolProposalTest {
                         "a --range 10.0.0.10-10.0.0.19 --ttl 3600",
                         "b --range 10.0.0.20-10.0.0.29 --ttl 3600",
                         "pd --range 2001:db8:0:100::-2001:db8:0:fff:ffff:ffff:ffff:ffff --exclude 2001:db8:0:200::/56 --prefix-length 56 --ttl 3600",
-                        "pool-2001-db8 --range 2001:db8:0:2000::-2001:db8:0:20ff:ffff:ffff:ffff:ffff --prefix-length 56 --ttl 3600");
+                        "pool-2001-db8 --range 2001:db8:0:2000::-2001:db8:0:20ff:ffff:ffff:ffff:ffff --on-request 2001:db8:0:2000::/56 --prefix-length 56 --ttl 3600");
     }
 
     @Test
@@ -195,7 +194,7 @@ final class PoolProposalTest {
         assertThat(commands())
                 .containsExactly(
                         "v6-1 --cidr 2001:db8::/64 --range 2001:db8::1-2001:db8::ffff:ffff --prefix-length 128 --ttl 3600",
-                        "v6-2 --cidr 2001:db8::/64 --range 2001:db8::7:0:1-2001:db8::7:0:1"
+                        "v6-2 --cidr 2001:db8::/64 --range 2001:db8::7:0:1-2001:db8::7:0:1 --on-request 2001:db8::7:0:1"
                                 + " --prefix-length 128 --ttl 3600");
     }
 
@@ -339,19 +338,19 @@ final class PoolProposalTest {
 
         PoolProposal proposal = create();
 
-        assertThat(proposal.changes().refusals(() -> 2)).hasSize(2).allMatch(text -> text.contains("65 pools"));
-        assertThat(proposal.changes().refusals(() -> 3)).isEmpty();
+        assertThat(proposal.changes().refusals(2)).hasSize(2).allMatch(text -> text.contains("65 pools"));
+        assertThat(proposal.changes().refusals(3)).isEmpty();
     }
 
     @Test
-    void manyRowsWithoutBoundsShareAlignedBlocks() {
+    void manyRowsWithoutBoundsShareOnePool() {
         Set<String> fixed = new HashSet<>();
         for (int i = 0; i < 1024; i += 3) {
             fixed.add(address(i));
         }
         fixed.forEach(this::row);
 
-        assertThat(create().pools()).hasSize(32);
+        assertThat(create().pools()).extracting(PoolSpec::getId).containsExactly("pool-10-0-0-0");
         assertThat(allocatable(1024)).isEqualTo(fixed);
     }
 }

@@ -1,0 +1,136 @@
+package io.nexus.cli.command.data;
+
+import io.grpc.Status;
+import io.nexus.api.client.NexusClient;
+import io.nexus.api.client.NexusClientException;
+import io.nexus.api.v1.GetUpgradeStatusRequest;
+import io.nexus.api.v1.PoolSpec;
+import io.nexus.api.v1.UpgradeServiceGrpc;
+import io.nexus.cli.common.CommandException;
+import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.common.Responses;
+import io.nexus.cli.common.TerminalText;
+import io.nexus.cli.transfer.ImportPoolReader;
+import io.nexus.cli.transfer.PoolChanges;
+import io.nexus.cli.transfer.PoolPlan;
+import io.nexus.cli.transfer.PoolSplit;
+import io.nexus.cli.transfer.PoolSplitter;
+import io.nexus.cli.transfer.proposal.PoolCut;
+import io.nexus.cli.transfer.proposal.PoolProposal;
+import io.nexus.cli.transfer.report.ImportReport;
+import io.nexus.cli.transfer.validation.ImportFile;
+import io.nexus.statemachine.catalogue.CatalogueEngine;
+import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.GroupEntry;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Reads an import file, and plans the pools that it needs. It changes nothing in the cluster. */
+final class ImportPreparation {
+    private final NexusClient client;
+    private final ImportSource source;
+    private final ImportFile.Settings settings;
+    private final int featureLevel;
+
+    /** A file whose rows are validated against the pools as they are after the splits and the proposal. */
+    record Prepared(ImportFile input, ImportReport report, List<PoolSplit> splits, PoolProposal proposal) {}
+
+    ImportPreparation(NexusClient client, ImportSource source, ImportFile.Settings settings) {
+        this.client = client;
+        this.source = source;
+        this.settings = settings;
+        this.featureLevel = featureLevel(client);
+    }
+
+    private static int featureLevel(NexusClient client) {
+        try {
+            return Responses.await(client.ask(
+                            UpgradeServiceGrpc.getGetUpgradeStatusMethod(),
+                            GetUpgradeStatusRequest.getDefaultInstance()))
+                    .getFeatureLevel();
+        } catch (NexusClientException failure) {
+            if (failure.code() != Status.Code.UNIMPLEMENTED) {
+                throw failure;
+            }
+            return FeatureLevel.BASE;
+        }
+    }
+
+    /**
+     * Reads the file again after each change to the planned pools, because a read retains no cells. Blocks.
+     *
+     * @param splitter null to split no pool
+     */
+    Prepared prepare(Map<String, PoolSpec> clusterPools, @Nullable PoolSplitter splitter) throws IOException {
+        Map<String, PoolSpec> existing = new TreeMap<>(clusterPools);
+        Map<String, List<String>> groups = new HashMap<>(PoolSplitter.groups(client));
+        Set<String> unexamined = new HashSet<>(existing.keySet());
+        List<PoolSplit> splits = new ArrayList<>();
+        ImportFile input;
+        String encoding;
+        PoolProposal proposal;
+        int splitCount;
+        do {
+            splitCount = splits.size();
+            input = new ImportFile(settings, existing, groups);
+            encoding = source.readInto(input);
+            // An invalid line may be the definition of a missing pool.
+            proposal = input.problemCount() == 0
+                    ? PoolProposal.of(input, new ImportPoolReader(client, splits)::contents, featureLevel)
+                    : PoolProposal.NONE;
+            Set<String> names = new HashSet<>(input.pools().keySet());
+            input.networks().forEach(network -> names.add(network.name()));
+            for (PoolCut cut : proposal.cuts()) {
+                if (splitter != null && unexamined.remove(cut.poolId())) {
+                    splitter.unusedRows(cut.poolId())
+                            .map(rows -> cut.split(
+                                    rows,
+                                    groups,
+                                    id -> existing.containsKey(id) || groups.containsKey(id) || names.contains(id)))
+                            .filter(splitter::isPossible)
+                            .ifPresent(split -> {
+                                splits.add(split);
+                                split.applyTo(existing, groups);
+                            });
+                }
+            }
+        } while (splits.size() > splitCount);
+
+        if (settings.createsPools()
+                && input.problemCount() == 0
+                && !(proposal.isEmpty() && input.uncovered().isEmpty())) {
+            PoolChanges changes = proposal.changes();
+            existing.replaceAll((id, pool) -> changes.revised(pool));
+            changes.groups().forEach(group -> groups.put(group.id(), group.pools()));
+            input = new ImportFile(settings, existing, groups);
+            input.addProposedPools(proposal.pools());
+            requireCreatable(proposal, existing, groups.size());
+            encoding = source.readInto(input);
+        }
+        return new Prepared(input, new ImportReport(input, encoding), splits, proposal);
+    }
+
+    private void requireCreatable(PoolProposal proposal, Map<String, PoolSpec> existing, int groupCount) {
+        List<String> conflicts = proposal.changes().refusals(featureLevel);
+        if (groupCount > GroupEntry.GROUPS_MAX
+                || existing.size() + proposal.pools().size() > CatalogueEngine.POOLS_MAX) {
+            conflicts = List.of("The file needs more pools or pool groups than a cluster can have.");
+        }
+        if (conflicts.isEmpty()) {
+            conflicts = new PoolPlan(proposal.pools(), existing, false).conflicts();
+        }
+        if (!conflicts.isEmpty()) {
+            throw new CommandException(
+                    ExitCode.USAGE,
+                    TerminalText.escape(conflicts.get(0))
+                            + " Nothing was imported. Create a pool for these addresses with `nexus pool create`.");
+        }
+    }
+}

@@ -1,0 +1,97 @@
+package io.nexus.cli.transfer;
+
+import com.google.protobuf.Message;
+import com.google.protobuf.Parser;
+import io.nexus.api.v1.Allocation;
+import io.nexus.api.v1.Group;
+import io.nexus.api.v1.PoolSpec;
+import io.nexus.api.v1.Reservation;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Keeps a running {@link PoolSplit} on disk, because the cluster lacks its rows between their release and their allocation. The
+ * file is {@link #MAGIC} and six lists, each a count and that many length-delimited protobuf messages.
+ */
+record SplitJournal(Path file) {
+    private static final long MAGIC = 0x4e58_5350_4c54_3031L; // NXSPLT01
+
+    /** Opens the file whose lock keeps an import from resuming the split of a running one. */
+    FileChannel openLockFile() throws IOException {
+        return FileChannel.open(Path.of(file + ".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    }
+
+    /** Returns once the file and its name are durable. */
+    void write(PoolSplit split) throws IOException {
+        Path temporary = Path.of(file + ".part");
+        try (FileChannel channel = FileChannel.open(
+                temporary, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
+            DataOutputStream out = new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(channel)));
+            out.writeLong(MAGIC);
+            for (List<? extends Message> list : List.of(
+                    List.of(split.source()),
+                    split.pieces(),
+                    split.groupsBefore(),
+                    split.groupsAfter(),
+                    split.rows().allocations(),
+                    split.rows().reservations())) {
+                out.writeInt(list.size());
+                for (Message message : list) {
+                    message.writeDelimitedTo(out);
+                }
+            }
+            out.flush();
+            channel.force(true);
+        }
+        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+        syncDirectory();
+    }
+
+    PoolSplit read() throws IOException {
+        try (DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
+            if (in.readLong() != MAGIC) {
+                throw new IOException(file + " is not the journal of an import.");
+            }
+            return new PoolSplit(
+                    readList(in, PoolSpec.parser()).get(0),
+                    readList(in, PoolSpec.parser()),
+                    readList(in, Group.parser()),
+                    readList(in, Group.parser()),
+                    new PoolRows(readList(in, Allocation.parser()), readList(in, Reservation.parser())));
+        }
+    }
+
+    private <T> List<T> readList(DataInputStream in, Parser<T> parser) throws IOException {
+        List<T> list = new ArrayList<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            T message = parser.parseDelimitedFrom(in);
+            if (message == null) {
+                throw new IOException(file + " is truncated.");
+            }
+            list.add(message);
+        }
+        return list;
+    }
+
+    void delete() throws IOException {
+        Files.delete(file);
+        syncDirectory();
+    }
+
+    private void syncDirectory() throws IOException {
+        try (FileChannel directory = FileChannel.open(file.resolveSibling("."))) {
+            directory.force(true);
+        }
+    }
+}

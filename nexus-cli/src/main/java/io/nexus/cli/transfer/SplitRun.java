@@ -1,0 +1,221 @@
+package io.nexus.cli.transfer;
+
+import io.nexus.api.client.NexusClient;
+import io.nexus.api.client.NexusClientException;
+import io.nexus.api.client.NexusStream;
+import io.nexus.api.v1.AllocateRequest;
+import io.nexus.api.v1.Allocation;
+import io.nexus.api.v1.CreatePoolRequest;
+import io.nexus.api.v1.DeletePoolRequest;
+import io.nexus.api.v1.Group;
+import io.nexus.api.v1.PoolSpec;
+import io.nexus.api.v1.ReleaseRequest;
+import io.nexus.api.v1.Reservation;
+import io.nexus.api.v1.UpdatePoolRequest;
+import io.nexus.cli.common.Responses;
+import io.nexus.statemachine.model.PoolRules;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Applies one {@link PoolSplit}. The deletion of the source pool is the commit point: {@link #finish} writes the rows to the
+ * source while that exists, and otherwise to the pieces. A pool is <em>closed</em> while it may lack rows: all its addresses are
+ * on request, so no newcomer gets one. Every method blocks.
+ */
+record SplitRun(NexusClient client, PoolSplit split, ImportReceipts receipts) {
+    private static final String CLOSED_KEY = "import.closed";
+    private static final int IN_FLIGHT_MAX = 64;
+
+    /** A closed pool has no exclusions, because an exclusion may cover an allocation. */
+    static PoolSpec closed(PoolSpec pool) {
+        return pool.toBuilder()
+                .clearExclusions()
+                .clearOnRequest()
+                .addOnRequest(pool.getRange())
+                .putMetadata(CLOSED_KEY, "split")
+                .build();
+    }
+
+    /** Releases the source's allocations. Returns false as soon as the pool turns out to have changed, or to be in use. */
+    boolean emptySource() {
+        PoolSpec source = split.source();
+        if (!source.equals(reader().specs().get(source.getId()))) {
+            return false;
+        }
+        update(source.toBuilder()
+                .setDraining(true)
+                .putMetadata(CLOSED_KEY, "split")
+                .build());
+        AtomicBoolean isUnused =
+                new AtomicBoolean(PoolRows.read(client, source.getId()).equals(split.rows()));
+        RequestWindow window = new RequestWindow(IN_FLIGHT_MAX);
+        try (NexusStream stream = client.stream()) {
+            for (Allocation held : split.rows().allocations()) {
+                if (isUnused.get()) {
+                    window.submit(() -> stream.release(releaseIfUnused(held)), refusal -> isUnused.set(false));
+                }
+            }
+            window.drain();
+        }
+        return isUnused.get();
+    }
+
+    private static ReleaseRequest releaseIfUnused(Allocation held) {
+        return ReleaseRequest.newBuilder()
+                .setPoolId(held.getPoolId())
+                .setSubscriberId(held.getSubscriberId())
+                .setDuid(held.getDuid())
+                .setIaid(held.getIaid())
+                .setIp(ImportPlan.prefixOf(held).toString())
+                .setGeneration(held.getGeneration())
+                .setUnusedSince(held.getLastRenewed())
+                .build();
+    }
+
+    /** Deletes the source, unless the cluster refuses because a session or an ISP has begun to use it. */
+    void deleteSource() {
+        String id = split.source().getId();
+        try {
+            Map<String, List<String>> current = PoolSplitter.groups(client);
+            for (Group group : split.groupsBefore()) {
+                setGroup(
+                        group.getId(),
+                        current.getOrDefault(group.getId(), List.of()).stream()
+                                .filter(pool -> !pool.equals(id))
+                                .toList(),
+                        current);
+            }
+            Responses.await(
+                    client.deletePool(DeletePoolRequest.newBuilder().setId(id).build()));
+        } catch (NexusClientException failure) {
+            if (!RequestWindow.isRefusal(failure)) {
+                throw failure;
+            }
+        }
+    }
+
+    /** Completes the split and returns true, or undoes it. An interrupted call can be repeated. */
+    boolean finish() {
+        String id = split.source().getId();
+        if (reader().specs().containsKey(id) && reader().pool(id).getState().equals("SEALED")) {
+            deleteSource();
+        }
+        Map<String, PoolSpec> existing = reader().specs();
+        boolean isCommitted = !existing.containsKey(id);
+        List<PoolSpec> unfinished = new ArrayList<>();
+        for (PoolSpec pool : isCommitted ? split.pieces() : List.of(split.source())) {
+            PoolSpec current = existing.get(pool.getId());
+            if (current == null) {
+                Responses.await(client.createPool(
+                        CreatePoolRequest.newBuilder().setSpec(closed(pool)).build()));
+                unfinished.add(pool);
+            } else if (current.containsMetadata(CLOSED_KEY)) {
+                update(closed(pool));
+                unfinished.add(pool);
+            } else if (!current.getMetadataMap().equals(pool.getMetadataMap())) {
+                writeRows(pool); // Somebody has changed or recreated the pool, so nothing shows that it has its rows.
+            }
+        }
+        if (!unfinished.isEmpty()) {
+            unfinished.forEach(this::writeRows);
+            restoreGroups(isCommitted ? split.groupsAfter() : split.groupsBefore());
+            unfinished.forEach(this::update);
+        }
+        return isCommitted;
+    }
+
+    private void writeRows(PoolSpec pool) {
+        PoolRows rows = split.rows().within(pool);
+        Map<String, Allocation> present = new HashMap<>();
+        PoolRows.forEachAllocation(client, pool.getId(), held -> present.put(held.getIp(), held));
+        Queue<NexusClientException> refusals = new ConcurrentLinkedQueue<>();
+        RequestWindow window = new RequestWindow(IN_FLIGHT_MAX);
+        try (NexusStream stream = client.stream()) {
+            for (Allocation held : rows.allocations()) {
+                Allocation found = present.get(held.getIp());
+                if (found == null
+                        || !found.getSubscriberId().equals(held.getSubscriberId())
+                        || found.getAllocTypeValue() < held.getAllocTypeValue()) {
+                    window.submit(() -> allocate(stream, pool, held), refusals::add);
+                }
+            }
+            window.drain();
+        }
+        for (Reservation reserved : rows.reservations()) {
+            window.submit(
+                    () -> client.reservations()
+                            .reserve(ReservedRow.of(pool.getId(), reserved).request()),
+                    refusals::add);
+        }
+        window.drain();
+        if (!refusals.isEmpty()) {
+            throw refusals.remove();
+        }
+    }
+
+    /** The lease time starts again, so that no difference between clocks can shorten a lease. */
+    private CompletableFuture<?> allocate(NexusStream stream, PoolSpec pool, Allocation held) {
+        boolean isSession = receipts.isSession(held);
+        AllocateRequest request = AllocateRequest.newBuilder()
+                .setPoolId(pool.getId())
+                .setSubscriberId(held.getSubscriberId())
+                .setIp(ImportPlan.prefixOf(held).toString())
+                .setAllocType(held.getAllocType())
+                .setMac(held.getMac())
+                .setDuid(held.getDuid())
+                .setIaid(held.getIaid())
+                .setGatewayId(held.getGatewayId())
+                .setCircuitId(held.getCircuitId())
+                .setRunningSession(isSession)
+                .setTtlSeconds(
+                        held.getExpiresAt() == 0
+                                ? 0
+                                : Math.min(
+                                        PoolRules.TTL_SECONDS_MAX,
+                                        Math.max(1, held.getExpiresAt() - held.getLastRenewed())))
+                .build();
+        return stream.allocate(request).thenAccept(response -> {
+            if (response.getCreated()) {
+                receipts.add(response.getAllocation(), isSession);
+            }
+        });
+    }
+
+    private void restoreGroups(List<Group> groups) {
+        Map<String, List<String>> current = PoolSplitter.groups(client);
+        Set<String> pools = reader().specs().keySet();
+        for (Group group : groups) {
+            Set<String> members = new LinkedHashSet<>(group.getPoolsList());
+            members.addAll(current.getOrDefault(group.getId(), List.of()));
+            members.retainAll(pools);
+            setGroup(group.getId(), List.copyOf(members), current);
+        }
+    }
+
+    private void setGroup(String id, List<String> pools, Map<String, List<String>> current) {
+        if (!pools.isEmpty()) {
+            new PoolChanges.GroupChange(id, pools, !current.containsKey(id)).apply(client);
+        } else if (current.containsKey(id)) {
+            Responses.await(client.catalogue().deleteGroup(id));
+        }
+    }
+
+    private void update(PoolSpec pool) {
+        Responses.await(client.updatePool(UpdatePoolRequest.newBuilder()
+                .setSpec(pool)
+                .addAllFields(List.of("draining", "exclusions", "on_request", "metadata"))
+                .build()));
+    }
+
+    private ImportPoolReader reader() {
+        return new ImportPoolReader(client, List.of());
+    }
+}

@@ -1,0 +1,131 @@
+package io.nexus.cli.transfer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.nexus.api.client.NexusClient;
+import io.nexus.api.client.NexusClientException;
+import io.nexus.api.v1.AllocateRequest;
+import io.nexus.api.v1.Allocation;
+import io.nexus.api.v1.CreatePoolRequest;
+import io.nexus.api.v1.Reservation;
+import io.nexus.cli.command.NodeCommands;
+import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.local.EmbeddedNode;
+import io.nexus.cli.transfer.proposal.PoolProposal;
+import io.nexus.cli.transfer.validation.ImportFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Interrupts the split of a guessed pool after each step, and lets the next import resume it. */
+class PoolSplitterTest {
+    @TempDir
+    static Path dir;
+
+    private static EmbeddedNode node;
+    private static NexusClient client;
+    private final NodeCommands nexus = NodeCommands.of(node.grpc());
+    private final Path receipts = dir.resolve("receipts");
+
+    @BeforeAll
+    static void start() throws IOException {
+        node = new EmbeddedNode(dir.resolve("data"));
+        client = new NexusClient(List.of(node.grpc()), Duration.ofSeconds(20));
+    }
+
+    @AfterAll
+    static void stop() {
+        client.close();
+        node.close();
+    }
+
+    private String importFile(ExitCode expected, String options, String text) throws IOException {
+        return nexus.run(
+                expected,
+                "import --create-pools --zone UTC" + options,
+                Files.writeString(dir.resolve("file"), text),
+                "--receipts",
+                receipts);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3, 4})
+    void interruptedSplit_losesNoRowAndAdmitsNoNewcomer(int steps) throws IOException {
+        String net = "10." + steps + ".0.";
+        String id = "pool-10-" + steps + "-0-0";
+        importFile(
+                ExitCode.OK,
+                " --apply",
+                "0 R name=bob service=pppoe caller-id=02:ab:00:00:00:01 address=" + net + "2 uptime=10m\n");
+        importFile(
+                ExitCode.OK, " --apply", "ann Cleartext-Password := \"made-up\"\n\tFramed-IP-Address = " + net + "9\n");
+        nexus.ok("pool update " + id + " --ttl 7200");
+        nexus.ok("group create all" + steps + " " + id);
+        String bounds =
+                "/ip pool\nadd name=homes%d ranges=%s2\nadd name=shops%d ranges=%s9\n/ppp secret\nadd name=ann remote-address=%s9\n"
+                        .formatted(steps, net, steps, net, net);
+        assertThat(importFile(ExitCode.OK, "", bounds))
+                .contains("the import splits", "1 unchanged")
+                .doesNotContain("Warning");
+
+        PoolSplitter splitter = new PoolSplitter(client, receipts);
+        ImportPoolReader reader = new ImportPoolReader(client, List.of());
+        ImportFile file = ImportFiles.read(
+                new ImportFile.Settings(Map.of(), "", false, false, null, null, "", List.of(), true),
+                reader.specs(),
+                bounds);
+        PoolSplit split = PoolProposal.of(file)
+                .cuts()
+                .get(0)
+                .split(splitter.unusedRows(id).orElseThrow(), PoolSplitter.groups(client), taken -> false);
+        splitter.journal().write(split);
+        try (ImportReceipts written = new ImportReceipts(receipts)) {
+            SplitRun run = new SplitRun(client, split, written);
+            Runnable createPiece = () -> client.createPool(CreatePoolRequest.newBuilder()
+                            .setSpec(SplitRun.closed(split.pieces().get(0)))
+                            .build())
+                    .join();
+            Stream.<Runnable>of(run::emptySource, run::deleteSource, createPiece, run::finish)
+                    .limit(steps)
+                    .forEach(Runnable::run);
+        }
+        for (String pool : List.of(id, id + "-1")) {
+            assertThatThrownBy(() -> client.allocate(AllocateRequest.newBuilder()
+                                    .setPoolId(pool)
+                                    .setSubscriberId("newcomer")
+                                    .build())
+                            .join())
+                    .hasCauseInstanceOf(NexusClientException.class);
+        }
+
+        importFile(ExitCode.REFUSED, "", bounds);
+        assertThat(importFile(ExitCode.OK, " --apply", bounds))
+                .contains("1 unchanged")
+                .doesNotContain("Warning");
+        assertThat(splitter.isInterrupted()).isFalse();
+        assertThat(PoolSplitter.groups(client))
+                .containsEntry("all" + steps, List.of(id + "-1", id + "-2"))
+                .containsEntry("shops" + steps, List.of(id + "-2"));
+        assertThat(reader.pool(id + "-1").getSpec().getDefaultTtlSeconds()).isEqualTo(7200);
+        assertThat(reader.reservations(id + "-2"))
+                .extracting(Reservation::getStaticOrigin)
+                .containsExactly("file_allocation");
+        Allocation lease = PoolRows.read(client, id + "-1").allocations().get(0);
+        assertThat(lease.getMac()).isEqualTo("02:ab:00:00:00:01");
+        assertThat(lease.getExpiresAt())
+                .isGreaterThanOrEqualTo(split.rows().allocations().get(0).getExpiresAt());
+        try (ImportReceipts written = new ImportReceipts(receipts)) {
+            assertThat(written.isSession(lease)).isTrue();
+        }
+    }
+}
