@@ -29,7 +29,7 @@ public record PoolRows(List<Allocation> allocations, List<Reservation> reservati
                 .setPoolId(poolId)
                 .setConsistency(ReadAt.OWNER.consistency())
                 .build();
-        new AllocationPages(client).forEach(all, 0, visitor::accept);
+        new AllocationPages(client).forEach(all, 0, visitor);
     }
 
     static List<Reservation> readReservations(NexusClient client, String poolId) {

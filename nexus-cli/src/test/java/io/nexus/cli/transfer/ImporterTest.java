@@ -484,7 +484,7 @@ class ImporterTest {
         Path other = Files.writeString(dir.resolve("leases.csv"), "ip,subscriber_id\n");
         ImportReceipts receipts = new ImportReceipts(other);
 
-        receipts.add(Allocation.getDefaultInstance());
+        receipts.add(Allocation.getDefaultInstance(), false);
         receipts.close();
 
         assertThat(other).hasContent("ip,subscriber_id\n");

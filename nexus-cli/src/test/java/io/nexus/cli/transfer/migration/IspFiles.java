@@ -139,6 +139,13 @@ final class IspFiles {
         return "/ppp profile\nadd name=home dhcpv6-pd-pool=" + isp.prefixes.pool() + "\n";
     }
 
+    /** Returns the pools, with the profile only if no customer's row shows that the prefixes are delegated. */
+    String routerOsBounds() {
+        boolean hasDelegatedRow =
+                Stream.concat(isp.fixed.stream(), isp.sessions.stream()).anyMatch(Customer::delegated);
+        return routerOsPools() + (hasDelegatedRow ? "" : routerOsProfile());
+    }
+
     String userManager() {
         return ROUTER_OS + "/user-manager user\n"
                 + each(

@@ -57,11 +57,11 @@ class MigrationProperties {
                     Set.of(NAMES, ROUTES, DELEGATED_64),
                     f -> List.of(f.routerOsExport(), f.routerOsSessions())),
             new OldSystem(
-                    "radacct", Set.of(Feature.values()), f -> List.of(f.routerOsPools(), f.radreply(), f.radacct())),
+                    "radacct", Set.of(Feature.values()), f -> List.of(f.routerOsBounds(), f.radreply(), f.radacct())),
             new OldSystem(
                     "accel-ppp",
                     Set.of(NAMES, AAA, ROUTES, PREFIX_SESSIONS, DELEGATED_64),
-                    f -> List.of(f.routerOsPools(), f.users(), f.accelPppSessions())),
+                    f -> List.of(f.routerOsBounds(), f.users(), f.accelPppSessions())),
             new OldSystem(
                     "user-manager",
                     Set.of(NAMES, AAA, DELEGATED_64),
