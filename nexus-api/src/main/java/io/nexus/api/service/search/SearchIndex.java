@@ -24,14 +24,15 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a {@link BloomIndex} of the records, and of each segment's allocations and reservations. The indexes exist only in
- * the heap. A background thread builds them after a start and after a snapshot install. It pauses while writes
- * need the CPU, as in a reconnect storm, unless somebody searches. Thread-safe.
+ * the heap. A background thread builds them after a start and after a snapshot install.
+ * {@link RefreshThrottle} paces it. Thread-safe.
  */
 public final class SearchIndex implements FeedListener, RecordListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SearchIndex.class);
@@ -40,9 +41,6 @@ public final class SearchIndex implements FeedListener, RecordListener, AutoClos
     private static final long CLOSE_SECONDS = 5;
     private static final int RECORDS_PER_READ = 64;
     private static final int HEAP_DIVISOR = 6;
-    private static final double PAUSE_PRESSURE = 0.5;
-    private static final long RECENT_WRITE_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long RECENT_SEARCH_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final NodeStore store;
     private final Records records;
@@ -53,8 +51,7 @@ public final class SearchIndex implements FeedListener, RecordListener, AutoClos
             Threads.daemons("search-index").scheduler();
 
     private volatile DoubleSupplier cpuPressure = () -> 0;
-    private volatile long lastWriteNanos = System.nanoTime() - RECENT_WRITE_NANOS;
-    private volatile long lastSearchNanos = System.nanoTime() - RECENT_SEARCH_NANOS;
+    private final RefreshThrottle throttle = new RefreshThrottle(() -> cpuPressure.getAsDouble(), System::nanoTime);
 
     private record RowTable(int segment, byte kind) {}
 
@@ -82,12 +79,13 @@ public final class SearchIndex implements FeedListener, RecordListener, AutoClos
 
     /** Builds the missing filters. Only one thread may call it. Blocks on disk. */
     public void refresh(int segments) {
+        BooleanSupplier shouldStop = throttle.newRound();
         for (int segment = ClusterPlan.META_SEGMENT + 1; segment <= segments; segment++) {
             for (byte kind : ROW_KINDS) {
-                rowIndex(segment, kind).refresh(this::shouldPause);
+                rowIndex(segment, kind).refresh(shouldStop);
             }
         }
-        recordIndex.refresh(this::shouldPause);
+        recordIndex.refresh(shouldStop);
     }
 
     /** Sets the source of the CPU pressure, from 0 to 1. Without one, the background thread never pauses. */
@@ -95,20 +93,12 @@ public final class SearchIndex implements FeedListener, RecordListener, AutoClos
         cpuPressure = pressure;
     }
 
-    private boolean shouldPause() {
-        long now = System.nanoTime();
-        return Thread.currentThread().isInterrupted()
-                || (cpuPressure.getAsDouble() > PAUSE_PRESSURE
-                        && now - lastWriteNanos < RECENT_WRITE_NANOS
-                        && now - lastSearchNanos >= RECENT_SEARCH_NANOS);
-    }
-
     @Override
     public void onStep(Step changeSet) {
         if (changeSet.stream() == ClusterPlan.META_SEGMENT) {
             return;
         }
-        lastWriteNanos = System.nanoTime();
+        throttle.onWrite();
         for (RowChange change : changeSet.changes()) {
             byte kind = RowKeys.kind(change.key());
             byte[] value = change.value();
@@ -142,7 +132,7 @@ public final class SearchIndex implements FeedListener, RecordListener, AutoClos
 
     /** Returns the ranges of a pool's allocations and reservations that may match. */
     List<BloomIndex.Range> candidates(PoolEntry pool, List<long[]> alternatives) {
-        lastSearchNanos = System.nanoTime();
+        throttle.onSearch();
         List<BloomIndex.Range> ranges = new ArrayList<>();
         for (byte[] from : List.of(RowKeys.allocationsOf(pool.instance()), RowKeys.reservationsOf(pool.instance()))) {
             // One byte more than the key of the highest unit.
@@ -157,7 +147,7 @@ public final class SearchIndex implements FeedListener, RecordListener, AutoClos
 
     /** Returns the ranges of the records with this key prefix that may match. */
     List<BloomIndex.Range> recordCandidates(String prefix, List<long[]> alternatives) {
-        lastSearchNanos = System.nanoTime();
+        throttle.onSearch();
         byte[] from = prefix.getBytes(UTF_8);
         byte[] to =
                 ByteBuffer.allocate(from.length + 1).put(from).put((byte) 0xff).array(); // no byte of UTF-8 is 0xff
