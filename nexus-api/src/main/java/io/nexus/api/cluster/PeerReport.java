@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param replicas the peer's replica of each segment
  * @param endedCredentials the ids of the credentials that the peer knows to be recently revoked or expired
  * @param dropsReports the peer has recently failed to commit a RADIUS Interim-Update
+ * @param loading the peer is still loading its segments after a start, so it should not lead
  */
 public record PeerReport(
         String nodeId,
@@ -26,7 +27,8 @@ public record PeerReport(
         Map<Integer, Leadership> leaderships,
         Map<Integer, Replica> replicas,
         Set<Long> endedCredentials,
-        boolean dropsReports) {
+        boolean dropsReports,
+        boolean loading) {
 
     public PeerReport(
             String nodeId,
@@ -34,7 +36,7 @@ public record PeerReport(
             Set<Integer> hosted,
             Map<Integer, Leadership> leaderships,
             Map<Integer, Replica> replicas) {
-        this(nodeId, receivedNanos, hosted, leaderships, replicas, Set.of(), false);
+        this(nodeId, receivedNanos, hosted, leaderships, replicas, Set.of(), false, false);
     }
 
     /**
@@ -94,6 +96,7 @@ public record PeerReport(
                 Map.copyOf(leaderships),
                 Map.copyOf(replicas),
                 Set.copyOf(reply.getEndedCredentialsList()),
-                reply.getDropsReports());
+                reply.getDropsReports(),
+                reply.getLoading());
     }
 }

@@ -189,6 +189,11 @@ public final class MembershipSubsystem implements AutoCloseable {
         handlers.heartbeats().reportEndedCredentials(ids);
     }
 
+    /** Sets the source from which heartbeat replies tell whether this node is still loading its segments. */
+    public void announceLoading(BooleanSupplier isLoading) {
+        handlers.heartbeats().announceLoading(isLoading);
+    }
+
     /** Sets the source from which heartbeat replies tell whether this node drops RADIUS reports. */
     public void announceDroppedReports(BooleanSupplier isAnyRecent) {
         handlers.heartbeats().announceDroppedReports(isAnyRecent);

@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
 /**
  * Decides whether the node is ready. A ready node has joined a cluster, is not shutting down, and has no stopped Raft
  * group and no stalled disk. Each segment must have caught up with its leader once since the start, and the records
- * with another node.
+ * with another node. The {@link EnginePreloader} must have finished.
  *
  * <p>Catching up once is enough, so a node that is partitioned later stays ready and keeps serving lookups.
  * Single-replica segments are ignored, because their node may be down for a long time and other nodes must not wait for
@@ -39,7 +39,7 @@ final class NodeReadiness implements Readiness {
     private final CredentialCatchUp credentials;
     private final ClusterView cluster;
     private final RaftGroupView groups;
-    private final Supplier<List<String>> membershipProblems;
+    private final Supplier<List<String>> runningProblems;
     private final Supplier<List<Warning>> warnings;
     private final FormerMembership formerMembership;
     private final BitSet caughtUpOnce = new BitSet();
@@ -48,12 +48,12 @@ final class NodeReadiness implements Readiness {
     /**
      * Creates the check.
      *
-     * @param membershipProblems supplies the problems of a node that has joined
+     * @param runningProblems supplies the problems of a node that has joined
      */
     NodeReadiness(
             NodeBase base,
             CredentialCatchUp credentials,
-            Supplier<List<String>> membershipProblems,
+            Supplier<List<String>> runningProblems,
             Supplier<List<Warning>> warnings) {
         this.base = base;
         this.gate = base.gate();
@@ -61,7 +61,7 @@ final class NodeReadiness implements Readiness {
         this.formerMembership = base.bootstrap().formerMembership();
         this.cluster = gate.cluster();
         this.groups = gate.groups();
-        this.membershipProblems = membershipProblems;
+        this.runningProblems = runningProblems;
         this.warnings = warnings;
     }
 
@@ -129,7 +129,7 @@ final class NodeReadiness implements Readiness {
             List<String> waiting = base.bootstrap().reasons();
             return waiting.isEmpty() ? List.of("this node is starting its Raft groups") : waiting;
         }
-        List<String> reasons = new ArrayList<>(membershipProblems.get());
+        List<String> reasons = new ArrayList<>(runningProblems.get());
         if (groups.diskStalled()) {
             reasons.add(
                     "the disk is stalled: a sync has taken more than " + DiskStallDetector.LIMIT.toSeconds() + " s");

@@ -102,7 +102,7 @@ public final class RaftSubsystem implements AutoCloseable {
      * @param changeListener receives each change set of a Raft group, in order, on the group's updater thread
      * @param topology supplies the current topology, or null while it is unknown
      * @param alive returns whether a node responds to this node's heartbeats
-     * @param mayLead returns false for a drained node
+     * @param mayLead returns false for a node that is drained or still loading its segments
      * @param dropsReports returns whether a node has recently failed to commit a RADIUS Interim-Update
      * @param fatal ends the process
      * @param timestamps supplies the timestamps of the entries that this node proposes

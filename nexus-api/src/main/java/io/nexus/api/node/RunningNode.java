@@ -107,6 +107,7 @@ final class RunningNode implements AutoCloseable {
     private final LookupThreads lookupThreads = new LookupThreads(LOOKUP_THREADS);
     private final LocalLookups lookups;
     private final Rebalancer rebalancer;
+    private final EnginePreloader preloader = new EnginePreloader();
     private final ExecutorService leadershipCheckExecutor =
             Threads.daemons("leadership-checks").fixedPool(LEADERSHIP_CHECK_THREADS);
 
@@ -159,6 +160,7 @@ final class RunningNode implements AutoCloseable {
         base.searchIndex().pauseUnder(raft::cpuPressure);
         membership.reportEndedCredentials(base.fence()::recentlyEnded);
         membership.announceDroppedReports(base.droppedReports()::isAnyRecent);
+        membership.announceLoading(preloader::isLoading);
         view = membership.view();
         recovery = newRecoveryContext(handoff);
         incarnationReconciler = new IncarnationReconciler(recovery);
@@ -301,6 +303,9 @@ final class RunningNode implements AutoCloseable {
                         leaseClock,
                         channels,
                         membership.reports()));
+        preloader.start(raft.groups().hosted().stream()
+                .<Runnable>map(group -> group.machine()::preload)
+                .toList());
         var unused = membership.start().whenComplete((done, failure) -> {
             if (failure != null) {
                 fatal.fatal("The node could not create its Raft groups.", failure);
@@ -375,7 +380,8 @@ final class RunningNode implements AutoCloseable {
     }
 
     List<String> problems() {
-        return Stream.concat(membership.problems().stream(), raft.groups().tornAppends().problems().stream())
+        return Stream.of(membership.problems(), raft.groups().tornAppends().problems(), preloader.problems())
+                .flatMap(List::stream)
                 .toList();
     }
 
@@ -406,6 +412,7 @@ final class RunningNode implements AutoCloseable {
     @Override
     public void close() {
         ShutdownSequence.closeInOrder(
+                preloader,
                 rebalancer,
                 incarnationReconciler,
                 scrubber,
@@ -468,7 +475,13 @@ final class RunningNode implements AutoCloseable {
 
     private boolean mayLead(String nodeId) {
         NodeStanding membershipState = topology.changes().membershipState(nodeId);
-        return membershipState == NodeStanding.ACTIVE || membershipState == NodeStanding.JOINING;
+        return (membershipState == NodeStanding.ACTIVE || membershipState == NodeStanding.JOINING)
+                && !isLoading(nodeId);
+    }
+
+    private boolean isLoading(String nodeId) {
+        PeerReport report = membership.reports().report(nodeId);
+        return nodeId.equals(self) ? preloader.isLoading() : report != null && report.loading();
     }
 
     private boolean dropsReports(String nodeId) {

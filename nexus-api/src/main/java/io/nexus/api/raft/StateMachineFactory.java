@@ -25,8 +25,8 @@ public interface StateMachineFactory {
     NodeStore store();
 
     /**
-     * A Ratis state machine, with the extra operations that the node needs. Thread-safe. Only {@link #flush} and
-     * {@link #prepareClose} block.
+     * A Ratis state machine, with the extra operations that the node needs. Thread-safe. Only {@link #preload},
+     * {@link #flush} and {@link #prepareClose} block.
      */
     interface Machine {
         StateMachine ratis();
@@ -47,6 +47,11 @@ public interface StateMachineFactory {
         /** See {@link io.nexus.statemachine.engine.Engine#dedupWindowMillis}. */
         default long dedupWindowMillis(long nowMillis) {
             return 0;
+        }
+
+        /** See {@link StoreStateMachine#preload}. */
+        default void preload() {
+            // A state machine without an engine has nothing to load.
         }
 
         /** Makes a corrupt replica fetch the whole segment from another node before it applies the next entry. */

@@ -36,6 +36,11 @@ record StoreMachineAdapter(StoreStateMachine machine) implements StateMachineFac
     }
 
     @Override
+    public void preload() {
+        machine.preload();
+    }
+
+    @Override
     public void refetch() {
         machine.renew();
     }

@@ -69,6 +69,19 @@ final class MembershipTest {
     }
 
     @Test
+    void heartbeatReplies_announceLoading() {
+        MemberNode restarted = nodes.get(1);
+        for (boolean loading : List.of(true, false)) {
+            restarted.subsystem().announceLoading(() -> loading);
+
+            await().atMost(LONG)
+                    .until(
+                            () -> nodes.get(0).subsystem().reports().report(restarted.nodeId()),
+                            report -> report != null && report.loading() == loading);
+        }
+    }
+
+    @Test
     void heartbeatReplies_announceDroppedReports() {
         MemberNode overloaded = nodes.get(1);
         for (boolean drops : List.of(true, false)) {

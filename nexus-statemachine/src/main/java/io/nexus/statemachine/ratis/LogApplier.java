@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Applies log entries: runs the engine, commits its updates and publishes the change set. It does not depend on Ratis.
- * Single-threaded, except for {@link #incarnationStarted}.
+ * Single-threaded, except for {@link #incarnationStarted} and {@link #ensureLoaded}.
  *
  * <p>A log belongs to one incarnation. Until its {@link BeginIncarnation} entry is applied, the rows belong to an older
  * incarnation, whose term and index mean nothing in this log. Only a replica exactly at the fork point can apply that
@@ -36,7 +36,7 @@ public final class LogApplier {
     private final int incarnation;
     private final Engine engine;
     private final StepListener changeSetListener;
-    private boolean loaded;
+    private volatile boolean loaded;
 
     /**
      * @param genesis the stream's position before its first entry, identical on all replicas
@@ -74,7 +74,7 @@ public final class LogApplier {
     }
 
     /** Forces the engine to reload before the next entry. Called after the rows were replaced. */
-    void invalidate() {
+    synchronized void invalidate() {
         loaded = false;
     }
 
@@ -82,7 +82,8 @@ public final class LogApplier {
         return loaded;
     }
 
-    void ensureLoaded() {
+    /** Loads the engine once. Any thread may call this, and a second caller waits for the first. */
+    synchronized void ensureLoaded() {
         if (!loaded) {
             engine.load(store, store.position());
             loaded = true;

@@ -1,5 +1,6 @@
 package io.nexus.statemachine.ratis;
 
+import io.nexus.crdt.Internal;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.command.Batch;
 import io.nexus.statemachine.command.Command.BeginIncarnation;
@@ -111,6 +112,20 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
 
     private boolean pulling() {
         return paused || catchUp.pending();
+    }
+
+    /**
+     * Loads the engine before an entry needs it, unless the rows are missing. Blocks; any thread may call it. If it throws,
+     * the next entry repeats the load and handles the failure.
+     *
+     * <p>It does not take the lock of {@link EngineTurns}, because {@link #reinitialize} must not wait. If a pull replaces
+     * the rows meanwhile, the updater thread discards the loaded state.
+     */
+    @Internal
+    public void preload() {
+        if (rows.position() != null && !installing() && !stopped()) {
+            applier.ensureLoaded();
+        }
     }
 
     /** Marks the rows as corrupt, so that they are pulled again before the next entry is applied. Any thread. */

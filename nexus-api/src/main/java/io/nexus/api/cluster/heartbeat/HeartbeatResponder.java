@@ -44,6 +44,7 @@ public final class HeartbeatResponder {
     private final LeaseClock clock;
     private volatile Supplier<List<Long>> endedCredentials = List::of;
     private volatile BooleanSupplier dropsReports = () -> false;
+    private volatile BooleanSupplier loading = () -> false;
 
     public HeartbeatResponder(
             LocalState self,
@@ -79,6 +80,11 @@ public final class HeartbeatResponder {
         endedCredentials = ids;
     }
 
+    /** Sets the source from which heartbeat replies tell whether this node is still loading its segments. */
+    public void announceLoading(BooleanSupplier isLoading) {
+        loading = isLoading;
+    }
+
     /** Sets the source from which heartbeat replies tell whether this node drops RADIUS reports. */
     public void announceDroppedReports(BooleanSupplier isAnyRecent) {
         dropsReports = isAnyRecent;
@@ -111,7 +117,7 @@ public final class HeartbeatResponder {
         if (!request.getProofOnly()) {
             reply.setWallMs(clock.wallMillis()).setLeaseClockMs(clock.publishedMillis());
             reply.addAllEndedCredentials(endedCredentials.get());
-            reply.setDropsReports(dropsReports.getAsBoolean());
+            reply.setDropsReports(dropsReports.getAsBoolean()).setLoading(loading.getAsBoolean());
             topology.current().groups().forEach(segment -> addSegmentReport(segment, request.getFrom(), reply));
         }
         return reply.build();

@@ -24,7 +24,7 @@ final class CandidateSelector {
      * considers the leader dead.
      *
      * @param lastTerm the term of the last entry in its log
-     * @param willing false if the node is drained or lacks the segment's rows; it is then chosen only if no other
+     * @param willing false if the node is drained, is loading or lacks the segment's rows; it is then chosen only if no other
      *     replica could win
      */
     record Claim(long lastTerm, long lastIndex, boolean willing) {}

@@ -78,7 +78,7 @@ public final class FastFailover extends SuccessionServiceGrpc.SuccessionServiceI
 
     /**
      * @param preference returns the nodes assigned to a segment, with the preferred leader first
-     * @param mayLead returns false for a drained node
+     * @param mayLead returns false for a node that is drained or still loading its segments
      */
     public FastFailover(
             RatisGroups groups,

@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Transfers leadership away from this node. While the cluster is stable, it moves one Raft group at a time to its
- * preferred leader. It also gives up leadership when this node is drained, is still installing a segment, or shuts
- * down.
+ * preferred leader. It also gives up leadership when this node is drained, is still loading or installing a segment,
+ * or shuts down.
  *
  * <p>One thread at a time calls {@link #round} and {@link #checkSyncs}. Any thread may call {@link #transferAll}.
  */
@@ -91,7 +91,7 @@ public final class LeaderBalancer {
         updateLiveness(nowNanos);
         if (!stopping) {
             groups.hosted().forEach(group -> transferIfInstalling(group, nowNanos));
-            transferIfDrained(nowNanos);
+            transferIfIneligible(nowNanos);
         }
         if (stopping
                 || (anyTransfer && nowNanos - lastTransferNanos < limits.transferInterval.toNanos())
@@ -156,10 +156,10 @@ public final class LeaderBalancer {
     }
 
     /**
-     * Gives up leadership, a few Raft groups at a time, if this node is drained. That includes groups that have just
-     * elected it.
+     * Gives up leadership, a few Raft groups at a time, if this node is drained or still loading. That includes groups
+     * that have just elected it.
      */
-    private void transferIfDrained(long nowNanos) {
+    private void transferIfIneligible(long nowNanos) {
         if (mayLead.test(groups.nodeId())) {
             nextDrainNanos.clear();
             return;
@@ -171,7 +171,7 @@ public final class LeaderBalancer {
                 .limit(MAX_DRAIN_TRANSFERS_PER_ROUND)
                 .forEach(group -> {
                     nextDrainNanos.put(group.segment(), nowNanos + TRANSFER_RETRY_NANOS);
-                    transferAway(group, "Transferring leadership because this node is drained");
+                    transferAway(group, "Transferring leadership because this node is drained or still loading");
                 });
     }
 
