@@ -144,7 +144,8 @@ public final class ReservedRoom {
             long now = clock.millis();
             rows.scan(RowKeys.allocationsOf(pool.instance()), (key, value) -> {
                 long unit = RowKeys.unit(key);
-                if (UnitRow.decode(value) instanceof FormerRow former
+                if (!UnitRow.isAllocation(value)
+                        && UnitRow.decode(value) instanceof FormerRow former
                         && former.suspicion() != null
                         && former.reusableAtMillis() > now
                         && !plan.isWithheld(unit)

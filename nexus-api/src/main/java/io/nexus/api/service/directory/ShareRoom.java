@@ -4,7 +4,6 @@ import io.nexus.api.service.directory.PoolDirectory.PoolUsage;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.UnitRange;
-import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.rows.UnitRow;
 import io.nexus.statemachine.storage.NodeStore;
@@ -84,7 +83,7 @@ public record ShareRoom(long size, long free) {
     }
 
     private static boolean isLease(byte @Nullable [] row) {
-        return row != null && UnitRow.decode(row) instanceof AllocationRow;
+        return row != null && UnitRow.isAllocation(row);
     }
 
     private static long units(List<UnitRange> ranges) {
