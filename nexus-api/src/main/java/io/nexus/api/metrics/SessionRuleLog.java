@@ -20,6 +20,7 @@ public final class SessionRuleLog implements RuleListener {
 
     private final Meters meters;
     private final Map<Enum<?>, Counter> counters = new ConcurrentHashMap<>();
+    private final Map<SuspectEvent, Map<Suspicion.Cause, Counter>> suspectCounters = new ConcurrentHashMap<>();
 
     public SessionRuleLog(Meters meters) {
         this.meters = meters;
@@ -44,12 +45,16 @@ public final class SessionRuleLog implements RuleListener {
 
     @Override
     public void onSuspect(SuspectEvent event, Suspicion suspicion, String poolId, Prefix address) {
-        meters.counter(
-                        MetricNames.SUSPECT_ADDRESSES,
-                        "event",
-                        event.name().toLowerCase(Locale.ROOT),
-                        "cause",
-                        suspicion.cause().name())
+        suspectCounters
+                .computeIfAbsent(event, first -> new ConcurrentHashMap<>())
+                .computeIfAbsent(
+                        suspicion.cause(),
+                        cause -> meters.counter(
+                                MetricNames.SUSPECT_ADDRESSES,
+                                "event",
+                                event.name().toLowerCase(Locale.ROOT),
+                                "cause",
+                                cause.name()))
                 .inc();
         if (LOG.isDebugEnabled()) {
             LOG.atDebug()

@@ -304,6 +304,7 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
         byte[] value = change.value();
         if (RowKeys.kind(change.key()) != RowKeys.ALLOCATION
                 || value == null
+                || !UnitRow.isAllocation(value) // first, because a suspect row embeds a whole lease
                 || !(UnitRow.decode(value) instanceof AllocationRow lease)
                 || lease.usage().sessions().size() != 1) {
             return false;

@@ -132,10 +132,13 @@ final class BngRestarts {
                         survey, bng, false, isUndated || !scope.reported().isSentFromNasAddress(), 0, context));
             }
         }
+        CompletableFuture<Boolean> all = Futures.all(parts).thenApply(done -> true);
         if (scope.includesUnboundLeases() && !packet.bngId().isEmpty()) {
-            parts.add(endSessionsFrom(survey, Bng.named(packet.bngId()), true, isUndated, 0, context));
+            // This pass reads every lease that the BNG still has, so it runs after the others have ended theirs.
+            all = all.thenCompose(
+                    done -> endSessionsFrom(survey, Bng.named(packet.bngId()), true, isUndated, 0, context));
         }
-        return Futures.all(parts).thenApply(done -> true).whenComplete((done, thrown) -> {
+        return all.whenComplete((done, thrown) -> {
             if (survey.ended.get() > 0) {
                 listener.restarted(survey.pool, scope.reported(), survey.ended.get());
             }
