@@ -22,6 +22,7 @@ import io.nexus.cli.command.bench.BenchCheckCommand;
 import io.nexus.cli.command.bench.BenchCommand;
 import io.nexus.cli.command.bench.BenchEchoCommand;
 import io.nexus.cli.command.bench.BenchPeersCommand;
+import io.nexus.cli.command.bench.BenchSoakCommand;
 import io.nexus.cli.command.cluster.AlertsCommand;
 import io.nexus.cli.command.cluster.ArchiveCommand;
 import io.nexus.cli.command.cluster.ClockCommand;
@@ -186,6 +187,7 @@ public final class Subcommands {
         return new CommandLine(new BenchCommand())
                 .addSubcommand(new BenchPeersCommand())
                 .addSubcommand(new BenchCheckCommand())
+                .addSubcommand(new BenchSoakCommand())
                 .addSubcommand(new BenchEchoCommand());
     }
 

@@ -83,6 +83,10 @@ public final class BenchCluster implements NodeControl, AutoCloseable {
         return count == 0 ? Map.of() : Map.of("NEXUS_SEGMENTS", Integer.toString(count));
     }
 
+    public List<NodeProcess> nodes() {
+        return cluster.nodes();
+    }
+
     public List<String> servers() {
         return cluster.servers();
     }

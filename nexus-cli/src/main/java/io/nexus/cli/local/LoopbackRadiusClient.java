@@ -8,6 +8,7 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ProtocolException;
+import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedSelectorException;
 import java.nio.channels.DatagramChannel;
@@ -49,10 +50,11 @@ public final class LoopbackRadiusClient implements AutoCloseable {
         final CompletableFuture<RadiusMessage> response = new CompletableFuture<>();
         final InetSocketAddress server;
         final byte[] datagram;
-        int transmissions;
+        int transmissionsLeft;
         long sentNanos;
 
-        Request(int port, byte[] datagram) {
+        Request(int port, byte[] datagram, int transmissions) {
+            this.transmissionsLeft = transmissions;
             this.server = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
             this.datagram = datagram;
         }
@@ -74,14 +76,20 @@ public final class LoopbackRadiusClient implements AutoCloseable {
     }
 
     /** Gives the request an identifier, signs it and sends it. Without a response, the future fails with a timeout. */
-    public synchronized CompletableFuture<RadiusMessage> send(int port, RadiusMessage message) {
+    public CompletableFuture<RadiusMessage> send(int port, RadiusMessage message) {
+        return send(port, message, TRANSMISSIONS_MAX);
+    }
+
+    /** Sends a request at most {@code transmissions} times, so that the caller can then try another server. */
+    public synchronized CompletableFuture<RadiusMessage> send(int port, RadiusMessage message, int transmissions) {
         try {
             // A server may still be busy with an identifier that it has just answered.
             if (free.size() < IDENTIFIERS / 2) {
                 openSocket();
             }
             Identifier identifier = free.removeFirst();
-            Request request = new Request(port, signer.signRequest(message.withIdentifier(identifier.number)));
+            Request request =
+                    new Request(port, signer.signRequest(message.withIdentifier(identifier.number)), transmissions);
             transmit(identifier, request);
             return request.response;
         } catch (IOException | ClosedSelectorException e) {
@@ -91,7 +99,8 @@ public final class LoopbackRadiusClient implements AutoCloseable {
 
     private void openSocket() throws IOException {
         DatagramChannel socket = DatagramChannel.open();
-        socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+        socket.setOption(StandardSocketOptions.SO_RCVBUF, IDENTIFIERS * RadiusMessage.BYTES_MAX)
+                .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .configureBlocking(false)
                 .register(selector, SelectionKey.OP_READ);
         selector.wakeup();
@@ -101,7 +110,7 @@ public final class LoopbackRadiusClient implements AutoCloseable {
     }
 
     private void transmit(Identifier identifier, Request request) throws IOException {
-        request.transmissions++;
+        request.transmissionsLeft--;
         request.sentNanos = System.nanoTime();
         pending.put(identifier, request);
         identifier.socket.send(ByteBuffer.wrap(request.datagram), request.server);
@@ -166,7 +175,7 @@ public final class LoopbackRadiusClient implements AutoCloseable {
                 return;
             }
             pending.remove(identifier);
-            if (request.transmissions < TRANSMISSIONS_MAX) {
+            if (request.transmissionsLeft > 0) {
                 transmit(identifier, request);
             } else {
                 free.addLast(identifier);

@@ -5,6 +5,7 @@ import io.nexus.cli.bench.WorkloadRunner;
 import io.nexus.cli.bench.baseline.BaselineCheck;
 import io.nexus.cli.bench.rivals.EchoService;
 import io.nexus.cli.bench.rivals.PeersRun;
+import io.nexus.cli.bench.soak.SoakRun;
 import io.nexus.cli.command.bench.BenchCommand;
 import io.nexus.cli.command.bench.Benchmarks;
 import io.nexus.cli.command.bench.Workloads;
@@ -28,6 +29,11 @@ public final class BenchmarksProvider implements Benchmarks {
     @Override
     public ExitCode checkBaseline(CheckOptions options, PrintWriter out, PrintWriter err) throws InterruptedException {
         return BaselineCheck.run(options, out, progress(err));
+    }
+
+    @Override
+    public ExitCode soak(SoakOptions options, PrintWriter out) throws IOException, InterruptedException {
+        return SoakRun.run(options, out);
     }
 
     @Override

@@ -136,7 +136,7 @@ public final class Comparison {
             return nexus("nexus", CallMode.unary, options.inFlight());
         }
         int warmupAddresses = WARMUP_ADDRESS_FACTOR * options.addresses();
-        Map<String, String> environment = NodeEnvironment.withDefaultCompiler(options, System.getenv());
+        Map<String, String> environment = NodeEnvironment.withDefaultCompiler(options.segments(), System.getenv());
         Duration coldStart = warmup(COLD_START);
         Path dir = runner.prepare("nexus");
         List<Row> rows = new ArrayList<>();

@@ -7,8 +7,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Chooses the environment variables of the Nexus nodes in a comparison. */
-final class NodeEnvironment {
+/** Chooses the environment variables of the Nexus nodes in a comparison or a soak test. */
+public final class NodeEnvironment {
     /** Three nodes on two cores need this much warm-up before C2 compilation pays off. */
     private static final Duration C2_WARMUP = Duration.ofSeconds(200);
 
@@ -18,8 +18,8 @@ final class NodeEnvironment {
     private NodeEnvironment() {}
 
     /** Leaves the choice of the compiler to the launcher, unless the caller's environment makes one. */
-    static Map<String, String> withDefaultCompiler(PeersOptions options, Map<String, String> caller) {
-        Map<String, String> environment = inherit(options, caller);
+    public static Map<String, String> withDefaultCompiler(int segments, Map<String, String> caller) {
+        Map<String, String> environment = inherit(segments, caller);
         // Local nodes on few cores run without C2 if the variable is absent. The launcher treats an empty one as unset.
         environment.putIfAbsent(COMPILER, "");
         return environment;
@@ -28,14 +28,14 @@ final class NodeEnvironment {
     /** Uses the launcher's default compiler only if the warm-up is long enough for C2. */
     static Map<String, String> forWarmup(PeersOptions options, Map<String, String> caller) {
         return options.warmup().compareTo(C2_WARMUP) >= 0
-                ? withDefaultCompiler(options, caller)
-                : inherit(options, caller);
+                ? withDefaultCompiler(options.segments(), caller)
+                : inherit(options.segments(), caller);
     }
 
-    private static Map<String, String> inherit(PeersOptions options, Map<String, String> caller) {
+    private static Map<String, String> inherit(int segments, Map<String, String> caller) {
         Map<String, String> environment = new HashMap<>(caller);
         environment.keySet().retainAll(INHERITED);
-        environment.putAll(BenchCluster.segmentsEnvironment(options.segments()));
+        environment.putAll(BenchCluster.segmentsEnvironment(segments));
         return environment;
     }
 }

@@ -65,7 +65,7 @@ final class ProxyComparison {
         Subscribers subscribers =
                 new Subscribers(options.pools(), warmupLogins() + measuredPhases * options.addresses());
         Map<String, String> common = steps.isSelected(ComparedSystem.login_cold)
-                ? NodeEnvironment.withDefaultCompiler(options, System.getenv())
+                ? NodeEnvironment.withDefaultCompiler(options.segments(), System.getenv())
                 : NodeEnvironment.forWarmup(options, System.getenv());
         Path dir = runner.prepare("proxy");
         List<Comparison.Row> rows = new ArrayList<>();

@@ -105,6 +105,29 @@ public interface Benchmarks {
             Path launcher,
             int basePort) {}
 
+    /**
+     * The options of {@code bench soak}.
+     *
+     * @param segments the number of segments, or 0 for a node's default
+     * @param inFlight the number of sessions that start at once during the fill
+     * @param startsOnly whether the fill sends Starts without Access-Requests
+     * @param duration the time after the fill
+     * @param interval the time between two Interim-Updates of a session
+     * @param basePort the first of 40 ports to use
+     */
+    record SoakOptions(
+            int nodes,
+            int sessions,
+            int bngs,
+            int pools,
+            int segments,
+            int inFlight,
+            boolean startsOnly,
+            Duration duration,
+            Duration interval,
+            Path launcher,
+            int basePort) {}
+
     /** Finds the implementation on the class path, or throws a {@link CommandException} that names the missing jar. */
     static Benchmarks load() {
         return ServiceLoader.load(Benchmarks.class)
@@ -124,6 +147,9 @@ public interface Benchmarks {
 
     /** Measures the performance ratios, prints them next to the baseline and returns the command's exit code. */
     ExitCode checkBaseline(CheckOptions options, PrintWriter out, PrintWriter err) throws InterruptedException;
+
+    /** Runs the soak test, prints its measurements and returns the command's exit code. */
+    ExitCode soak(SoakOptions options, PrintWriter out) throws IOException, InterruptedException;
 
     /** Runs a gRPC echo server on the loopback interface until the process is stopped. */
     void serveEcho(int port) throws IOException, InterruptedException;

@@ -76,11 +76,14 @@ public final class FreeRadius implements AutoCloseable {
                 type = auth
                 ipaddr = 127.0.0.1
                 port = %6$d
+                # The default buffer drops a part of a burst, which then waits for its retransmission.
+                recv_buff = 4194304
               }
               listen {
                 type = acct
                 ipaddr = 127.0.0.1
                 port = %7$d
+                recv_buff = 4194304
               }
               authorize {
                 update control {
