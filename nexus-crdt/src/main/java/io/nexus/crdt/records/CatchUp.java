@@ -2,7 +2,9 @@ package io.nexus.crdt.records;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,27 +50,28 @@ public final class CatchUp {
 
     /** Merges a chunk. Returns false if a timestamp is too far in the future; abort and retry later. */
     public boolean chunk(List<Revision> revisions, long nowMillis) {
-        boolean accepted = true;
         replica.pendingBatch().ahead(source.vector().join(source.ahead()));
-        for (Revision revision : revisions) {
-            if (!replica.clock().accepts(revision.hlc(), nowMillis)) {
-                accepted = false;
-                break;
-            }
-            if (kind == Kind.ABSENCE || kind == Kind.CORRECTION) {
-                deleteAbsent(revision.key());
-                lastKey = revision.key();
-            }
+        List<Revision> accepted = revisions.stream()
+                .takeWhile(revision -> replica.clock().accepts(revision.hlc(), nowMillis))
+                .toList();
+        if (kind == Kind.ABSENCE && !accepted.isEmpty()) {
+            deleteAbsent(
+                    accepted.get(accepted.size() - 1).key(),
+                    accepted.stream().map(Revision::key).collect(Collectors.toSet()));
+        }
+        for (Revision revision : accepted) {
             if (kind == Kind.CORRECTION) {
+                // Only the gaps are scanned, because the local row of this key may be unreadable.
+                deleteAbsent(revision.key(), Set.of());
                 corrector.apply(revision, nowMillis);
             } else if (kind == Kind.UNION) {
-                replica.mergeAnyway(revision, nowMillis);
+                replica.mergeAnyway(revision, source.vector(), nowMillis);
             } else {
-                replica.merge(revision, nowMillis);
+                replica.merge(revision, source.vector(), nowMillis);
             }
         }
         replica.commit(false);
-        return accepted;
+        return accepted.size() == revisions.size();
     }
 
     /**
@@ -80,13 +83,13 @@ public final class CatchUp {
     public List<Revision> finish(long nowMillis) {
         List<Revision> rewritten = new ArrayList<>();
         if (kind == Kind.ABSENCE) {
-            deleteAbsent(null);
+            deleteAbsent(null, Set.of());
             replica.clock().observe(source.clock(), nowMillis);
             forEachUnknownToSource(
                     initialVector, lost -> rewritten.add(replica.write(lost.key(), lost.value(), nowMillis)));
         }
         if (kind == Kind.CORRECTION) {
-            deleteAbsent(null);
+            deleteAbsent(null, Set.of());
         }
         if (kind != Kind.NEWS) {
             replica.pendingBatch().collected(source.collected());
@@ -107,8 +110,13 @@ public final class CatchUp {
         }
     }
 
-    /** Deletes absent records between the last key and {@code before}; null means no upper bound. */
-    private void deleteAbsent(@Nullable String before) {
+    /**
+     * Deletes the absent records after the last key. It commits each full page, so a long gap does not fill the heap.
+     *
+     * @param before the exclusive upper bound, which becomes the last key; null for none
+     * @param present the keys in that range that the source has
+     */
+    private void deleteAbsent(@Nullable String before, Set<String> present) {
         List<Revision> page;
         String from = lastKey;
         do {
@@ -116,11 +124,17 @@ public final class CatchUp {
             for (Revision local : page) {
                 if (kind == Kind.CORRECTION) {
                     corrector.removeAbsent(local);
-                } else if (source.vector().covers(local.dot())) {
+                } else if (!present.contains(local.key()) && source.vector().covers(local.dot())) {
                     replica.pendingBatch().replace(local, null);
                 }
                 from = local.key();
             }
+            if (page.size() == PAGE_SIZE) {
+                replica.commit(false);
+            }
         } while (page.size() == PAGE_SIZE);
+        if (before != null) {
+            lastKey = before;
+        }
     }
 }

@@ -21,6 +21,11 @@ final class PendingBatch {
     private Digest digest;
     private long live;
 
+    /** The last read from the store. A local write reads its key twice: to check a condition, and to replace the revision. */
+    private @Nullable String lastReadKey;
+
+    private @Nullable Revision lastRead;
+
     PendingBatch(RecordStore store, HybridClock clock) {
         this.store = store;
         this.clock = clock;
@@ -44,7 +49,14 @@ final class PendingBatch {
     @Nullable
     Revision get(String key) {
         Change change = changes.get(key);
-        return change == null ? store.get(key) : change.after();
+        if (change != null) {
+            return change.after();
+        }
+        if (!key.equals(lastReadKey)) {
+            lastRead = store.get(key);
+            lastReadKey = key;
+        }
+        return lastRead;
     }
 
     /** Replaces a revision and updates digest and count. {@code current} must be the result of {@link #get}. */
@@ -90,6 +102,7 @@ final class PendingBatch {
     /** Returns the batch to commit, or null if nothing has changed. */
     @Nullable
     RecordBatch batch() {
+        lastReadKey = null; // An empty batch stays in use, and a later repair must see the disk.
         RecordState after = state();
         boolean same = after.vector().equals(before.vector())
                 && after.collected().equals(before.collected())

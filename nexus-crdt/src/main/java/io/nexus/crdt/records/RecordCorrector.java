@@ -23,7 +23,7 @@ final class RecordCorrector {
         PendingBatch batch = replica.pendingBatch();
         Revision local = readOrNull(correct.key());
         if (local != null && isNewerThanSource(local)) {
-            replica.merge(correct, nowMillis);
+            replica.merge(correct, source, nowMillis);
             return;
         }
         replica.clock().observe(correct.hlc());

@@ -210,7 +210,7 @@ public final class RecordReplica {
                     taken = Taken.FUTURE;
                     break;
                 }
-                merge(revision, nowMillis);
+                merge(revision, VersionVector.EMPTY, nowMillis);
                 pending.advance(VersionVector.of(revision.dot()));
             }
         }
@@ -245,19 +245,28 @@ public final class RecordReplica {
     }
 
     /** Skips a write that the vector covers: it was applied before and may since have been replaced or deleted. */
-    void merge(Revision incoming, long nowMillis) {
+    void merge(Revision incoming, VersionVector source, long nowMillis) {
         if (!pending.vector().covers(incoming.dot())) {
-            mergeAnyway(incoming, nowMillis);
+            mergeAnyway(incoming, source, nowMillis);
         }
     }
 
-    void mergeAnyway(Revision incoming, long nowMillis) {
+    /**
+     * Merges a revision, and records a conflict with a concurrent one.
+     *
+     * @param source the version vector of a bulk transfer's source, or else empty. A local revision that the source has
+     *     replaced is no conflict, even if the new revision's context omits it because all members had it.
+     */
+    void mergeAnyway(Revision incoming, VersionVector source, long nowMillis) {
         clock.observe(incoming.hlc());
         Revision local = pending.get(incoming.key());
         Join join = Join.of(local, incoming, rules.contains(Rule.TIMESTAMP_ORDER) ? Revision.ORDER : LENGTH_FIRST);
         pending.replace(local, join.winner());
         Revision loser = join.loser();
-        if (join.concurrent() && loser != null) {
+        boolean isReplacedAtSource = local != null
+                && source.covers(local.dot())
+                && join.winner().dot().equals(incoming.dot());
+        if (join.concurrent() && loser != null && !isReplacedAtSource) {
             pending.conflict(
                     new Conflict(nowMillis, join.winner().hlc(), join.winner().dot(), loser));
         }
