@@ -6,6 +6,7 @@ import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.replication.FeedListener;
 import io.nexus.api.replication.records.RecordListener;
 import io.nexus.api.replication.records.Records;
+import io.nexus.api.service.record.RecordValues;
 import io.nexus.crdt.RowChange;
 import io.nexus.crdt.Step;
 import io.nexus.crdt.records.RecordBatch;
@@ -26,6 +27,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -122,12 +124,22 @@ public final class SearchIndex implements FeedListener, RecordListener, AutoClos
     public void changed(RecordBatch batch) {
         for (RecordBatch.Change change : batch.changes()) {
             Revision after = change.after();
+            if (hasSameTerms(change.before(), after)) {
+                continue;
+            }
             if (after != null && after.live()) {
                 recordIndex.add(after.key().getBytes(UTF_8), () -> Searchable.ofRecord(after));
             } else if (after != null) {
                 recordIndex.remove(after.key().getBytes(UTF_8));
             }
         }
+    }
+
+    /** A search finds only texts, and an Interim-Update usually changes only numbers. */
+    private static boolean hasSameTerms(@Nullable Revision before, @Nullable Revision after) {
+        byte[] oldValue = before == null ? null : before.value();
+        byte[] newValue = after == null ? null : after.value();
+        return oldValue != null && newValue != null && RecordValues.haveSameTexts(oldValue, newValue);
     }
 
     /** Returns the ranges of a pool's allocations and reservations that may match. */
