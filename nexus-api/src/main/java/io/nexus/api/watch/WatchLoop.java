@@ -154,7 +154,9 @@ final class WatchLoop {
     }
 
     void wakeSubtreeCursors() {
-        scheduleOnce(wakeScheduled, () -> List.copyOf(sessions).forEach(WatchSession::wakeSubtreeCursors));
+        if (hasWatchers) {
+            scheduleOnce(wakeScheduled, () -> List.copyOf(sessions).forEach(WatchSession::wakeSubtreeCursors));
+        }
     }
 
     void endAll(Problem reason) {

@@ -20,6 +20,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -146,7 +147,7 @@ public final class Records implements AutoCloseable {
         }
         List<Revision> page;
         do {
-            page = store.range(from, null, Math.max(max, 64));
+            page = store.range(from, upperBound(prefix), Math.max(max, 64));
             for (Revision revision : page) {
                 from = revision.key();
                 if (!from.startsWith(prefix)) {
@@ -158,6 +159,14 @@ public final class Records implements AutoCloseable {
             }
         } while (!page.isEmpty() && found.size() < max);
         return found;
+    }
+
+    /** Returns a key above all keys with the prefix, such as {@code s/jo} for {@code s/jn}; null unless it ends in ASCII. */
+    private static @Nullable String upperBound(String prefix) {
+        int last = prefix.length() - 1;
+        return last < 0 || prefix.charAt(last) > 0x7f
+                ? null
+                : prefix.substring(0, last) + (char) (prefix.charAt(last) + 1);
     }
 
     /** Returns the writes that lost against a concurrent write, newest first. */
@@ -208,6 +217,12 @@ public final class Records implements AutoCloseable {
         return enqueue(write, this::schedule);
     }
 
+    /** Like {@link #writeDeferred}, but follows a provisional write of its key, so it suits a write with a condition. */
+    public CompletableFuture<Written> writeWithin(RecordWrite write, Duration maxDelay) {
+        provisional.release(write.key());
+        return enqueue(write, () -> scheduleDeferred(maxDelay.toNanos()));
+    }
+
     /**
      * Like {@link #write}, but waits for other writes, so that they share one fsync and one message to each peer.
      * Writes of both kinds are applied in the order of the calls. It replaces a provisional write of its key, which then
@@ -248,8 +263,8 @@ public final class Records implements AutoCloseable {
     }
 
     /** Like {@link #flush()}, but the provisional writes of other keys keep waiting. */
-    public void flush(String key) {
-        provisional.release(key);
+    public void flush(Set<String> keys) {
+        keys.forEach(provisional::release);
         schedule();
     }
 
@@ -445,7 +460,6 @@ public final class Records implements AutoCloseable {
 
     private void changed(RecordBatch batch) {
         listeners.forEach(listener -> listener.changed(batch));
-        wakeSenders();
     }
 
     /** Finishes the queued tasks and writes, and records a clean shutdown on disk. Blocks. Idempotent. */

@@ -7,7 +7,9 @@ import io.nexus.api.replication.records.Records;
 import io.nexus.crdt.records.Hlc;
 import io.nexus.statemachine.model.Reason;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -34,7 +36,7 @@ final class DeferredPuts {
         /** See {@link Records#writeProvisional}. */
         PROVISIONAL(Duration.ofMillis(100));
 
-        private final Duration duration;
+        final Duration duration;
 
         Delay(Duration duration) {
             this.duration = duration;
@@ -84,21 +86,23 @@ final class DeferredPuts {
         if (put == null) {
             return CompletableFuture.completedFuture(null);
         }
-        records.flush(key);
+        records.flush(Set.of(key));
         return await(put.committed);
     }
 
     /** Commits the writes of all keys with the prefix. Never fails. */
     CompletableFuture<?> commitAll(String prefix) {
-        CompletableFuture<?>[] writes = pending.entrySet().stream()
-                .filter(entry -> entry.getKey().startsWith(prefix))
-                .map(entry -> entry.getValue().committed)
-                .toArray(CompletableFuture[]::new);
-        if (writes.length == 0) {
+        Map<String, CompletableFuture<?>> writes = new HashMap<>();
+        pending.forEach((key, put) -> {
+            if (key.startsWith(prefix)) {
+                writes.put(key, put.committed);
+            }
+        });
+        if (writes.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
-        records.flush();
-        return await(CompletableFuture.allOf(writes));
+        records.flush(writes.keySet());
+        return await(CompletableFuture.allOf(writes.values().toArray(CompletableFuture<?>[]::new)));
     }
 
     private static CompletableFuture<?> await(CompletableFuture<?> writes) {

@@ -285,6 +285,38 @@ public final class RecordService {
         });
     }
 
+    /** Like {@link #putDeferred}, but fails with VERSION_MISMATCH if the record has changed since the caller read it. */
+    public CompletableFuture<Version> replaceDeferred(View read, Map<String, Object> rawFields, CallContext context) {
+        return guarded(() -> {
+            byte[] value = RecordValidator.encoded(RecordValidator.fields(read.kind(), rawFields));
+            return writeIfMatch(
+                    read.kind(), read.id(), value, read.version().text(), DeferredPuts.Delay.SHORT, context);
+        });
+    }
+
+    /** Deletes one version of a record, in a commit that starts within 100 ms. Only for an unlimited scope. */
+    public CompletableFuture<Version> deleteDeferred(RecordKind kind, String id, String version, CallContext context) {
+        return guarded(() -> writeIfMatch(kind, id, null, version, DeferredPuts.Delay.LONG, context));
+    }
+
+    private CompletableFuture<Version> writeIfMatch(
+            RecordKind kind,
+            String id,
+            byte @Nullable [] value,
+            String version,
+            DeferredPuts.Delay delay,
+            CallContext context) {
+        requireUnlimited(context);
+        requireCluster();
+        RecordWrite write = new RecordWrite(kind.key(RecordValidator.id(id)), before -> {
+            requireVersion(kind, id, before, version);
+            return value;
+        });
+        return context.confirmCredential()
+                .thenCompose(confirmed -> withDeadline(context, records.writeWithin(write, delay.duration)))
+                .thenApply(written -> Version.of(written.revision()));
+    }
+
     /** Reads a record. Fails with NO_SUCH_RECORD if the local replica does not have it. */
     public CompletableFuture<View> get(RecordKind kind, String id, CallContext context) {
         return read(kind, id, context).thenApply(Read::existing);
@@ -349,7 +381,7 @@ public final class RecordService {
      * @param limit 0 for the default
      */
     public CompletableFuture<Page> list(RecordKind kind, String prefix, String after, long limit, CallContext context) {
-        return readAfter(deferred.commitAll(kind.key("")), () -> {
+        return readAfter(deferred.commitAll(kind.key(prefix)), () -> {
             int max = RecordValidator.limit(limit);
             requireCompleteReplica();
             ReadPosition asOf = ReadPosition.of(records);

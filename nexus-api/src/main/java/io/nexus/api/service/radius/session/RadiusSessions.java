@@ -214,7 +214,8 @@ public final class RadiusSessions {
     /** Notes that the record of this version shows a Stop, and deletes such records that are no longer needed. */
     public void deleteLater(String subscriber, String version, CallContext context) {
         for (Stopped old : stopped.add(new Stopped(subscriber, version, clock.millis()))) {
-            var unused = ignoreFailure(records.delete(RecordKind.SESSION, old.subscriber(), old.version(), context));
+            var unused =
+                    ignoreFailure(records.deleteDeferred(RecordKind.SESSION, old.subscriber(), old.version(), context));
         }
     }
 

@@ -52,6 +52,9 @@ public final class SessionRecordCloser implements CommitListener, AutoCloseable 
     private static final int QUEUED_LEASES_MAX = 131_072;
     private static final int BATCH_SIZE = 64;
 
+    /** Fills one commit, which then starts without a delay. */
+    private static final int DELETION_BATCH_SIZE = 256;
+
     private final RecordService records;
     private final LineLeaseService leases;
     private final CallContextFactory contexts;
@@ -117,7 +120,7 @@ public final class SessionRecordCloser implements CommitListener, AutoCloseable 
                 if (isActive
                         && UnitRow.decode(row) instanceof AllocationRow lease
                         && !lease.usage().sessions().isEmpty()) {
-                    batch.add(RadiusSessions.ignoreFailure(closeRecord(lease)));
+                    batch.add(RadiusSessions.ignoreFailure(closeRecordIfOpen(lease)));
                 }
             }
             awaitAll(batch);
@@ -125,7 +128,7 @@ public final class SessionRecordCloser implements CommitListener, AutoCloseable 
         dueRows = endedRows.size();
         List<Stopped> due;
         do {
-            due = stopped.takeDue(clock.millis(), BATCH_SIZE);
+            due = stopped.takeDue(clock.millis(), DELETION_BATCH_SIZE);
             awaitAll(due.stream().map(this::delete).toList());
         } while (!due.isEmpty() && !scheduler.isShutdown());
     }
@@ -136,11 +139,22 @@ public final class SessionRecordCloser implements CommitListener, AutoCloseable 
                 .join();
     }
 
+    /** Looks at the fields first, because a full read would force a commit for each subscriber who has just redialled. */
+    private CompletableFuture<Void> closeRecordIfOpen(AllocationRow ended) {
+        return records.fields(RecordKind.SESSION, ended.holder().subscriber(), context())
+                .thenCompose(fields -> fields.isPresent() && !isOpen(ended, fields.get())
+                        ? CompletableFuture.completedFuture(null)
+                        : closeRecord(ended));
+    }
+
+    private static boolean isOpen(AllocationRow ended, Map<String, Object> fields) {
+        return !RadiusSessions.isStopped(fields) && listsSession(ended, fields);
+    }
+
     private CompletableFuture<Void> closeRecord(AllocationRow ended) {
         String name = ended.holder().subscriber();
         return readRecords(name).thenCompose(found -> {
-            List<RecordService.View> open =
-                    filter(found, each -> !RadiusSessions.isStopped(each.fields()) && listsSession(ended, each));
+            List<RecordService.View> open = filter(found, each -> isOpen(ended, each.fields()));
             if (open.isEmpty()) {
                 return CompletableFuture.completedFuture(null);
             }
@@ -148,7 +162,7 @@ public final class SessionRecordCloser implements CommitListener, AutoCloseable 
             LineKeys keys = new LineKeys();
             ended.usage().sessions().forEach(session -> keys.session(session.bng(), session.id(), session.login()));
             return leases.unitsOf(name, keys, context())
-                    .thenCompose(left -> any(left.units(), unit -> listsSession(unit.lineLease(), record))
+                    .thenCompose(left -> any(left.units(), unit -> listsSession(unit.lineLease(), record.fields()))
                             ? CompletableFuture.completedFuture(null)
                             : markStopped(record));
         });
@@ -166,8 +180,8 @@ public final class SessionRecordCloser implements CommitListener, AutoCloseable 
                                         filter(page.views(), view -> view.id().equalsIgnoreCase(name))));
     }
 
-    private static boolean listsSession(@Nullable AllocationRow lease, RecordService.View record) {
-        String id = PacketIdentity.sessionId((String) record.fields().getOrDefault("session_id", ""));
+    private static boolean listsSession(@Nullable AllocationRow lease, Map<String, Object> fields) {
+        String id = PacketIdentity.sessionId((String) fields.getOrDefault("session_id", ""));
         return lease != null
                 && any(
                         lease.usage().sessions(),
@@ -177,23 +191,16 @@ public final class SessionRecordCloser implements CommitListener, AutoCloseable 
     private CompletableFuture<Void> markStopped(RecordService.View record) {
         Map<String, Object> fields = new HashMap<>(record.fields());
         fields.put("state", RadiusSessions.STOPPED);
-        return records.put(
-                        RecordKind.SESSION,
-                        record.id(),
-                        fields,
-                        record.version().text(),
-                        context())
-                .thenAccept(put -> {
-                    for (Stopped old : stopped.add(
-                            new Stopped(record.id(), put.view().version().text(), clock.millis()))) {
-                        var unused = delete(old);
-                    }
-                });
+        return records.replaceDeferred(record, fields, context()).thenAccept(version -> {
+            for (Stopped old : stopped.add(new Stopped(record.id(), version.text(), clock.millis()))) {
+                var unused = delete(old);
+            }
+        });
     }
 
     private CompletableFuture<Void> delete(Stopped session) {
         return RadiusSessions.ignoreFailure(
-                records.delete(RecordKind.SESSION, session.subscriber(), session.version(), context()));
+                records.deleteDeferred(RecordKind.SESSION, session.subscriber(), session.version(), context()));
     }
 
     private CallContext context() {
