@@ -1,14 +1,11 @@
 package io.nexus.statemachine.allocator;
 
 import io.nexus.statemachine.command.Outcome.Rejected;
-import io.nexus.statemachine.model.AllocPolicy;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Prospect;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.FormerRow;
-import java.util.concurrent.TimeUnit;
-import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>In a pool with {@linkplain io.nexus.statemachine.model.BlockLayout blocks}, a request with a gateway id first tries
- * {@linkplain #selectInBlocks its BNG's blocks} before rule 5. It falls back to the other rules, so blocks refuse nobody.
+ * {@linkplain BlockSelector its BNG's blocks} before rule 5. It falls back to the other rules, so blocks refuse nobody.
  *
  * <p>A pool that has {@linkplain LostWrites lost writes} reverses the order within rules 6 and 7. While it learns, it grants
  * only a verified unit, or one that a report or an API caller names as in use.
@@ -41,16 +38,15 @@ final class AddressSelector {
     /** The number of expired leases that are examined when the pool has no other unit. Expire commands end the rest. */
     static final int EXPIRED_CANDIDATES_MAX = 8;
 
-    /** The number of the oldest released units in which policy LRU looks for one in the BNG's blocks. */
-    private static final int LRU_CANDIDATES_MAX = 256;
-
     private final BatchTransaction transaction;
 
+    private final BlockSelector blockSelector;
     private final boolean isForReports;
 
     /** @param isForReports the requested units are in use already, so no wide prefix, drain or limit for one subscriber refuses them */
     AddressSelector(BatchTransaction transaction, boolean isForReports) {
         this.transaction = transaction;
+        this.blockSelector = new BlockSelector(transaction);
         this.isForReports = isForReports;
     }
 
@@ -208,7 +204,7 @@ final class AddressSelector {
                 && hold.freeAtMillis() <= pool.lostWrites().endedMillis()) {
             previous = null; // the hold ran out in the lost period
         }
-        Selected inBlock = previous != null && keepsPrevious(previous, request) ? null : selectInBlocks(pool, request);
+        Selected inBlock = blockSelector.select(pool, request, previous);
         if (inBlock != null) {
             return inBlock;
         }
@@ -252,65 +248,6 @@ final class AddressSelector {
                 kept == null ? Long.MAX_VALUE : freeAtMillis(pool, keptUnit, kept));
         availableAtMillis = Math.min(availableAtMillis, suspects.reusableAtMillis(pool));
         return poolFull(pool, availableAtMillis == Long.MAX_VALUE ? 0 : availableAtMillis - transaction.clockMillis());
-    }
-
-    /**
-     * True if the previous unit lies in a block of the BNG, if a strict hold or a sticky lease promises it, or if it is still
-     * quarantined. No other subscriber could use a quarantined unit, so renumbering would cost the pool two units for one lease.
-     */
-    private boolean keepsPrevious(UnitState previous, Request request) {
-        FormerRow former = previous.former();
-        return (former != null
-                        && (former.kind() == FormerRow.Kind.KEPT
-                                || transaction.clockMillis() < former.restedAtMillis()))
-                || previous.pool().blocks().isBoundTo(previous.unit(), request.gateway);
-    }
-
-    /**
-     * Selects a free unit in the BNG's blocks, or else in a block that can be bound to it; null if neither exists. Under policy
-     * LRU a released unit never becomes free, so the oldest released units come last.
-     */
-    private @Nullable Selected selectInBlocks(PoolState pool, Request request) {
-        BlockIndex blocks = pool.blocks().index();
-        if (blocks == null || request.gateway.isEmpty() || avoidsBlocks(pool)) {
-            return null;
-        }
-        long now = transaction.clockMillis();
-        LongUnaryOperator search =
-                block -> pool.nextFree(request.seed, block, blocks.layout().size());
-        long unit = blocks.nextInBound(request.gateway, pool.widePrefixes(), search);
-        if (unit != UnitBitmap.NONE) {
-            return new Selected(Prospect.NEXT_FREE, unit);
-        }
-        unit = now < pool.blocks().pausedUntilMillis()
-                ? UnitBitmap.NONE
-                : blocks.nextInBindable(now, pool.widePrefixes(), search);
-        if (unit != UnitBitmap.NONE) {
-            return new Selected(Prospect.NEXT_FREE, unit, true);
-        }
-        if (pool.terms().policy() != AllocPolicy.LRU || request.current != null) {
-            return null;
-        }
-        unit = pool.holds()
-                .firstYieldingAmong(
-                        LRU_CANDIDATES_MAX,
-                        pool.widePrefixes()::covers,
-                        held -> pool.blocks().isBoundTo(held, request.gateway));
-        FormerRow released = formerRow(pool, unit);
-        return released != null && released.restedAtMillis() <= now ? new Selected(Prospect.YIELDED, unit) : null;
-    }
-
-    /**
-     * Lost writes have filled the BNGs' blocks first. Accounting reveals them while the pool learns, and an API caller claims
-     * its address within a lease time.
-     */
-    private boolean avoidsBlocks(PoolState pool) {
-        long leaseMillis = TimeUnit.SECONDS.toMillis(AllocateHandler.poolTtl(pool));
-        LostWrites lost = pool.lostWrites();
-        return lost.isLearning()
-                || (lost.isAvoiding()
-                        && !transaction.suspectSelector().isForLogin()
-                        && (leaseMillis == 0 || transaction.clockMillis() - lost.endedMillis() < leaseMillis));
     }
 
     /** Returns one of the earliest expired leases whose unit would be available to the subscriber if it ended now. */

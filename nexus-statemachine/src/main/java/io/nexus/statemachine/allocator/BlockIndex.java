@@ -21,6 +21,7 @@ final class BlockIndex {
     private static final int NUMBER_MASK = (1 << NUMBER_BITS) - 1;
 
     private final BlockLayout layout;
+    private final BlockHoldIndex holds;
     private final int[] free;
     private final @Nullable BlockRow[] rows;
 
@@ -37,6 +38,7 @@ final class BlockIndex {
     /** Creates the index of a pool that has no block rows. */
     BlockIndex(BlockLayout layout, UnitBitmap units) {
         this.layout = layout;
+        this.holds = new BlockHoldIndex(layout);
         this.free = new int[layout.count()];
         this.rows = new BlockRow[layout.count()];
         for (int number = 0; number < free.length; number++) {
@@ -47,6 +49,16 @@ final class BlockIndex {
 
     BlockLayout layout() {
         return layout;
+    }
+
+    BlockHoldIndex holds() {
+        return holds;
+    }
+
+    /** True if the unit's block stays in the pool, and is neither bound nor resting. */
+    boolean isBindable(long unit, long nowMillis) {
+        BlockRow row = row(unit);
+        return layout.stays(unit) && (row == null || !row.isInUse(nowMillis));
     }
 
     /** Returns the row of the unit's block, or null. */
@@ -60,6 +72,7 @@ final class BlockIndex {
         list(number, false);
         resting.remove(number);
         rows[number] = row;
+        holds.setGateway(number, row == null ? "" : row.gateway());
         if (row != null && !row.isBound()) {
             resting.add(number);
         }

@@ -8,6 +8,7 @@ import io.nexus.statemachine.rows.BlockSummaryRow;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.storage.RowUpdate;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -26,6 +27,7 @@ final class BlockTable {
     /** By first unit, the stored rows of the blocks that this batch may have changed. */
     private final Map<Long, Optional<BlockRow>> touched = new TreeMap<>();
 
+    private final Map<String, Integer> boundByGateway = new HashMap<>(); // never iterated
     private @Nullable BlockIndex index;
     private @Nullable BlockSummaryRow storedSummary;
     private long pausedUntilMillis;
@@ -83,6 +85,15 @@ final class BlockTable {
         pausedUntilMillis = 0;
     }
 
+    boolean hasBlock(String gateway) {
+        return boundByGateway.containsKey(gateway);
+    }
+
+    boolean isBound(long unit) {
+        BlockRow row = index == null ? null : index.row(unit);
+        return row != null && row.isBound();
+    }
+
     boolean isBoundTo(long unit, String gateway) {
         BlockRow row = index == null ? null : index.row(unit);
         return row != null && row.isBound() && row.gateway().equals(gateway);
@@ -134,6 +145,7 @@ final class BlockTable {
     private void count(@Nullable BlockRow row, int sign) {
         if (row != null && row.isBound()) {
             boundBlocks += sign;
+            boundByGateway.merge(row.gateway(), sign, (count, more) -> count + more == 0 ? null : count + more);
             ownLeases += sign * row.ownLeases();
         }
     }

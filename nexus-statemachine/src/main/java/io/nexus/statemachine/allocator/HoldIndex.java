@@ -9,7 +9,9 @@ import io.nexus.statemachine.rows.Suspicion;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
@@ -24,6 +26,15 @@ final class HoldIndex {
     private final Map<Bng, RoaringBitmap> trustedRestarts = new HashMap<>(); // never iterated
     private long count;
     private final RoaringBitmap suspects = new RoaringBitmap();
+    private @Nullable BlockHoldIndex byBlock;
+
+    /** Copies the soft holds into a new index of the pool's blocks, and keeps them current there. Null means no blocks. */
+    void copyTo(@Nullable BlockIndex blocks) {
+        byBlock = blocks == null ? null : blocks.holds();
+        if (byBlock != null) {
+            yielding.forEach(byBlock::add);
+        }
+    }
 
     long suspectCount() {
         return suspects.getLongCardinality();
@@ -84,6 +95,9 @@ final class HoldIndex {
         yielding.stopSkipping(range);
         kept.stopSkipping(range);
         suspect.stopSkipping(range);
+        if (byBlock != null) {
+            byBlock.stopSkipping(range);
+        }
     }
 
     /** Excludes the units that the pool never chooses from {@link #firstYielding} and {@link #firstKept}. */
@@ -108,7 +122,12 @@ final class HoldIndex {
         }
         switch (former.kind()) {
             case KEPT -> kept.add(unit, former.freeAtMillis());
-            case YIELDING, RESTING -> yielding.add(unit, former.restedAtMillis());
+            case YIELDING, RESTING -> {
+                yielding.add(unit, former.restedAtMillis());
+                if (byBlock != null) {
+                    byBlock.add(unit, TimeUnit.MILLISECONDS.toSeconds(former.restedAtMillis()));
+                }
+            }
             case DECLINED -> {}
         }
     }
@@ -124,7 +143,12 @@ final class HoldIndex {
         }
         switch (former.kind()) {
             case KEPT -> kept.remove(unit, former.freeAtMillis());
-            case YIELDING, RESTING -> yielding.remove(unit, former.restedAtMillis());
+            case YIELDING, RESTING -> {
+                yielding.remove(unit, former.restedAtMillis());
+                if (byBlock != null) {
+                    byBlock.remove(unit, TimeUnit.MILLISECONDS.toSeconds(former.restedAtMillis()));
+                }
+            }
             case DECLINED -> {}
         }
     }

@@ -67,6 +67,7 @@ final class PoolState {
         holds.withhold(plan);
         if (!sealed) {
             blocks.reshape(entry.spec(), units, 0);
+            holds.copyTo(blocks.index());
         }
     }
 
@@ -94,6 +95,7 @@ final class PoolState {
             taken.forEach((int unit) -> take(unit & UNSIGNED));
         }
         blocks.reshape(next.spec(), units, nowMillis);
+        holds.copyTo(blocks.index());
     }
 
     int instance() {
@@ -116,6 +118,7 @@ final class PoolState {
         Invariant.check(!sealed && allocated() == 0, "pool %d cannot be sealed", instance());
         sealed = true;
         blocks.clear();
+        holds.copyTo(blocks.index());
     }
 
     PoolTerms terms() {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.LongPredicate;
 import org.roaringbitmap.IntIterator;
 import org.roaringbitmap.RoaringBitmap;
@@ -40,6 +41,13 @@ final class ReuseQueue {
         Invariant.check(units != null && units.checkedRemove((int) unit), "unit %d is not queued", unit);
         if (units != null && units.isEmpty()) {
             order.remove(second);
+        }
+    }
+
+    /** Passes every queued unit and its second to the action, including withheld and skipped units. */
+    void forEach(BiConsumer<Long, Long> action) {
+        for (NavigableMap<Long, RoaringBitmap> order : List.of(bySecond, withheldBySecond)) {
+            order.forEach((second, units) -> units.forEach((int unit) -> action.accept(unit & 0xffff_ffffL, second)));
         }
     }
 

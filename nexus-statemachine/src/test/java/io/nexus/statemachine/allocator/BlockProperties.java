@@ -24,6 +24,7 @@ import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.BlockLayout;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.ExpiryLimits;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.HoldPolicy;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolEntry;
@@ -35,6 +36,7 @@ import io.nexus.statemachine.model.Restoration;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.BlockRow;
 import io.nexus.statemachine.rows.BlockSummaryRow;
+import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.rows.UnitRow;
 import java.nio.ByteBuffer;
@@ -43,8 +45,10 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -53,7 +57,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Applies seeded logins, moves, bindings, resizes and restores to two replicas, of which one restarts often. After each batch
- * it checks the rules of blocks against the rows alone.
+ * it checks the rules of blocks against the rows alone. The replicas move to feature level 3 after a third of the batches.
  */
 final class BlockProperties {
     private static final int BATCHES = 300;
@@ -67,6 +71,7 @@ final class BlockProperties {
 
     private final List<RowChange> backup = new ArrayList<>();
     private int backupBlockLength;
+    private boolean isLevel3;
     private SplittableRandom random;
 
     static LongStream seeds() {
@@ -94,6 +99,10 @@ final class BlockProperties {
         apply(List.of(new Command.OpenPool(TestSegment.entry(withBlockLength(spec, 29), 1))));
 
         for (int number = 0; number < BATCHES; number++) {
+            if (number == BATCHES / 3) {
+                apply(List.of(new ExpiryCommand.SetLimits(ExpiryLimits.DEFAULT.at(FeatureLevel.LEVEL_3, false))));
+                isLevel3 = true;
+            }
             apply(leader.engine.due(leader.clock, 10));
             apply(random.nextInt(10) == 0 ? operatorCommands(number) : subscriberCommands());
             checkSelection("new" + number);
@@ -295,6 +304,12 @@ final class BlockProperties {
                                 !rows.containsKey(block) || !rows.get(block).isInUse(leader.clock))
                         .min(Comparator.comparingLong((Long block) -> -free(block, layout))
                                 .thenComparing(block -> block)))
+                .or(() -> oldestHold(block ->
+                        rows.containsKey(block) && rows.get(block).gateway().equals("c")))
+                .or(() -> oldestHold(block -> true)
+                        .filter(block -> !isPaused && layout.stays(block))
+                        .filter(block ->
+                                !rows.containsKey(block) || !rows.get(block).isInUse(leader.clock)))
                 .orElse(null);
         Outcome outcome = apply(List.of(new Command.Allocate(
                         1, Identity.of(subscriber), NO_MAC, null, null, 30, new Attachment("c", ""))))
@@ -306,6 +321,25 @@ final class BlockProperties {
         } else {
             assertThat(blocks().keySet()).isEqualTo(rows.keySet());
         }
+    }
+
+    /** From level 3 on, returns the wanted block with the oldest soft hold whose quarantine has ended. */
+    private Optional<Long> oldestHold(LongPredicate isWanted) {
+        BlockLayout layout = layout();
+        Map<Long, Long> blockByTime = new TreeMap<>();
+        leader.rows.scan(RowKeys.allocationsOf(1), (key, value) -> {
+            long unit = RowKeys.unit(key);
+            if (isLevel3
+                    && UnitRow.decode(value) instanceof FormerRow hold
+                    && (hold.kind() == FormerRow.Kind.YIELDING || hold.kind() == FormerRow.Kind.RESTING)
+                    && hold.suspicion() == null
+                    && hold.restedAtMillis() <= leader.clock
+                    && !pool().plan().isOffLimits(unit)
+                    && isWanted.test(layout.blockOf(unit))) {
+                blockByTime.putIfAbsent(hold.restedAtMillis(), layout.blockOf(unit));
+            }
+        });
+        return blockByTime.values().stream().findFirst();
     }
 
     private long free(long block, BlockLayout layout) {
@@ -321,7 +355,7 @@ final class BlockProperties {
         for (long unit : pool().reservations().units()) {
             apply(List.of(new Command.Unreserve(1, pool().plan().prefix(unit))));
         }
-        apply(List.of(new ExpiryCommand.SetLimits(new ExpiryLimits(0, 0))));
+        apply(List.of(new ExpiryCommand.SetLimits(new ExpiryLimits(0, 0).at(FeatureLevel.LEVEL_3, false))));
         for (int hour = 0; hour < 30; hour++) {
             leader.pass(3_600);
             apply(leader.engine.due(leader.clock, 1_000));

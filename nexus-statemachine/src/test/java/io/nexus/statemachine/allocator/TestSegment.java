@@ -155,6 +155,13 @@ final class TestSegment {
     }
 
     Applied applyAll(List<Envelope> commands) {
+        Applied applied = applyUnchecked(commands);
+        EngineValidator.check(engine, rows);
+        return applied;
+    }
+
+    /** Applies a batch without comparing the engine with all rows. */
+    Applied applyUnchecked(List<Envelope> commands) {
         int before = rows.reads();
         Applied applied = engine.apply(new Batch(clock, commands), 1, seq + 1);
         read = rows.reads() - before;
@@ -164,7 +171,6 @@ final class TestSegment {
             seq++;
             rows.commit(applied.updates());
         }
-        EngineValidator.check(engine, rows);
         return applied;
     }
 
