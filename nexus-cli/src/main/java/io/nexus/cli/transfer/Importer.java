@@ -165,7 +165,7 @@ public final class Importer {
             targets.put(
                     id,
                     new TargetPool(pool.toBuilder()
-                            .setSpec(poolChanges.revised(pool.getSpec()))
+                            .setSpec(poolChanges.revised(PoolPlan.asFinished(pool.getSpec())))
                             .build()));
         }
         reserved.compare(reader, toRead);

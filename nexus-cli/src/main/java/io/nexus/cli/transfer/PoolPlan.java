@@ -29,8 +29,15 @@ import org.jspecify.annotations.Nullable;
  * <p>A draining pool makes no new allocations, so a pool that the file marks as draining is drained only after its
  * allocations are imported. If such a pool exists and is not draining, that is a conflict: an operator may have
  * reopened it, or an earlier import was interrupted.
+ *
+ * <p>A new pool with blocks is <em>unfinished</em> until its blocks are paused. It drains meanwhile, so that no login binds a
+ * block if the import dies. The next import of the file finishes it.
  */
 public final class PoolPlan {
+    /** The only metadata key of an unfinished pool. The file's metadata comes later, because it may fill the map. */
+    private static final String UNFINISHED = "import.unfinished";
+
+    private final List<PoolSpec> unfinished = new ArrayList<>();
     private final List<PoolSpec> missing = new ArrayList<>();
     private final List<PoolSpec> toDrain = new ArrayList<>();
     private final List<String> conflicts = new ArrayList<>();
@@ -58,6 +65,20 @@ public final class PoolPlan {
                     missing.add(pool);
                 } else {
                     conflicts.add("Pool " + pool.getId() + " cannot be created: " + problem);
+                }
+            } else if (current.containsMetadata(UNFINISHED)
+                    && matches(
+                            pool.toBuilder()
+                                    .clearDraining()
+                                    .clearMetadata()
+                                    .clearBlockLength()
+                                    .build(),
+                            current)) {
+                unfinished.add(pool.toBuilder()
+                        .setBlockLength(current.getBlockLength())
+                        .build());
+                if (pool.getDraining()) {
+                    toDrain.add(pool);
                 }
             } else if (!matches(withoutDraining(pool), current)) {
                 conflicts.add("Pool " + pool.getId() + " exists with different settings and is left unchanged.");
@@ -122,21 +143,45 @@ public final class PoolPlan {
     }
 
     private void createAll(NexusClient client) {
-        for (PoolSpec pool : missing) {
+        unfinished.forEach(pool -> finish(client, pool));
+        for (PoolSpec pool : newPools()) {
+            if (pool.getBlockLength() == 0) {
+                create(client, pool);
+                continue;
+            }
             try {
-                create(client, withoutDraining(pool));
-                pauseBlocks(client, pool);
-            } catch (NexusClientException refusal) {
-                if (pool.getBlockLength() == 0
-                        || !Reason.UPGRADE_REQUIRED.name().equals(refusal.reason())) {
-                    throw refusal;
-                }
                 create(
                         client,
-                        withoutDraining(pool).toBuilder().clearBlockLength().build());
+                        pool.toBuilder()
+                                .setDraining(true)
+                                .clearMetadata()
+                                .putMetadata(UNFINISHED, "true")
+                                .build());
+                finish(client, pool);
+            } catch (NexusClientException refusal) {
+                if (!Reason.UPGRADE_REQUIRED.name().equals(refusal.reason())) {
+                    throw refusal;
+                }
+                create(client, pool.toBuilder().clearBlockLength().build());
                 notes.add("Pool " + pool.getId() + " was created without its block length: " + refusal.getMessage());
             }
         }
+    }
+
+    /** Returns a pool of the cluster without the mark and the drain of an unfinished pool. */
+    static PoolSpec asFinished(PoolSpec pool) {
+        return pool.containsMetadata(UNFINISHED)
+                ? pool.toBuilder().clearDraining().removeMetadata(UNFINISHED).build()
+                : pool;
+    }
+
+    private void finish(NexusClient client, PoolSpec pool) {
+        pauseBlocks(client, pool);
+        Responses.await(client.updatePool(UpdatePoolRequest.newBuilder()
+                .setSpec(PoolSpec.newBuilder().setId(pool.getId()).putAllMetadata(pool.getMetadataMap()))
+                .addFields("draining")
+                .addFields("metadata")
+                .build()));
     }
 
     /**

@@ -131,6 +131,23 @@ class BlockTransferTest {
     }
 
     @Test
+    void import_finishesThePoolOfAnImportThatDiedBeforeThePause() throws IOException {
+        createSource("died", 9);
+        source.ok("pool update died --meta site=north");
+        target.ok(
+                "pool create died --cidr 10.9.1.0/24 --all-addresses --block-length 28 --meta import.unfinished=true");
+        target.ok("pool update died --drain");
+
+        assertThat(target.ok("import --apply", export("died"))).contains("binds and publishes no block for an hour");
+
+        target.ok("allocate john --pool died --gateway bng-3");
+        assertThat(target.blocks("died")).isEqualTo(paused(9));
+        assertThat(target.ok("export --pool died"))
+                .contains("10.9.1.50", "north")
+                .doesNotContain("unfinished");
+    }
+
+    @Test
     void import_skipsBlocksThatAreInUseOrInvalid_andBringsTheAddresses() throws IOException {
         createSource("taken", 5);
         target.ok("pool create taken --cidr 10.5.1.0/24 --all-addresses --block-length 28");
