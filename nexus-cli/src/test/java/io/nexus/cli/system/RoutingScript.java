@@ -22,6 +22,7 @@ public final class RoutingScript {
         set("PATH", System.getenv("PATH") + ":/usr/sbin");
         set("NEXUS_STATE_DIR", state);
         set("NEXUS_GATEWAY", gateway);
+        set("NEXUS_ANNOUNCE_DELAY", 0);
     }
 
     public void set(String variable, Object value) {
@@ -40,6 +41,17 @@ public final class RoutingScript {
         Process process = builder.start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         return new Result(process.onExit().join().exitValue(), output);
+    }
+
+    /** Moves back the time at which each block was first listed. */
+    void ageBlocks(Duration by) throws IOException {
+        Path file = state.resolve("listed");
+        Files.write(
+                file,
+                Files.readAllLines(file).stream()
+                        .map(line -> line.split(" ", -1))
+                        .map(fields -> fields[0] + " " + (Long.parseLong(fields[1]) - by.toSeconds()))
+                        .toList());
     }
 
     /** Makes the last list older, by changing the uptime that the script recorded for it. */

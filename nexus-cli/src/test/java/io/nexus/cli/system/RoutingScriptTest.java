@@ -72,6 +72,46 @@ class RoutingScriptTest {
     }
 
     @Test
+    void newlyListedBlock_waitsUntilAnEarlierBngHasWithdrawnIt() throws IOException {
+        script.set("NEXUS_ANNOUNCE_DELAY", ""); // the default
+        assertThat(script.run().output()).contains("1 blocks wait");
+        script.ageBlocks(Duration.ofMinutes(21));
+        script.run();
+        assertInstalled();
+
+        script.ageBlocks(Duration.ofMinutes(4));
+        list = BLOCK + "\n100.64.9.0/24\n";
+        assertThat(script.run().exitCode()).isZero();
+        assertInstalled(BLOCK);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void block_waitsAgain_afterAGapInTheListsOrAListWithoutIt(boolean isGap) throws IOException {
+        script.set("NEXUS_ANNOUNCE_DELAY", "");
+        script.run();
+        script.ageBlocks(Duration.ofHours(1));
+        if (isGap) {
+            script.ageList(Duration.ofMinutes(15));
+        } else {
+            list = "";
+            script.run();
+            list = BLOCK + "\n";
+        }
+
+        assertThat(script.run().exitCode()).isZero();
+        assertInstalled();
+    }
+
+    @Test
+    void invalidDelay_announcesNothing() throws IOException {
+        script.set("NEXUS_ANNOUNCE_DELAY", "-1");
+
+        assertThat(script.run().output()).contains("must be a number of seconds");
+        assertInstalled();
+    }
+
+    @Test
     void bird_isReloadedAfterAChange_andAfterAFailedReload() throws IOException {
         script.run();
         script.run();
