@@ -165,6 +165,7 @@ public final class LocalCluster implements AutoCloseable {
 
     public final RecordService records;
 
+    public final InMemoryRecordDisk recordDisk = new InMemoryRecordDisk();
     public final Records replica;
 
     public final SearchIndex searchIndex;
@@ -279,12 +280,7 @@ public final class LocalCluster implements AutoCloseable {
         RecordSettings settings = new RecordSettings(Duration.ofSeconds(5), Duration.ofMillis(500));
         RecordMetrics recordMetrics = new RecordMetrics(new Meters());
         replica = new Records(new Records.Setup(
-                new InMemoryRecordDisk(),
-                NODE,
-                settings,
-                recordMetrics,
-                () -> Instant.ofEpochMilli(clockMillis.get()),
-                failure -> {
+                recordDisk, NODE, settings, recordMetrics, () -> Instant.ofEpochMilli(clockMillis.get()), failure -> {
                     throw new AssertionError(failure);
                 }));
         new RecordSync(replica, new NoPeers(), () -> 0, recordMetrics, settings).start(true);

@@ -66,7 +66,7 @@ public record SessionReport(
         ONLY_IPV6,
         /** Subscriber, line and login were copied from a lease that the packet names in another pool. */
         RESOLVED,
-        /** The node knows of other sessions, so this one must not stand for a login that was not recorded. */
+        /** The node has not ruled out other sessions, so this one must not stand for a login that was not recorded. */
         HAS_SIBLINGS,
         /** Another pool knows the session already, so a login that still waits may be a later one. */
         CONTINUED,

@@ -27,6 +27,7 @@ import io.nexus.api.service.radius.session.SessionLogic;
 import io.nexus.api.service.radius.session.SessionLogic.Policy;
 import io.nexus.api.service.read.StoredUnit;
 import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.FeatureLevel;
@@ -41,6 +42,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -135,9 +137,14 @@ final class LineLogic implements SessionLogic {
                         unit -> listsSession(unit, identity),
                         context)
                 : CompletableFuture.completedFuture(Subscriber.UNNAMED);
-        CompletableFuture<Boolean> recorded =
-                isNamed ? records.showsOtherSession(packet, context) : CompletableFuture.completedFuture(false);
-        return found.thenCompose(subscriber -> recorded.thenCompose(showsOtherSession -> {
+        Function<Subscriber, CompletableFuture<Boolean>> recorded = subscriber -> {
+            if (level >= FeatureLevel.LEVEL_3 && !isStop && tracksSession(subscriber, identity, addresses)) {
+                // The replica may lag, so the report carries the answer that never ends a lease early.
+                return CompletableFuture.completedFuture(true);
+            }
+            return isNamed ? records.showsOtherSession(packet, context) : CompletableFuture.completedFuture(false);
+        };
+        return found.thenCompose(subscriber -> recorded.apply(subscriber).thenCompose(showsOtherSession -> {
             Set<Flag> flags = flags(packet, isStop, addresses, subscriber, showsOtherSession);
             SessionReport report = report(packet, identity, flags, subscriber, classAttribute, timing);
             ReportPlan.Packet delivered = new ReportPlan.Packet(
@@ -159,6 +166,25 @@ final class LineLogic implements SessionLogic {
                     .deliver(subscriber, space)
                     .thenCompose(outcomes -> finish(packet, identity, report, outcomes, showsOtherSession, context));
         }));
+    }
+
+    /**
+     * Returns whether the subscriber has a lease for each address, and all leases list the session. Its Start or Interim-Update
+     * then needs no session record, which only decides whether a report replaces an {@code INHERITED} placeholder.
+     */
+    private static boolean tracksSession(Subscriber subscriber, PacketIdentity identity, ReportedAddresses addresses) {
+        List<StoredUnit> held = subscriber.leases();
+        return !subscriber.isCrowded()
+                && !held.isEmpty()
+                && held.size()
+                        >= addresses.entries().size() + addresses.routes().size()
+                && !any(held, unit -> !listsSession(unit, identity) || mayHaveUnrecordedSession(unit.lineLease()));
+    }
+
+    private static boolean mayHaveUnrecordedSession(@Nullable AllocationRow lease) {
+        return lease == null
+                || lease.usage().binding() == null
+                || any(lease.usage().sessions(), session -> session.state() == AccountingSession.State.INHERITED);
     }
 
     private static Set<Flag> flags(

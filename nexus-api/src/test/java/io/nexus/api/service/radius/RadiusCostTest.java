@@ -80,6 +80,51 @@ class RadiusCostTest {
     }
 
     @Test
+    void interimUpdateReadsItsRecordOnce() {
+        node.createPool("v4", "10.0.0.0/24", 0);
+        String ip = login("jane", "v4");
+        report("Start", "jane", ip).join();
+        commitRecords();
+        int before = cluster.recordDisk.reads();
+        report("Interim-Update", "jane", ip).join();
+        commitRecords();
+        assertThat(cluster.recordDisk.reads() - before).isOne();
+    }
+
+    private void commitRecords() {
+        cluster.replica.flush();
+        cluster.replica.betweenWrites(() -> true).join();
+    }
+
+    @Test
+    void listReleasesOnlyTheLoginsWithItsPrefix() {
+        node.createPool("v4", "10.0.0.0/24", 0);
+        stallDisk();
+        login("jane", "v4");
+        login("john", "v4");
+        var listed = cluster.records.list(RecordKind.SESSION, "ja", "", 0, LocalCluster.deadline());
+        assertThat(cluster.replica.queueLength()).isOne();
+        diskResumes.complete(null);
+        assertThat(listed.join().views()).hasSize(1);
+    }
+
+    @Test
+    void deferredDeletionSparesTheRecordOfARedial() {
+        node.createPool("v4", "10.0.0.0/24", 0);
+        report("Stop", "jane", login("jane", "v4")).join();
+        String stopped = cluster.records
+                .get(RecordKind.SESSION, "jane", LocalCluster.deadline())
+                .join()
+                .version()
+                .text();
+        cluster.passSeconds(60);
+        login("jane", "v4");
+        var deletion = cluster.records.deleteDeferred(RecordKind.SESSION, "jane", stopped, LocalCluster.deadline());
+        assertThat(deletion.handle((version, thrown) -> thrown).join()).hasMessageContaining("does not match");
+        assertThat(session("jane")).containsEntry("state", "accepted");
+    }
+
+    @Test
     void stopIsAcknowledgedAfterItsRecordIsCommitted() {
         node.createPool("v4", "10.0.0.0/24", 0);
         report("Stop", "jane", login("jane", "v4")).join();
