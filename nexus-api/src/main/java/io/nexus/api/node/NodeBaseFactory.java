@@ -102,6 +102,7 @@ final class NodeBaseFactory {
         BootstrapService bootstrap = openBootstrap(identity, threads, peerTls);
 
         WatchHub changes = new WatchHub(segments + 1, store, pools, setup.watchWindowBytes());
+        changes.forwardTo(searchIndex);
         changes.start();
         List<Subtree> recordSubtrees = RecordSubtrees.of(records);
         Watches watches = components.register(new Watches(

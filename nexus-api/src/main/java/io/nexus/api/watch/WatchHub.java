@@ -28,6 +28,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +52,7 @@ public final class WatchHub implements CommitListener, FeedListener {
     private final Deque<ChangeRing.Slot> decoded = new ArrayDeque<>();
     private int decodedChanges;
     private volatile Runnable wakeCallback = () -> {};
-    private volatile CommitListener next = (after, updates) -> {};
+    private final List<CommitListener> listeners = new CopyOnWriteArrayList<>();
 
     private record Committed(Position after, List<RowUpdate> rows) {}
 
@@ -87,9 +88,9 @@ public final class WatchHub implements CommitListener, FeedListener {
         store.listen(this);
     }
 
-    /** Passes each commit's watchable rows on, because the store has only one listener. */
+    /** Passes each commit on to a further listener, because the store has only one listener. */
     public void forwardTo(CommitListener listener) {
-        next = listener;
+        listeners.add(listener);
     }
 
     SegmentStore store(int stream) {
@@ -127,7 +128,7 @@ public final class WatchHub implements CommitListener, FeedListener {
         }
         kept.addAll(BlockBindings.changedBy(updates, pools));
         committed.set(after.stream(), new Committed(after, kept));
-        next.onCommit(after, kept);
+        listeners.forEach(listener -> listener.onCommit(after, updates));
     }
 
     /**

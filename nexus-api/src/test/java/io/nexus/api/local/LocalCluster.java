@@ -288,11 +288,11 @@ public final class LocalCluster implements AutoCloseable {
         searchIndex = new SearchIndex(store, replica);
         search = new SearchService(searchIndex, ages, catalogueDirectory.catalogueDirectory(), replica, threads);
         WatchHub changes = new WatchHub(SEGMENTS + 1, store, directory, 1 << 20);
+        changes.forwardTo(searchIndex);
         changes.start();
         router.steps(step -> {
             catalogueDirectory.onStep(step);
             changes.onStep(step);
-            searchIndex.onStep(step);
         });
         List<Subtree> recordSubtrees = RecordSubtrees.of(replica);
         watches = new Watches(

@@ -1,5 +1,6 @@
 package io.nexus.statemachine.codec;
 
+import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AccountingSession.State;
@@ -78,6 +79,16 @@ public final class LeaseUsageCodec {
             sessions.add(readSession(reader, i == 0 ? null : sessions.get(i - 1).bng()));
         }
         return new LeaseUsage(binding, sessions, inferredAt);
+    }
+
+    /** Reads a usage only as far as the line of its binding. Returns null if it has no binding. */
+    @Internal
+    public static @Nullable AccessLine readBoundLine(ByteReader reader) {
+        int flags = reader.vint(HAS_BINDING | HAS_INFERENCE);
+        if ((flags & HAS_INFERENCE) != 0) {
+            reader.vint();
+        }
+        return (flags & HAS_BINDING) != 0 ? readLine(reader) : null;
     }
 
     private static void writeSession(ByteWriter writer, AccountingSession session, @Nullable Bng previous) {

@@ -65,9 +65,9 @@ public record AllocationRow(
         long leaseMillis,
         LeaseUsage usage)
         implements UnitRow {
-    private static final int HAS_MAC = 0x04;
-    private static final int HAS_DUID = 0x08;
-    private static final int HAS_IAID = 0x10;
+    static final int HAS_MAC = 0x04;
+    static final int HAS_DUID = 0x08;
+    static final int HAS_IAID = 0x10;
     private static final int OFFERED = 0x20;
     private static final int TO_PREVIOUS_HOLDER = 0x40;
 
@@ -276,7 +276,7 @@ public record AllocationRow(
                 | (mac.length > 0 ? HAS_MAC : 0)
                 | (owner.duid().length > 0 ? HAS_DUID : 0)
                 | (owner.iaid() != 0 ? HAS_IAID : 0);
-        ByteWriter out = new ByteWriter(64);
+        ByteWriter out = new ByteWriter(usage.isNone() ? 64 : 320);
         int version = version();
         out.u8(version).u8(flags).string(owner.subscriber()).raw(mac);
         if ((flags & HAS_DUID) != 0) {

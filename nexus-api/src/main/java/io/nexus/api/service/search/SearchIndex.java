@@ -7,14 +7,17 @@ import io.nexus.api.replication.FeedListener;
 import io.nexus.api.replication.records.RecordListener;
 import io.nexus.api.replication.records.Records;
 import io.nexus.api.service.record.RecordValues;
-import io.nexus.crdt.RowChange;
+import io.nexus.crdt.Position;
 import io.nexus.crdt.Step;
 import io.nexus.crdt.records.RecordBatch;
 import io.nexus.crdt.records.Revision;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.rows.LeaseIdentifiers;
 import io.nexus.statemachine.rows.RowKeys;
+import io.nexus.statemachine.storage.CommitListener;
 import io.nexus.statemachine.storage.NodeStore;
+import io.nexus.statemachine.storage.RowUpdate;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * the heap. A background thread builds them after a start and after a snapshot install.
  * {@link RefreshThrottle} paces it. Thread-safe.
  */
-public final class SearchIndex implements FeedListener, RecordListener, AutoCloseable {
+public final class SearchIndex implements CommitListener, FeedListener, RecordListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SearchIndex.class);
     private static final List<Byte> ROW_KINDS = List.of(RowKeys.ALLOCATION, RowKeys.RESERVATION);
     private static final long REFRESH_SECONDS = 1;
@@ -57,7 +60,7 @@ public final class SearchIndex implements FeedListener, RecordListener, AutoClos
 
     private record RowTable(int segment, byte kind) {}
 
-    /** Creates an index that may take a sixth of the heap. The caller must pass it every change of the store. */
+    /** Creates an index that may take a sixth of the heap. The caller must pass it every commit and install. */
     public SearchIndex(NodeStore store, Records records) {
         this.store = store;
         this.records = records;
@@ -95,22 +98,27 @@ public final class SearchIndex implements FeedListener, RecordListener, AutoClos
         cpuPressure = pressure;
     }
 
+    /** Does nothing, because {@link #onCommit} has received the same rows with their previous values. */
     @Override
-    public void onStep(Step changeSet) {
-        if (changeSet.stream() == ClusterPlan.META_SEGMENT) {
+    public void onStep(Step changeSet) {}
+
+    @Override
+    public void onCommit(Position position, List<RowUpdate> updates) {
+        if (position.stream() == ClusterPlan.META_SEGMENT) {
             return;
         }
         throttle.onWrite();
-        for (RowChange change : changeSet.changes()) {
-            byte kind = RowKeys.kind(change.key());
-            byte[] value = change.value();
+        for (RowUpdate update : updates) {
+            byte kind = RowKeys.kind(update.key());
+            byte[] before = update.before();
+            byte[] after = update.after();
             if (kind != RowKeys.ALLOCATION && kind != RowKeys.RESERVATION) {
                 continue;
             }
-            if (value == null) {
-                rowIndex(changeSet.stream(), kind).remove(change.key());
-            } else {
-                rowIndex(changeSet.stream(), kind).add(change.key(), () -> Searchable.ofRow(change.key(), value));
+            if (after == null) {
+                rowIndex(position.stream(), kind).remove(update.key());
+            } else if (kind == RowKeys.RESERVATION || before == null || !LeaseIdentifiers.areSame(before, after)) {
+                rowIndex(position.stream(), kind).add(update.key(), () -> Searchable.ofRow(update.key(), after));
             }
         }
     }

@@ -1,0 +1,74 @@
+package io.nexus.statemachine.rows;
+
+import io.nexus.crdt.Internal;
+import io.nexus.statemachine.codec.ByteReader;
+import io.nexus.statemachine.codec.LeaseUsageCodec;
+import io.nexus.statemachine.codec.MalformedBytes;
+import io.nexus.statemachine.model.AccessLine;
+import io.nexus.statemachine.model.AllocType;
+import java.util.Arrays;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares the <em>identifiers</em> of two encoded {@link AllocationRow}s without decoding their texts or sessions. The
+ * identifiers are the holder, the MAC address, the attachment and the access line. Pure.
+ */
+@Internal
+public final class LeaseIdentifiers {
+    private LeaseIdentifiers() {}
+
+    /** Returns true if both rows are allocations with the same type, stage and identifiers, as before and after a renewal. */
+    public static boolean areSame(byte[] before, byte[] after) {
+        if (!UnitRow.isAllocation(before) || !UnitRow.isAllocation(after)) {
+            return false;
+        }
+        try {
+            ByteReader first = skipHolder(before);
+            ByteReader second = skipHolder(after);
+            return Arrays.equals(before, 1, first.offset(), after, 1, second.offset())
+                    && Objects.equals(readLine(before, first), readLine(after, second));
+        } catch (MalformedBytes | IllegalArgumentException e) {
+            return false; // the digest check detects a corrupt row
+        }
+    }
+
+    /** Returns a reader that stands after the attachment. */
+    private static ByteReader skipHolder(byte[] row) {
+        ByteReader in = new ByteReader(row);
+        in.u8();
+        int flags = in.u8();
+        in.bytes();
+        if ((flags & AllocationRow.HAS_MAC) != 0) {
+            in.raw(AllocationRow.MAC_BYTES);
+        }
+        if ((flags & AllocationRow.HAS_DUID) != 0) {
+            in.raw(in.u8());
+        }
+        if ((flags & AllocationRow.HAS_IAID) != 0) {
+            in.u32();
+        }
+        if ((flags & UnitRow.HAS_ATTACHMENT) != 0) {
+            in.bytes();
+            in.bytes();
+        }
+        return in;
+    }
+
+    private static @Nullable AccessLine readLine(byte[] row, ByteReader in) {
+        if (row[0] < UnitRow.VERSION_SESSIONS) {
+            return null;
+        }
+        skipVarints(in, 3); // causal length, incarnation and seq
+        in.u64();
+        boolean hasDeadline = (row[1] & UnitRow.TYPE_MASK) != AllocType.PERMANENT.code();
+        skipVarints(in, hasDeadline ? 5 : 4); // the times
+        return LeaseUsageCodec.readBoundLine(in);
+    }
+
+    private static void skipVarints(ByteReader in, int count) {
+        for (int i = 0; i < count; i++) {
+            in.vint();
+        }
+    }
+}
