@@ -14,7 +14,7 @@ import org.roaringbitmap.PeekableIntIterator;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * Indexes the deadlines of leases, offers and holds, at about two bytes each. A unit is in exactly one bucket, which
+ * Indexes the deadlines of leases, offers and holds, at about two to sixteen bytes each. A unit is in exactly one bucket, which
  * covers the second of its current deadline, so it is reported as due up to a second late and never early.
  *
  * <p>A lease that has passed its deadline and must stay can be set aside, so that it is not reported as due. That only
@@ -56,9 +56,7 @@ final class ExpiryIndex {
     void put(int instance, long unit, long deadlineMillis) {
         synchronized (lock) {
             Bucket bucket = buckets.computeIfAbsent(bucketOf(deadlineMillis), n -> new Bucket());
-            boolean added = bucket.units
-                    .computeIfAbsent(instance, i -> new RoaringBitmap())
-                    .checkedAdd((int) unit);
+            boolean added = bucket.units.add(instance, unit);
             Invariant.check(added, "unit %d of pool %d is already in the expiry index", unit, instance);
             size++;
         }
@@ -67,9 +65,8 @@ final class ExpiryIndex {
     void remove(int instance, long unit, long deadlineMillis) {
         synchronized (lock) {
             Bucket bucket = buckets.get(bucketOf(deadlineMillis));
-            RoaringBitmap units = bucket == null ? null : bucket.units.get(instance);
             Invariant.check(
-                    units != null && units.checkedRemove((int) unit),
+                    bucket != null && bucket.units.remove(instance, unit),
                     "unit %d of pool %d is not in the expiry index",
                     unit,
                     instance);
@@ -78,11 +75,8 @@ final class ExpiryIndex {
             if (aside != null && aside.checkedRemove((int) unit) && aside.isEmpty()) {
                 setAside.remove(instance);
             }
-            if (bucket != null && units != null && units.isEmpty()) {
-                bucket.units.remove(instance);
-                if (bucket.units.isEmpty()) {
-                    buckets.remove(bucketOf(deadlineMillis));
-                }
+            if (bucket != null && bucket.units.isEmpty()) {
+                buckets.remove(bucketOf(deadlineMillis));
             }
         }
     }
@@ -103,14 +97,14 @@ final class ExpiryIndex {
         synchronized (lock) {
             RoaringBitmap missing = units.clone();
             for (Bucket bucket : buckets.values()) {
-                RoaringBitmap indexed = bucket.units.get(instance);
-                if (indexed != null) {
+                RoaringBitmap indexed = bucket.units.unitsOf(instance);
+                if (!indexed.isEmpty()) {
                     missing.andNot(indexed);
                 }
             }
             if (!missing.isEmpty()) {
                 Bucket first = buckets.computeIfAbsent(bucketOf(AT_ONCE), n -> new Bucket());
-                first.units.computeIfAbsent(instance, i -> new RoaringBitmap()).or(missing);
+                first.units.addAll(instance, missing);
                 size += missing.getLongCardinality();
             }
         }
@@ -122,8 +116,7 @@ final class ExpiryIndex {
             var each = buckets.values().iterator();
             while (each.hasNext()) {
                 Bucket bucket = each.next();
-                RoaringBitmap removed = bucket.units.remove(instance);
-                size -= removed == null ? 0 : removed.getLongCardinality();
+                size -= bucket.units.removePool(instance);
                 if (bucket.units.isEmpty()) {
                     each.remove();
                 }
@@ -131,7 +124,7 @@ final class ExpiryIndex {
             if (!dueNow.isEmpty()) {
                 buckets.computeIfAbsent(bucketOf(AT_ONCE), n -> new Bucket())
                         .units
-                        .put(instance, dueNow.clone());
+                        .addAll(instance, dueNow);
                 size += dueNow.getLongCardinality();
             }
         }
@@ -164,7 +157,7 @@ final class ExpiryIndex {
         synchronized (lock) {
             return buckets.tailMap(bucketOf(afterMillis), false).entrySet().stream()
                     .takeWhile(bucket -> bucket.getKey() < bucketOf(beforeMillis))
-                    .flatMap(bucket -> bucket.getValue().units.entrySet().stream())
+                    .flatMap(bucket -> bucket.getValue().units.byPool().entrySet().stream())
                     .anyMatch(pool -> test.test(pool.getKey(), pool.getValue()));
         }
     }
@@ -172,8 +165,7 @@ final class ExpiryIndex {
     boolean contains(int instance, long unit, long deadlineMillis) {
         synchronized (lock) {
             Bucket bucket = buckets.get(bucketOf(deadlineMillis));
-            RoaringBitmap units = bucket == null ? null : bucket.units.get(instance);
-            return units != null && units.contains((int) unit);
+            return bucket != null && bucket.units.contains(instance, unit);
         }
     }
 
@@ -213,9 +205,8 @@ final class ExpiryIndex {
         int count = 0;
         synchronized (lock) {
             for (Bucket bucket : buckets.headMap(bucketOf(nowMillis), false).values()) {
-                RoaringBitmap units = bucket.units.get(instance);
-                PeekableIntIterator each = units == null ? null : units.getIntIterator();
-                while (each != null && count < limit && each.hasNext()) {
+                PeekableIntIterator each = bucket.units.unitsOf(instance).getIntIterator();
+                while (count < limit && each.hasNext()) {
                     int unit = each.next();
                     if (leases.contains(unit)) {
                         expired[count++] = unit & UNSIGNED;
@@ -235,7 +226,7 @@ final class ExpiryIndex {
 
     /** The units whose deadlines fall in one second, with a cursor over those already reported as due. */
     private static final class Bucket {
-        final NavigableMap<Integer, RoaringBitmap> units = new TreeMap<>();
+        final PoolUnitSet units = new PoolUnitSet();
 
         private int nextInstance = Integer.MIN_VALUE;
         private long nextUnit;
@@ -251,7 +242,7 @@ final class ExpiryIndex {
                 moveTo(Integer.MIN_VALUE, 0);
             }
             int reported = 0;
-            for (var pool : units.tailMap(nextInstance, true).entrySet()) {
+            for (var pool : units.byPool().tailMap(nextInstance, true).entrySet()) {
                 RoaringBitmap aside = setAside.get(pool.getKey());
                 RoaringBitmap due = aside == null ? pool.getValue() : RoaringBitmap.andNot(pool.getValue(), aside);
                 if (aside != null && due.isEmpty()) {
