@@ -104,8 +104,22 @@ record ScopedPoolDirectory(PoolDirectory directory, Scope scope) implements Pool
     }
 
     @Override
+    public @Nullable BngRow bngIn(int instance, Bng bng) {
+        return byInstance(instance) == null ? null : directory.bngIn(instance, bng);
+    }
+
+    @Override
     public Map<Integer, BngRow> poolsOf(Bng bng) {
-        Map<Integer, BngRow> rows = new TreeMap<>(directory.poolsOf(bng));
+        return inScope(directory.poolsOf(bng));
+    }
+
+    @Override
+    public Map<Integer, BngRow> relayRowsOf(Bng bng) {
+        return inScope(directory.relayRowsOf(bng));
+    }
+
+    private Map<Integer, BngRow> inScope(Map<Integer, BngRow> byInstance) {
+        Map<Integer, BngRow> rows = new TreeMap<>(byInstance);
         rows.keySet().removeIf(instance -> byInstance(instance) == null);
         return rows;
     }

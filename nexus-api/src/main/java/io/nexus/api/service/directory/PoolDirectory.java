@@ -161,4 +161,17 @@ public interface PoolDirectory {
             return size == 0 ? 0 : (double) Math.max(0, allocated - toVacate) / size;
         }
     }
+
+    /**
+     * Returns at least those of the {@linkplain #poolsOf BNG's rows} that accept relayed heartbeats or have an alias. An
+     * Interim-Update then need not visit the other pools.
+     */
+    default Map<Integer, BngRow> relayRowsOf(Bng bng) {
+        return poolsOf(bng);
+    }
+
+    /** Returns the BNG's row in one pool, or null if it has no session there. */
+    default @Nullable BngRow bngIn(int instance, Bng bng) {
+        return poolsOf(bng).get(instance);
+    }
 }

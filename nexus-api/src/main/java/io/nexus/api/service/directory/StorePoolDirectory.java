@@ -255,8 +255,18 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     }
 
     @Override
+    public @Nullable BngRow bngIn(int instance, Bng bng) {
+        return bngs.get(instance, bng);
+    }
+
+    @Override
     public Map<Integer, BngRow> poolsOf(Bng bng) {
         return bngs.ofBng(bng);
+    }
+
+    @Override
+    public Map<Integer, BngRow> relayRowsOf(Bng bng) {
+        return bngs.relayRowsOf(bng);
     }
 
     @Override

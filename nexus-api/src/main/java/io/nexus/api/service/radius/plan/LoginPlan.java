@@ -358,7 +358,7 @@ public class LoginPlan {
         return RulesByLevel.liveness(
                 request.nowMillis,
                 new ExpiryGuardRow(unlimited),
-                bng -> request.directory.poolsOf(bng).get(unit.pool().instance()));
+                bng -> request.directory.bngIn(unit.pool().instance(), bng));
     }
 
     protected static List<StoredUnit> in(LeaseSource source, List<StoredUnit> units) {

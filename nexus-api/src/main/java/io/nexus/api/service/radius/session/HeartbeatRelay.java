@@ -57,7 +57,7 @@ public final class HeartbeatRelay {
             checkedAtMillis.clear();
         }
         checkedAtMillis.put(origin, nowMillis);
-        Map<Integer, BngRow> rows = context.directory().poolsOf(bng);
+        Map<Integer, BngRow> rows = context.directory().relayRowsOf(bng);
         send(leases, origin, rows, heartbeat, nowMillis, context);
         BngRow own = rows.get(instance);
         if (own != null && own.alias() != null) {
@@ -71,7 +71,7 @@ public final class HeartbeatRelay {
      */
     private static Map<Integer, BngRow> rowsOfSameTenant(Bng alias, int instance, CallContext context) {
         PoolEntry origin = context.directory().byInstance(instance);
-        Map<Integer, BngRow> rows = new TreeMap<>(context.directory().poolsOf(alias));
+        Map<Integer, BngRow> rows = new TreeMap<>(context.directory().relayRowsOf(alias));
         rows.keySet().removeIf(other -> {
             PoolEntry pool = context.directory().byInstance(other);
             return origin == null
@@ -92,15 +92,16 @@ public final class HeartbeatRelay {
             Heartbeat heartbeat,
             long nowMillis,
             CallContext context) {
+        long pathId = origin.path == null ? 0 : SessionTiming.pathId(origin.path);
         rows.forEach((other, row) -> {
-            PoolEntry pool = context.directory().byInstance(other);
-            BngPaths.Path path = origin.path == null ? null : row.paths().find(SessionTiming.pathId(origin.path));
+            BngPaths.Path path = origin.path == null ? null : row.paths().find(pathId);
             long heardAt = Math.min(row.heard().untilMillis(), path == null ? Long.MAX_VALUE : path.untilMillis());
             long unheardMillis = nowMillis - heartbeat.ageMillis() - heardAt;
-            if (other != origin.instance
-                    && pool != null
+            boolean isDue = other != origin.instance
                     && row.acceptsRelays()
-                    && unheardMillis >= row.requestedMillis() / RELAYS_PER_INTERVAL) {
+                    && unheardMillis >= row.requestedMillis() / RELAYS_PER_INTERVAL;
+            PoolEntry pool = isDue ? context.directory().byInstance(other) : null;
+            if (pool != null) {
                 // A failure only keeps leases longer, so the report does not wait for the relay.
                 var unused = leases.submit(
                         pool.spec().id(),
