@@ -4,6 +4,7 @@ import io.nexus.crdt.Position;
 import io.nexus.crdt.RowChange;
 import io.nexus.crdt.Step;
 import io.nexus.statemachine.model.Invariant;
+import io.nexus.statemachine.rows.RowKeys;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -19,8 +20,13 @@ import org.jspecify.annotations.Nullable;
  * flushed is gone. Thread-safe; everything happens under one lock, visitors run outside.
  */
 public final class InMemoryNodeStore implements NodeStore {
+    /** The rows that a test's pool directory reads for each command. A running node's directory answers from the heap. */
+    private static final List<Byte> DIRECTORY_KINDS =
+            List.of(RowKeys.POOL, RowKeys.COUNTERS, RowKeys.BNG, RowKeys.BLOCK_SUMMARY, RowKeys.RECOVERY);
+
     private final IndexRule rule;
     private final AtomicInteger cachedReads = new AtomicInteger();
+    private final AtomicInteger reads = new AtomicInteger();
     private final Object lock = new Object();
     private final Map<Integer, Segment> segments = new TreeMap<>();
     private boolean broken;
@@ -65,6 +71,11 @@ public final class InMemoryNodeStore implements NodeStore {
                 rows.rows.put(key, value);
             }
         }
+    }
+
+    /** Returns the reads since the last call, without those of {@link #DIRECTORY_KINDS}. */
+    public int drainReads() {
+        return reads.getAndSet(0);
     }
 
     /** Number of flushes so far. */
@@ -118,6 +129,7 @@ public final class InMemoryNodeStore implements NodeStore {
 
     @Override
     public void holdings(long subscriberHash, HoldingVisitor visitor) {
+        reads.incrementAndGet();
         List<Runnable> visits = new ArrayList<>();
         synchronized (lock) {
             checkOpen();
@@ -216,6 +228,7 @@ public final class InMemoryNodeStore implements NodeStore {
         public byte @Nullable [] get(byte[] key) {
             synchronized (lock) {
                 checkOpen();
+                reads.addAndGet(key.length > 0 && DIRECTORY_KINDS.contains(key[0]) ? 0 : 1);
                 byte[] value = state.rows.get(key);
                 return value == null ? null : value.clone();
             }
@@ -223,6 +236,7 @@ public final class InMemoryNodeStore implements NodeStore {
 
         @Override
         public void scan(byte[] prefix, RowVisitor visitor) {
+            reads.incrementAndGet();
             Map<byte[], byte[]> found;
             synchronized (lock) {
                 checkOpen();
@@ -233,6 +247,7 @@ public final class InMemoryNodeStore implements NodeStore {
 
         @Override
         public void scan(byte[] prefix, byte[] from, RowTaker visitor) {
+            reads.incrementAndGet();
             Map<byte[], byte[]> found;
             synchronized (lock) {
                 checkOpen();
@@ -243,6 +258,7 @@ public final class InMemoryNodeStore implements NodeStore {
 
         @Override
         public void holdings(long subscriberHash, RowVisitor visitor) {
+            reads.incrementAndGet();
             Map<byte[], byte[]> found;
             synchronized (lock) {
                 checkOpen();
