@@ -64,6 +64,11 @@ final class BngIndex {
 
     /** Returns true if the unit has joined or left a BNG. */
     boolean changed(long unit, @Nullable UnitRow before, @Nullable UnitRow after) {
+        if (before instanceof AllocationRow old
+                && after instanceof AllocationRow next
+                && old.usage().equals(next.usage())) {
+            return false;
+        }
         List<Bng> was = bngsOf(before);
         List<Bng> is = bngsOf(after);
         count(after, is, 1);

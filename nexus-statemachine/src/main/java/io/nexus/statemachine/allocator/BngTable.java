@@ -206,6 +206,9 @@ final class BngTable {
     /** Returns the BNG's row, that of its alias, and the rows of which it is the alias. */
     List<BngRow> identitiesOf(Bng bng) {
         BngRow own = rows.get(bng);
+        if (withAlias.isEmpty()) {
+            return own == null ? List.of() : List.of(own);
+        }
         return Stream.concat(
                         Stream.of(bng, own == null ? null : own.alias()),
                         withAlias.stream()

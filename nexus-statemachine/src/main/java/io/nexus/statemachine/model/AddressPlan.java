@@ -111,6 +111,12 @@ public final class AddressPlan {
         return unitCount;
     }
 
+    /** Like {@link #unitCount()}, but does not compute the withheld units. */
+    @Internal
+    public static long unitCount(PoolSpec spec) {
+        return new AddressPlan(spec).unitCount;
+    }
+
     /** The bounds of {@link #stayingUnits}. A range pool that has grown can have gaps in them: see {@link #stays}. */
     public UnitRange staying() {
         return bounds(staying);

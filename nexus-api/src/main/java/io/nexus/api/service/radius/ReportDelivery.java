@@ -133,7 +133,11 @@ final class ReportDelivery {
                                             || result.join().isLate());
                             plan.leasesOfLogin(holder, anchors).forEach(named::tag);
                             plan.leasesAmongClones(holder, anchors).forEach(named::tag);
-                            plan.otherLeases(holder, anchors).forEach(this::send);
+                            if (any(
+                                    holder.units(),
+                                    unit -> !sent.containsKey(unit.pool().spec().id()))) {
+                                plan.otherLeases(holder, anchors).forEach(this::send);
+                            }
                             return matches();
                         }))
                 .thenCompose(found -> sendToUnseenPools(found, namesAPool));

@@ -183,7 +183,8 @@ public final class ClusterDecisions implements RadiusDecisions {
                                 client.interimInterval(),
                                 client.replyRules().netmask(),
                                 isStaticOnly),
-                        additions -> fits(upstream.mergedWith(withoutClass(additions), this::logSkipped)),
+                        additions -> upstream.hasAmpleRoomFor(additions)
+                                || fits(upstream.mergedWith(withoutClass(additions), this::logSkipped)),
                         context)
                 .thenApply(additions -> {
                     RadiusMessage reply = upstream.mergedWith(additions, this::logSkipped);

@@ -109,6 +109,7 @@ final class UpstreamAccept {
     private static final Set<String> SERVICES_WITHOUT_ADDRESS =
             Set.of("Login-User", "3", "Administrative-User", "NAS-Prompt-User", "8", "9", "11", "18");
 
+    private static final int ATTRIBUTE_BYTES_MAX = 255;
     private static final String SERVICE_TYPE = "Service-Type";
     private static final String OUTBOUND = "5";
     private static final String AUTHENTICATE_ONLY = "8";
@@ -241,6 +242,15 @@ final class UpstreamAccept {
             }
         }
         return message.with(merged);
+    }
+
+    /** Returns whether the signed reply would fit in a packet even if each added value filled an attribute. */
+    boolean hasAmpleRoomFor(Map<String, List<String>> additions) {
+        int attributes = 2; // the Message-Authenticator, and the Framed-IP-Address for a Cisco-AVPair
+        for (List<String> added : additions.values()) {
+            attributes += added.size();
+        }
+        return message.size() + attributes * ATTRIBUTE_BYTES_MAX <= RadiusMessage.BYTES_MAX;
     }
 
     private List<Attribute> merge(List<Attribute> attributes, String name, List<String> ours) {

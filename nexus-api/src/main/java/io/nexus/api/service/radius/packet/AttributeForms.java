@@ -89,7 +89,8 @@ public record AttributeForms(@Nullable Pattern ciscoPair, List<String> names) {
     private @Nullable String ciscoValue(String pair) {
         Matcher matcher = ciscoPair == null
                 ? null
-                : ciscoPair.matcher(TRAILING_NULS.matcher(pair).replaceFirst(""));
+                : ciscoPair.matcher(
+                        pair.indexOf(0) < 0 ? pair : TRAILING_NULS.matcher(pair).replaceFirst(""));
         return matcher != null && matcher.matches() ? matcher.group(1) : null;
     }
 }

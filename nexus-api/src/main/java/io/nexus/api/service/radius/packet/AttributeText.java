@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * and an octet attribute as {@code 0x} and hex digits.
  */
 public final class AttributeText {
-    private static final Pattern HEX = Pattern.compile("0x(?:[0-9a-fA-F]{2})++");
     private static final int DIGEST_BYTES = 12;
     private static final Pattern ABBREVIATED = Pattern.compile("~[0-9a-f]{" + 2 * DIGEST_BYTES + "}$");
 
@@ -80,12 +79,17 @@ public final class AttributeText {
 
     /** Returns false if stored text may be the hex form or the abbreviation of the value that a packet carried. */
     public static boolean isVerbatim(String stored) {
-        return !isHex(stored) && !ABBREVIATED.matcher(stored).find();
+        return !isHex(stored)
+                && (stored.indexOf('~') < 0 || !ABBREVIATED.matcher(stored).find());
     }
 
     /** Whether {@link #identifier} or {@link #decode} had to write the value in hex. */
     static boolean isHex(String text) {
-        return text.startsWith("0x") && HEX.matcher(text).matches();
+        boolean isHex = text.startsWith("0x") && text.length() > 2 && text.length() % 2 == 0;
+        for (int i = 2; isHex && i < text.length(); i++) {
+            isHex = HexFormat.isHexDigit(text.charAt(i));
+        }
+        return isHex;
     }
 
     private static boolean hasControl(String text) {

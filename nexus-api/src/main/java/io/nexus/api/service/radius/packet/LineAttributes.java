@@ -49,7 +49,7 @@ final class LineAttributes {
 
     static String mac(RadiusPacket packet) {
         String caller = packet.text(CALLING_STATION);
-        String mac = deviceMac(PHONE_NUMBER.matcher(caller).matches() || isIpAddress(caller) ? "" : caller);
+        String mac = deviceMac(isPhoneNumber(caller) || isIpAddress(caller) ? "" : caller);
         if (mac.isEmpty()) {
             mac = deviceMac(packet.ciscoPair("client-mac-address"));
         }
@@ -59,6 +59,10 @@ final class LineAttributes {
         return mac;
     }
 
+    private static boolean isPhoneNumber(String text) {
+        return text.indexOf(':') < 0 && PHONE_NUMBER.matcher(text).matches();
+    }
+
     private static String deviceMac(String text) {
         String mac = text.isEmpty() ? "" : canonicalMac(withoutPrefix(text));
         return NO_DEVICE.contains(mac) ? "" : mac;
@@ -66,8 +70,7 @@ final class LineAttributes {
 
     static String callerId(RadiusPacket packet) {
         String caller = packet.identifier(CALLING_STATION);
-        boolean isMac =
-                !PHONE_NUMBER.matcher(caller).matches() && !canonicalMac(caller).isEmpty();
+        boolean isMac = !isPhoneNumber(caller) && !canonicalMac(caller).isEmpty();
         boolean isPlaceholder = caller.isBlank() || PLACEHOLDERS.contains(caller.toLowerCase(Locale.ROOT));
         return isMac || isPlaceholder || isIpAddress(caller) ? "" : caller;
     }
@@ -99,8 +102,9 @@ final class LineAttributes {
     }
 
     static String portId(RadiusPacket packet) {
-        String port = DYNAMIC_UNIT.matcher(packet.identifier(PORT)).replaceAll("");
-        return SESSION_INTERFACE.matcher(port).matches() ? "" : port;
+        String sent = packet.identifier(PORT);
+        String port = sent.indexOf('.') < 0 ? sent : DYNAMIC_UNIT.matcher(sent).replaceAll("");
+        return port.isEmpty() || SESSION_INTERFACE.matcher(port).matches() ? "" : port;
     }
 
     private static String agentOption(RadiusPacket packet, List<String> names, String ciscoKey) {
@@ -114,6 +118,9 @@ final class LineAttributes {
     }
 
     private static String withoutPrefix(String text) {
+        if (Macs.hasColonForm(text)) {
+            return text;
+        }
         Matcher prefixed = PREFIXED_MAC.matcher(text);
         return prefixed.matches() ? prefixed.group(1) : text;
     }

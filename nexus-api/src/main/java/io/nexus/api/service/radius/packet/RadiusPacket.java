@@ -17,7 +17,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +41,7 @@ public record RadiusPacket(
     private static final List<String> BNG_ID_ATTRIBUTES =
             List.of("NAS-Identifier", "NAS-IP-Address", "NAS-IPv6-Address");
     private static final Set<String> UPDATE_TYPES = Set.of("Interim-Update", "Alive", "3");
-    private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
+    private static final int DIGITS_MAX = 18;
     private static final long GIGAWORD = 1L << 32;
     /** A RADIUS server abandons a request sooner, so a packet that seems older indicates a wrong clock. */
     private static final long IN_FLIGHT_SECONDS_MAX = 120;
@@ -133,7 +132,15 @@ public record RadiusPacket(
     /** Returns a numeric attribute; 0 if it is absent or not a number. */
     public long integer(String name) {
         String text = text(name);
-        return !text.isEmpty() && NUMBER.matcher(text).matches() ? Long.parseLong(text) : 0;
+        long number = 0;
+        for (int i = 0; i < text.length(); i++) {
+            int digit = text.charAt(i) - '0';
+            if (digit < 0 || digit > 9 || i == DIGITS_MAX) {
+                return 0;
+            }
+            number = 10 * number + digit;
+        }
+        return number;
     }
 
     /**
@@ -149,7 +156,8 @@ public record RadiusPacket(
     public ReportTiming timing(long nowMillis) {
         long inServerMillis = Math.max(0, nowMillis - receivedMillis(nowMillis) - MILLIS_PER_SECOND);
         long delayMillis = Math.min(integer("Acct-Delay-Time"), GIGAWORD) * MILLIS_PER_SECOND;
-        long eventMillis = eventSeconds() < GIGAWORD ? eventSeconds() * MILLIS_PER_SECOND : 0;
+        long eventSeconds = eventSeconds();
+        long eventMillis = eventSeconds < GIGAWORD ? eventSeconds * MILLIS_PER_SECOND : 0;
         return new ReportTiming(inServerMillis + delayMillis, eventMillis, isInterimUpdate());
     }
 

@@ -1,5 +1,7 @@
 package io.nexus.api.service.radius.packet;
 
+import static io.nexus.statemachine.allocator.session.Loops.all;
+
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.Parsed;
@@ -66,7 +68,7 @@ public record ReportedAddresses(List<Entry> entries, List<Entry> routes) {
     }
 
     public boolean isOnlyIpv6() {
-        return !entries.isEmpty() && entries.stream().allMatch(entry -> entry.prefix.family() == Family.IPV6);
+        return !entries.isEmpty() && all(entries, entry -> entry.prefix.family() == Family.IPV6);
     }
 
     /**

@@ -107,7 +107,7 @@ public final class NamedLeases {
         Map<Prefix, String> known = new LinkedHashMap<>();
         for (ClassAttribute.Lease lease : packet.classAttribute().leases()) {
             PoolEntry pool = context.directory().byInstance(lease.instance());
-            if (pool != null && lease.unit() < AddressPlan.of(pool.spec()).unitCount()) {
+            if (pool != null && lease.unit() < AddressPlan.unitCount(pool.spec())) {
                 classUnitByInstance.put(lease.instance(), lease.unit());
                 classKinds.add(RadiusAttribute.of(pool.spec()));
                 known.put(

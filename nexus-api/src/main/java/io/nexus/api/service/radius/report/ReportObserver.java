@@ -1,5 +1,8 @@
 package io.nexus.api.service.radius.report;
 
+import static io.nexus.statemachine.allocator.session.Loops.all;
+import static io.nexus.statemachine.allocator.session.Loops.any;
+
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.radius.packet.RadiusPacket;
@@ -70,13 +73,16 @@ public final class ReportObserver {
                     isInterimUpdate ? Long.MAX_VALUE : TimeUnit.SECONDS.toMillis(packet.integer("Acct-Delay-Time"));
             named.forEach(address -> counters.allocators().drawnByOldAllocator(bng, entry, address, ageMillis));
         }
-        long units = named.stream()
+        if (isOutdated && outcome.matches().size() < countUnits(pool, named)) {
+            counters.unrecorded(bng, "The Acct-Delay-Time exceeds the ttl of pool " + pool.id() + ".");
+        }
+    }
+
+    private static long countUnits(PoolSpec pool, List<Prefix> named) {
+        return named.stream()
                 .filter(prefix -> prefix.length() == pool.unitLength())
                 .distinct()
                 .count();
-        if (isOutdated && outcome.matches().size() < units) {
-            counters.unrecorded(bng, "The Acct-Delay-Time exceeds the ttl of pool " + pool.id() + ".");
-        }
     }
 
     /** A running session may be older than the division of its pool, so it counts only in an undivided pool. */
@@ -89,12 +95,10 @@ public final class ReportObserver {
 
     /** Notes the outcomes in all pools. A session that only adds a second address family was known before. */
     public void delivered(List<Outcome.Reported> outcomes) {
-        List<LeaseMatch> matches =
-                outcomes.stream().flatMap(outcome -> outcome.matches().stream()).toList();
         if (isInterimUpdate
                 && !isService
-                && !matches.isEmpty()
-                && matches.stream().allMatch(LeaseMatch::isFirstReport)) {
+                && all(outcomes, outcome -> all(outcome.matches(), LeaseMatch::isFirstReport))
+                && any(outcomes, outcome -> !outcome.matches().isEmpty())) {
             counters.firstSeenInInterim(bng);
         }
     }
