@@ -64,7 +64,7 @@ public final class LoopbackRadiusClient implements AutoCloseable {
         this(secret, RETRANSMISSION_INTERVAL);
     }
 
-    LoopbackRadiusClient(String secret, Duration retransmissionInterval) {
+    public LoopbackRadiusClient(String secret, Duration retransmissionInterval) {
         this.signer = new PacketSigner(secret.getBytes(StandardCharsets.UTF_8));
         this.intervalNanos = retransmissionInterval.toNanos();
         try {

@@ -117,10 +117,14 @@ final class SimulatedBngs {
 
     /** Ends a BNG's sessions without Stops. Each of its lines stays busy until {@link #logIn} has finished. */
     void powerOff(int bng) throws InterruptedException {
-        for (int line : plan.linesOf(bng).toArray()) {
+        // Take all idle lines first. Waiting line by line would trail the turns, which keep making the next line busy.
+        int[] busyLines = plan.linesOf(bng)
+                .filter(line -> !busy.compareAndSet(line, 0, 1))
+                .toArray();
+        for (int line : busyLines) {
             acquire(line);
-            end(line);
         }
+        plan.linesOf(bng).forEach(this::end);
     }
 
     /** Sends an Accounting-On, and returns whether it was answered. */
