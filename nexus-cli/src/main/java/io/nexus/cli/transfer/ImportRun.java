@@ -170,6 +170,7 @@ public final class ImportRun {
                 .setIaid(row.iaid())
                 .setGatewayId(row.gatewayId())
                 .setCircuitId(row.circuitId())
+                .setImported(true)
                 .setRunningSession(row.isSession());
     }
 

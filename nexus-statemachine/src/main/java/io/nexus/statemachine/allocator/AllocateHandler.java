@@ -2,6 +2,7 @@ package io.nexus.statemachine.allocator;
 
 import io.nexus.statemachine.command.Command.Allocate;
 import io.nexus.statemachine.command.Command.Offer;
+import io.nexus.statemachine.command.ImportAllocation;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.Outcome.Accepted;
 import io.nexus.statemachine.command.Outcome.Rejected;
@@ -72,7 +73,12 @@ final class AllocateHandler {
             @Nullable Prefix requested,
             RequestedLease lease,
             boolean isOffer,
-            Attachment attachment) {}
+            Attachment attachment,
+            boolean isImport) {
+        Request asImport() {
+            return new Request(instance, holder, mac, requested, lease, isOffer, attachment, true);
+        }
+    }
 
     /* --------------- allocate and offer --------------- */
 
@@ -82,24 +88,32 @@ final class AllocateHandler {
                 : apply(commandId, toRequest(command, pool), ttlProblem(command, pool), pool);
     }
 
-    /** Allocates, and notes the running session unless RADIUS has told the lease more. */
-    Outcome importSession(long commandId, Allocate command, @Nullable PoolState pool) {
+    /** Allocates, and notes a running session unless RADIUS has told the lease more. */
+    Outcome importAllocation(long commandId, ImportAllocation imported, @Nullable PoolState pool) {
+        Allocate command = imported.step();
+        if (pool == null) {
+            return Rejections.unknownPool(command.instance());
+        }
         boolean isDuplicate = deduplicator.find(commandId) != null;
-        if (pool != null
+        if (imported.isSession()
                 && !isDuplicate
                 && dryRun(command, pool) instanceof Rejected rejected
                 && rejected.reason() == Reason.ADDRESS_RESERVED) {
             followVariant(toRequest(command, pool), pool);
         }
-        Outcome outcome = allocate(commandId, command, pool);
-        if (pool != null && !isDuplicate && outcome instanceof Accepted accepted) {
+        Outcome outcome = apply(commandId, toRequest(command, pool).asImport(), ttlProblem(command, pool), pool);
+        if (!isDuplicate && outcome instanceof Accepted accepted) {
             UnitState lease =
                     transaction.unit(pool, accepted.allocations().get(0).unit());
-            if (lease.row().usage().isNone()) {
+            LeaseUsage usage = lease.row().usage();
+            if (imported.isSession() && usage.isNone()) {
                 transaction.replace(
                         lease,
                         lease.row()
-                                .withUsage(LeaseUsage.IMPORTED_SESSION, transaction.incarnation(), transaction.seq()));
+                                .withUsage(
+                                        LeaseUsage.IMPORTED_SESSION.withImportState(usage.importState()),
+                                        transaction.incarnation(),
+                                        transaction.seq()));
             }
         }
         return outcome;
@@ -121,7 +135,8 @@ final class AllocateHandler {
                 command.requested(),
                 RequestedLease.of(command.type(), ttl, poolTtl(pool)),
                 false,
-                command.attachment());
+                command.attachment(),
+                false);
     }
 
     private static @Nullable String ttlProblem(Allocate command, PoolState pool) {
@@ -143,7 +158,8 @@ final class AllocateHandler {
                         command.requested(),
                         lease,
                         true,
-                        command.attachment()),
+                        command.attachment(),
+                        false),
                 problem,
                 pool);
     }
@@ -215,6 +231,10 @@ final class AllocateHandler {
                 commandId, request, pool.nextCausalLength(), request.isOffer ? offerStage(former) : Stage.ACTIVE);
         if (request.isOffer) {
             row = transaction.suspectSelector().rememberingSuspicion(row, target);
+        }
+        if (request.isImport) {
+            row = row.withUsage(
+                    row.usage().withImportState(LeaseUsage.ImportState.UNUSED), row.incarnation(), row.seq());
         }
         if (selected.bindsBlock()) {
             pool.blocks().bind(selected.unit(), request.attachment.gateway());
@@ -304,10 +324,14 @@ final class AllocateHandler {
 
     /** Handles a new request from a subscriber that already holds the unit. */
     private Outcome extendExisting(long commandId, UnitState unitState, Request request) {
-        if (!request.isOffer) {
+        if (request.isImport) {
+            renewHandler.extendWithoutUse(unitState, request.lease, Stage.ACTIVE, request.attachment);
+        } else if (!request.isOffer) {
             renewHandler.extend(unitState, request.lease, Stage.ACTIVE, request.attachment);
         } else if (unitState.row().stage().isOffer()) {
             renewHandler.extend(unitState, request.lease, unitState.row().stage(), request.attachment);
+        } else {
+            renewHandler.noteUse(unitState);
         }
         deduplicator.remember(new RecentRow.Repeated(commandId, unitState.row().commandId()));
         return Accepted.of(false, unitState.allocation());

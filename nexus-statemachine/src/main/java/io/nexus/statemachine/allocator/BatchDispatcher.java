@@ -6,7 +6,7 @@ import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.DismissCollisions;
 import io.nexus.statemachine.command.ExpiryCommand;
-import io.nexus.statemachine.command.ImportSession;
+import io.nexus.statemachine.command.ImportAllocation;
 import io.nexus.statemachine.command.LastResort;
 import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.Outcome;
@@ -148,9 +148,9 @@ final class BatchDispatcher {
                     foresee.wish(), pools.get(foresee.wish().instance()));
         } else if (command instanceof Command.Renew renew) {
             return renewHandler.renew(commandId, renew, pools.get(renew.instance()));
-        } else if (command instanceof ImportSession imported) {
-            return allocateHandler.importSession(
-                    commandId, imported.step(), pools.get(imported.step().instance()));
+        } else if (command instanceof ImportAllocation imported) {
+            return allocateHandler.importAllocation(
+                    commandId, imported, pools.get(imported.step().instance()));
         } else if (command instanceof Reclaim reclaim) {
             return new ReclaimHandler(transaction, deduplicator, recovery, allocateHandler.forReports(), renewHandler)
                     .apply(commandId, reclaim, pools.get(reclaim.inUse().instance()));

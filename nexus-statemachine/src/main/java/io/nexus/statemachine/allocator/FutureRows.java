@@ -70,7 +70,8 @@ final class FutureRows {
                 lease.attachment(),
                 Math.min(lease.attachedAtMillis(), now),
                 lease.leaseMillis(),
-                new LeaseUsage(usage.binding(), sessions, Math.min(usage.inferredAtMillis(), now)));
+                new LeaseUsage(
+                        usage.binding(), sessions, Math.min(usage.inferredAtMillis(), now), usage.importState()));
     }
 
     /** The session loses what the wrong clock has measured: its login time, its interval and the BNG's clock offset. */

@@ -72,7 +72,7 @@ final class LostWrites {
     LeaseUsage afterReport(LeaseUsage usage, boolean verifies) {
         return !isAvoiding() || verifies != isMarked(usage)
                 ? usage
-                : new LeaseUsage(usage.binding(), usage.sessions(), verifies ? endedMillis() - 1 : endedMillis());
+                : usage.withInferredAt(verifies ? endedMillis() - 1 : endedMillis());
     }
 
     /** True if the lease has taken a report that verifies nothing, so it may list a session that has another address. */

@@ -328,6 +328,8 @@ final class PoolGroupBindingHandler {
             RequestedLease requestedLease =
                     RequestedLease.ofOffer(keep.ttlSeconds(), unitState.pool().terms());
             renewHandler.extend(unitState, requestedLease, unitState.row().stage(), keep.attachment());
+        } else {
+            renewHandler.noteUse(unitState);
         }
         if (recorded == null) {
             deduplicator.remember(

@@ -57,6 +57,7 @@ final class ReleaseHandler {
                 toRequest(command.step()),
                 pool,
                 row -> row.renewedAtMillis() / 1_000 == command.renewedAtSeconds()
+                        && row.usage().importState() != LeaseUsage.ImportState.USED
                         && row.usage().binding() == null
                         && row.usage().sessions().stream().noneMatch(AccountingSession::isUser));
     }
@@ -230,9 +231,7 @@ final class ReleaseHandler {
     private void postpone(UnitState lease) {
         AllocationRow row = lease.row();
         LostWrites lost = lease.pool().lostWrites();
-        LeaseUsage usage = lost.isUnverified(row)
-                ? new LeaseUsage(row.usage().binding(), row.usage().sessions(), lost.endedMillis())
-                : row.usage();
+        LeaseUsage usage = lost.isUnverified(row) ? row.usage().withInferredAt(lost.endedMillis()) : row.usage();
         transaction.replace(
                 lease,
                 new AllocationRow(

@@ -7,6 +7,7 @@ import io.nexus.statemachine.command.Outcome.Accepted;
 import io.nexus.statemachine.command.Outcome.Rejected;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.LeaseUsage.ImportState;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Stage;
 import io.nexus.statemachine.rows.AllocationRow;
@@ -107,6 +108,25 @@ final class RenewHandler {
      * because it lasts until a log entry ends it.
      */
     boolean extend(UnitState unitState, RequestedLease requestedLease, Stage stage, Attachment attachment) {
+        noteUse(unitState);
+        return extendWithoutUse(unitState, requestedLease, stage, attachment);
+    }
+
+    /** Records the holder's first request for an imported allocation. */
+    void noteUse(UnitState unitState) {
+        AllocationRow row = unitState.row();
+        if (row.usage().importState() == ImportState.UNUSED) {
+            transaction.replace(
+                    unitState,
+                    row.withUsage(
+                            row.usage().withImportState(ImportState.USED),
+                            transaction.incarnation(),
+                            transaction.seq()));
+        }
+    }
+
+    /** Like {@link #extend}, for a request that does not come from the holder. */
+    boolean extendWithoutUse(UnitState unitState, RequestedLease requestedLease, Stage stage, Attachment attachment) {
         AllocationRow extended = requestedLease.extend(unitState.row(), stage, attachment, transaction);
         if (extended == null) {
             return false;

@@ -510,7 +510,7 @@ final class ReportHandler {
         if (refined != Reference.REPLACED
                 && !isInDoubt(usage)
                 && matcher.match(suspicion.lease(), refined).matches()) {
-            LeaseUsage inDoubt = new LeaseUsage(usage.binding(), usage.sessions(), transaction.clockMillis());
+            LeaseUsage inDoubt = usage.withInferredAt(transaction.clockMillis());
             transaction
                     .suspects()
                     .update(unit, before -> before.withUsage(inDoubt, transaction.incarnation(), transaction.seq()));

@@ -4,7 +4,7 @@ import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.DedupCommand.Once;
 import io.nexus.statemachine.command.DedupCommand.Retry;
-import io.nexus.statemachine.command.ImportSession;
+import io.nexus.statemachine.command.ImportAllocation;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.Outcome.Accepted;
 import io.nexus.statemachine.command.Outcome.Rejected;
@@ -54,7 +54,7 @@ final class SegmentDeduplicator {
         boolean allocates = inner instanceof Command.Allocate
                 || inner instanceof Command.Offer
                 || inner instanceof TakeSeat
-                || inner instanceof ImportSession;
+                || inner instanceof ImportAllocation;
         return allocates ? allocateUnlessOvertaken(commandId, command, engine) : unwrap(commandId, command, engine);
     }
 

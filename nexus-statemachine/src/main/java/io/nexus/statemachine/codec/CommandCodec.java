@@ -28,7 +28,7 @@ import io.nexus.statemachine.command.CredentialCommand;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.DismissCollisions;
 import io.nexus.statemachine.command.ExpiryCommand;
-import io.nexus.statemachine.command.ImportSession;
+import io.nexus.statemachine.command.ImportAllocation;
 import io.nexus.statemachine.command.LastResort;
 import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.Reclaim;
@@ -56,7 +56,7 @@ public final class CommandCodec {
     private static final int SEAL_POOL = 2;
     private static final int ALLOCATE = 3;
     private static final int RECLAIM = 135;
-    private static final int IMPORT_SESSION = 142;
+    private static final int IMPORT_ALLOCATION = 142;
     private static final int EXPIRE = 6;
     private static final int TICK = 7;
     private static final int OFFER = 8;
@@ -90,8 +90,9 @@ public final class CommandCodec {
     static void write(ByteWriter writer, Command command) {
         if (command instanceof Allocate allocate) {
             writeAllocate(writer.u8(ALLOCATE), allocate);
-        } else if (command instanceof ImportSession imported) {
-            writeAllocate(writer.u8(IMPORT_SESSION), imported.step());
+        } else if (command instanceof ImportAllocation imported) {
+            writeAllocate(writer.u8(IMPORT_ALLOCATION), imported.step());
+            writer.bool(imported.isSession());
         } else if (command instanceof Reclaim reclaim) {
             writeAllocate(writer.u8(RECLAIM), reclaim.inUse());
             writer.vint31(reclaim.generation()).vint(reclaim.renewedAtSeconds());
@@ -245,7 +246,7 @@ public final class CommandCodec {
             case OPEN_POOL -> new OpenPool(PoolEntryCodec.read(reader));
             case SEAL_POOL -> new SealPool(reader.vint31());
             case ALLOCATE -> readAllocate(reader);
-            case IMPORT_SESSION -> new ImportSession(readAllocate(reader));
+            case IMPORT_ALLOCATION -> new ImportAllocation(readAllocate(reader), reader.bool());
             case RECLAIM -> new Reclaim(readAllocate(reader), reader.vint31(), reader.vint());
             case FORESEE -> new Foresee(readAllocate(reader));
             case ReleaseCodec.RELEASE,

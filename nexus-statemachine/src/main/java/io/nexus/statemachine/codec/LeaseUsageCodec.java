@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * usage    | flags: u8 | [inferred at: vint] | [binding] | count: vint | sessions... |
- *          flags: bit 0 has a binding, bit 1 has the time of an inference
+ *          flags: bit 0 has a binding, bit 1 has the time of an inference, bits 2-3 import state
  * binding  | line | leases: vint | has IPv4: bool | shortest lease: vint | gateway hash: u32 |
  * line     | mask of known components: vint | each known component: u64 |
  * session  | flags: u8 | [bng] | id | related | [login: u64] | [attempt: u64] | links | seen at | expires - seen | [timing] |
@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 public final class LeaseUsageCodec {
     private static final int HAS_BINDING = 0x01;
     private static final int HAS_INFERENCE = 0x02;
+    private static final int IMPORT_STATE_SHIFT = 2;
+    private static final LeaseUsage.ImportState[] IMPORT_STATES = LeaseUsage.ImportState.values();
     private static final int STATE_MASK = 0x0f;
     private static final int SAME_BNG = 0x10;
     private static final int HAS_LOGIN = 0x20;
@@ -53,7 +55,9 @@ public final class LeaseUsageCodec {
 
     public static void write(ByteWriter writer, LeaseUsage usage) {
         Binding binding = usage.binding();
-        writer.u8((binding != null ? HAS_BINDING : 0) | (usage.inferredAtMillis() != 0 ? HAS_INFERENCE : 0));
+        writer.u8((binding != null ? HAS_BINDING : 0)
+                | (usage.inferredAtMillis() != 0 ? HAS_INFERENCE : 0)
+                | (usage.importState().ordinal() << IMPORT_STATE_SHIFT));
         if (usage.inferredAtMillis() != 0) {
             writer.vint(usage.inferredAtMillis());
         }
@@ -70,7 +74,7 @@ public final class LeaseUsageCodec {
 
     /** Throws {@link MalformedBytes} or IllegalArgumentException. */
     public static LeaseUsage read(ByteReader reader) {
-        int flags = reader.vint(HAS_BINDING | HAS_INFERENCE);
+        int flags = reader.vint((IMPORT_STATES.length << IMPORT_STATE_SHIFT) - 1);
         long inferredAt = (flags & HAS_INFERENCE) != 0 ? reader.vint() : 0;
         Binding binding = (flags & HAS_BINDING) != 0 ? readBinding(reader) : null;
         int count = reader.vint(LeaseUsage.SESSIONS_MAX);
@@ -78,7 +82,7 @@ public final class LeaseUsageCodec {
         for (int i = 0; i < count; i++) {
             sessions.add(readSession(reader, i == 0 ? null : sessions.get(i - 1).bng()));
         }
-        return new LeaseUsage(binding, sessions, inferredAt);
+        return new LeaseUsage(binding, sessions, inferredAt, IMPORT_STATES[flags >> IMPORT_STATE_SHIFT]);
     }
 
     /** Reads a usage only as far as the line of its binding. Returns null if it has no binding. */

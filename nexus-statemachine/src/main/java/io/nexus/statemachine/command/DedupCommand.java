@@ -76,7 +76,7 @@ public sealed interface DedupCommand extends Command.Further {
             return command instanceof Once
                     || command instanceof Retry
                     || command instanceof LastResort
-                    || command instanceof ImportSession
+                    || command instanceof ImportAllocation
                     || command instanceof ReleaseUnused
                     || command instanceof SessionCommand
                     || command instanceof Command.Allocate

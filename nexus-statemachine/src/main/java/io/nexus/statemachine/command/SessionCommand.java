@@ -49,9 +49,9 @@ public sealed interface SessionCommand extends Command.Further {
             return attempt.featureLevel();
         }
 
-        /** The step of a login, an {@link ImportSession} or a {@link ReleaseUnused}; any other command as it is. */
+        /** The step of a login, an {@link ImportAllocation} or a {@link ReleaseUnused}; any other command as it is. */
         public static Command unwrap(Command command) {
-            if (command instanceof ImportSession imported) {
+            if (command instanceof ImportAllocation imported) {
                 return imported.step();
             } else if (command instanceof ReleaseUnused unused) {
                 return unused.step();

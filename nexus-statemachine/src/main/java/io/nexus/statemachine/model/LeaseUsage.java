@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 public record LeaseUsage(
         @Nullable Binding binding,
         List<AccountingSession> sessions,
-        @Internal long inferredAtMillis) {
+        @Internal long inferredAtMillis,
+        @Internal ImportState importState) {
     public static final int SESSIONS_MAX = 16;
     public static final LeaseUsage NONE = new LeaseUsage(null, List.of());
 
@@ -60,6 +61,20 @@ public record LeaseUsage(
         }
     }
 
+    /** Whether the holder has requested an imported allocation. Such a request may change nothing else. Stored by ordinal. */
+    @Internal
+    public enum ImportState {
+        /** No import has created the allocation at feature level 3, or a binding shows its use. */
+        UNTRACKED,
+        UNUSED,
+        USED
+    }
+
+    @Internal
+    public LeaseUsage(@Nullable Binding binding, List<AccountingSession> sessions, long inferredAtMillis) {
+        this(binding, sessions, inferredAtMillis, ImportState.UNTRACKED);
+    }
+
     public LeaseUsage(@Nullable Binding binding, List<AccountingSession> sessions) {
         this(binding, sessions, 0);
     }
@@ -78,6 +93,17 @@ public record LeaseUsage(
         return binding == null && inferredAtMillis == IMPORTED_SESSION.inferredAtMillis;
     }
 
+    @Internal
+    public LeaseUsage withImportState(ImportState state) {
+        return new LeaseUsage(binding, sessions, inferredAtMillis, state);
+    }
+
+    @Internal
+    public LeaseUsage withInferredAt(long millis) {
+        return new LeaseUsage(binding, sessions, millis, importState);
+    }
+
+    /** True if nothing is known of a line or a session, whatever the import state. */
     public boolean isNone() {
         return binding == null && sessions.isEmpty() && inferredAtMillis == 0;
     }
@@ -109,7 +135,7 @@ public record LeaseUsage(
 
     /** The lowest feature level at which a row may store this. */
     public int requiredFeatureLevel() {
-        if (inferredAtMillis != 0) {
+        if (inferredAtMillis != 0 || importState != ImportState.UNTRACKED) {
             return FeatureLevel.LEVEL_3;
         }
         int level = binding == null ? FeatureLevel.LEVEL_1 : binding.line().requiredFeatureLevel();

@@ -307,7 +307,7 @@ public record AllocationRow(
 
     /** Returns the lowest format version that can represent this row. */
     private int version() {
-        if (!usage.isNone()) {
+        if (!usage.isNone() || usage.importState() != LeaseUsage.ImportState.UNTRACKED) {
             return switch (usage.requiredFeatureLevel()) {
                 case FeatureLevel.LEVEL_1 -> VERSION_SESSIONS;
                 case FeatureLevel.LEVEL_2 -> VERSION_TIMING;

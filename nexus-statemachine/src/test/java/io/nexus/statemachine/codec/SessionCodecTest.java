@@ -7,7 +7,7 @@ import io.nexus.crdt.RowChange;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DismissCollisions;
 import io.nexus.statemachine.command.ExpiryCommand;
-import io.nexus.statemachine.command.ImportSession;
+import io.nexus.statemachine.command.ImportAllocation;
 import io.nexus.statemachine.command.LastResort;
 import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.Outcome;
@@ -191,8 +191,8 @@ final class SessionCodecTest {
         Prefix address = AddressText.parsePrefix("10.0.0.5/32").get();
         Command.Allocate allocate = new Command.Allocate(1, Identity.of("a"), new byte[0], address, null, 60);
         assertBytes(
-                new ImportSession(allocate),
-                "8e" + HEX.formatHex(CommandCodec.encode(allocate)).substring(4));
+                new ImportAllocation(allocate, true),
+                "8e" + HEX.formatHex(CommandCodec.encode(allocate)).substring(4) + "01");
         Command.Release release = new Command.Release(1, Identity.of("a"), address, 3, "b");
         assertBytes(
                 new ReleaseUnused(release, 7),

@@ -4,7 +4,7 @@ import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.statemachine.command.Command;
-import io.nexus.statemachine.command.ImportSession;
+import io.nexus.statemachine.command.ImportAllocation;
 import io.nexus.statemachine.command.SeatCommand.GroupView;
 import io.nexus.statemachine.command.SeatCommand.KeepSeat;
 import io.nexus.statemachine.command.SeatCommand.TakeSeat;
@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * @param ttlSeconds the lease time, or the lifetime of an offer; 0 for the pool's default
  * @param prefixLength a hint that orders the pools of a pool group; 0 for none
  * @param login the RADIUS login that each command is checked against and recorded for; null for an API call
- * @param importsSession a running session uses the requested address; see {@link ImportSession}
+ * @param isImport the command is an {@link ImportAllocation}
+ * @param importsSession a running session uses the imported address
  */
 @SuppressWarnings("ArrayRecordComponent")
 record AllocationSpec(
@@ -46,6 +47,7 @@ record AllocationSpec(
         int prefixLength,
         Idempotency idempotency,
         @Nullable LoginAttempt login,
+        boolean isImport,
         boolean importsSession) {
     /** Lifetime of a provisional offer, within which the home segment must record the claim and the pool confirm it. */
     private static final long PROVISIONAL_OFFER_SECONDS = 30;
@@ -67,7 +69,10 @@ record AllocationSpec(
                 RequestValidator.prefixLength(request.getPrefixLength()),
                 Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
                 null,
-                request.getRunningSession() && !request.getIp().isEmpty() && featureLevel >= FeatureLevel.LEVEL_3);
+                (request.getImported() || request.getRunningSession())
+                        && !request.getIp().isEmpty()
+                        && featureLevel >= FeatureLevel.LEVEL_3,
+                request.getRunningSession());
     }
 
     /** Returns the same request for the stored spelling of the subscriber id. */
@@ -84,6 +89,7 @@ record AllocationSpec(
                 prefixLength,
                 idempotency,
                 login,
+                isImport,
                 importsSession);
     }
 
@@ -103,7 +109,7 @@ record AllocationSpec(
         }
         Command.Allocate allocate =
                 new Command.Allocate(pool.instance(), holder, mac, requested(pool), type, ttlSeconds, attachment);
-        return importsSession ? new ImportSession(allocate) : forLogin(allocate);
+        return isImport ? new ImportAllocation(allocate, importsSession) : forLogin(allocate);
     }
 
     /** Builds the command that returns the holder's binding, or else allocates in a pool of the home segment. */

@@ -180,6 +180,7 @@ public final class LineLeaseService {
                 0,
                 Idempotency.NONE,
                 request.attempt,
+                false,
                 false);
         long commandId = context.ids().next();
         CompletableFuture<Granted> granted = group.isPresent()

@@ -36,7 +36,7 @@ class ImportedSessionHttpTest extends RadiusHttpTestBase {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"none", "login", "report", "renewal"})
+    @ValueSource(strings = {"none", "login", "report", "renewal", "allocate", "offer"})
     void conditionalRelease_endsOnlyAnUnusedLease(String use) {
         http.pool("p", "10.1.0.0/28", "\"ttl\":180");
         AllocateRequest request = AllocateRequest.newBuilder()
@@ -46,8 +46,13 @@ class ImportedSessionHttpTest extends RadiusHttpTestBase {
                 .setRunningSession(true)
                 .build();
         http.cluster.allocations.allocate(request, LocalCluster.deadline()).join();
+        AllocateRequest ofHolder = request.toBuilder().clearRunningSession().build();
         if (use.equals("login")) {
             line("ann", 1).query("pool_id=p").up();
+        } else if (use.equals("allocate")) {
+            http.cluster.allocations.allocate(ofHolder, LocalCluster.deadline()).join();
+        } else if (use.equals("offer")) {
+            http.cluster.allocations.offer(ofHolder, LocalCluster.deadline()).join();
         } else if (use.equals("report")) {
             line("ann", 1).with("Framed-IP-Address", "10.1.0.2").report("Interim-Update");
         }

@@ -23,11 +23,13 @@ public final class SessionList {
     /** Stays in the row until a login or report binds the lease. */
     private final long importMarker;
 
+    private final LeaseUsage.ImportState importState;
     private long inferredAtMillis;
 
     public SessionList(LeaseUsage usage, SessionLiveness liveness) {
         this.sessions = new ArrayList<>(usage.sessions());
         this.liveness = liveness;
+        this.importState = usage.importState();
         this.inferredAtMillis = usage.hasImportedSession() ? 0 : usage.inferredAtMillis();
         this.importMarker = usage.hasImportedSession() ? usage.inferredAtMillis() : 0;
     }
@@ -123,7 +125,9 @@ public final class SessionList {
             makeRoom();
         }
         return DisplacedSessions.bindByPrecedence(
-                new LeaseUsage(binding, sessions, binding == null ? importMarker : inferredAtMillis));
+                binding == null
+                        ? new LeaseUsage(null, sessions, importMarker, importState)
+                        : new LeaseUsage(binding, sessions, inferredAtMillis));
     }
 
     private static boolean countsForBundle(AccountingSession session, List<AccountingSession> live) {

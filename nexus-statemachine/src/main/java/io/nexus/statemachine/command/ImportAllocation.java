@@ -1,0 +1,18 @@
+package io.nexus.statemachine.command;
+
+import io.nexus.crdt.Internal;
+import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.LeaseUsage;
+
+/**
+ * Allocates or extends on behalf of an import, which does not count as {@linkplain LeaseUsage.ImportState use by the holder}.
+ *
+ * @param isSession a running session has the address; see {@link LeaseUsage#IMPORTED_SESSION}
+ */
+@Internal
+public record ImportAllocation(Command.Allocate step, boolean isSession) implements Command.Further {
+    @Override
+    public int requiredFeatureLevel() {
+        return FeatureLevel.LEVEL_3;
+    }
+}
