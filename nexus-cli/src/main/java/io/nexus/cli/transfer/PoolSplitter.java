@@ -105,7 +105,7 @@ public final class PoolSplitter {
         }
     }
 
-    /** Returns false if the pool stays as it was, because it has come into use. */
+    /** Returns false if the pool stays as it was, because it has changed or come into use. */
     public boolean split(PoolSplit split) throws IOException {
         return run(split);
     }
@@ -131,9 +131,12 @@ public final class PoolSplitter {
             }
             SplitRun run = new SplitRun(client, next == null ? journal.read() : next, receipts);
             if (next != null) {
+                if (!run.isCurrent()) {
+                    return false;
+                }
                 journal.write(next);
                 if (run.emptySource()) {
-                    run.deleteSource();
+                    run.deleteSourceIfUnchanged();
                 }
             }
             boolean isCommitted = run.finish();

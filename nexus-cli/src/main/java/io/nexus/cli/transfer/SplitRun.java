@@ -13,6 +13,8 @@ import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.api.v1.Reservation;
 import io.nexus.api.v1.UpdatePoolRequest;
 import io.nexus.cli.common.Responses;
+import io.nexus.cli.transfer.validation.ImportMark;
+import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.model.PoolRules;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -44,16 +46,29 @@ record SplitRun(NexusClient client, PoolSplit split, ImportReceipts receipts) {
                 .build();
     }
 
+    /** Returns false if another import or an operator has changed the source, or taken the id of a piece, since the plan. */
+    boolean isCurrent() {
+        String id = split.source().getId();
+        Map<String, PoolSpec> pools = reader().specs();
+        Set<String> groups = PoolSplitter.groups(client).keySet();
+        return split.source().equals(pools.get(id))
+                && split.pieces().stream()
+                        .map(PoolSpec::getId)
+                        .noneMatch(piece -> pools.containsKey(piece) || groups.contains(piece))
+                && PoolRows.read(client, id).equals(split.rows());
+    }
+
+    private PoolSpec drainingSource() {
+        return split.source().toBuilder()
+                .setDraining(true)
+                .putMetadata(CLOSED_KEY, "split")
+                .build();
+    }
+
     /** Releases the source's allocations. Returns false as soon as the pool turns out to have changed, or to be in use. */
     boolean emptySource() {
         PoolSpec source = split.source();
-        if (!source.equals(reader().specs().get(source.getId()))) {
-            return false;
-        }
-        update(source.toBuilder()
-                .setDraining(true)
-                .putMetadata(CLOSED_KEY, "split")
-                .build());
+        update(drainingSource());
         AtomicBoolean isUnused =
                 new AtomicBoolean(PoolRows.read(client, source.getId()).equals(split.rows()));
         RequestWindow window = new RequestWindow(IN_FLIGHT_MAX);
@@ -80,8 +95,17 @@ record SplitRun(NexusClient client, PoolSplit split, ImportReceipts receipts) {
                 .build();
     }
 
+    /** Deletes the source, unless it has a setting or a reservation that the pieces would lack. */
+    void deleteSourceIfUnchanged() {
+        String id = split.source().getId();
+        if (drainingSource().equals(reader().specs().get(id))
+                && Set.copyOf(split.rows().reservations()).containsAll(PoolRows.readReservations(client, id))) {
+            deleteSource();
+        }
+    }
+
     /** Deletes the source, unless the cluster refuses because a session or an ISP has begun to use it. */
-    void deleteSource() {
+    private void deleteSource() {
         String id = split.source().getId();
         try {
             Map<String, List<String>> current = PoolSplitter.groups(client);
@@ -118,9 +142,10 @@ record SplitRun(NexusClient client, PoolSplit split, ImportReceipts receipts) {
                         CreatePoolRequest.newBuilder().setSpec(closed(pool)).build()));
                 unfinished.add(pool);
             } else if (current.containsMetadata(CLOSED_KEY)) {
-                update(closed(pool));
-                unfinished.add(pool);
-            } else if (!current.getMetadataMap().equals(pool.getMetadataMap())) {
+                update(withAdditions(closed(pool), pool, current));
+                unfinished.add(withAdditions(pool, pool, current));
+            } else if (!current.getMetadataOrDefault(ImportMark.KEY, "")
+                    .equals(pool.getMetadataOrDefault(ImportMark.KEY, ""))) {
                 writeRows(pool); // Somebody has changed or recreated the pool, so nothing shows that it has its rows.
             }
         }
@@ -132,6 +157,19 @@ record SplitRun(NexusClient client, PoolSplit split, ImportReceipts receipts) {
         return isCommitted;
     }
 
+    /** Adds the exclusions and metadata that an operator has given to a closed pool, which may stay closed for days. */
+    private static PoolSpec withAdditions(PoolSpec target, PoolSpec planned, PoolSpec current) {
+        Map<String, String> metadata = new HashMap<>(current.getMetadataMap());
+        metadata.remove(CLOSED_KEY);
+        List<String> exclusions = new ArrayList<>(current.getExclusionsList());
+        exclusions.removeAll(planned.getExclusionsList());
+        return target.toBuilder()
+                .putAllMetadata(metadata)
+                .addAllExclusions(exclusions)
+                .build();
+    }
+
+    /** A holder that has returned meanwhile keeps its identity, such as {@code Ann} for the imported {@code ann}. */
     private void writeRows(PoolSpec pool) {
         PoolRows rows = split.rows().within(pool);
         Map<String, Allocation> present = new HashMap<>();
@@ -141,10 +179,15 @@ record SplitRun(NexusClient client, PoolSplit split, ImportReceipts receipts) {
         try (NexusStream stream = client.stream()) {
             for (Allocation held : rows.allocations()) {
                 Allocation found = present.get(held.getIp());
-                if (found == null
-                        || !found.getSubscriberId().equals(held.getSubscriberId())
-                        || found.getAllocTypeValue() < held.getAllocTypeValue()) {
+                if (found == null || !ReportMatcher.areRelated(found.getSubscriberId(), held.getSubscriberId())) {
                     window.submit(() -> allocate(stream, pool, held), refusals::add);
+                } else if (found.getAllocTypeValue() < held.getAllocTypeValue()) {
+                    Allocation promoted = found.toBuilder()
+                            .setAllocType(held.getAllocType())
+                            .setLastRenewed(held.getLastRenewed())
+                            .setExpiresAt(held.getExpiresAt())
+                            .build();
+                    window.submit(() -> allocate(stream, pool, promoted), refusals::add);
                 }
             }
             window.drain();
@@ -174,6 +217,7 @@ record SplitRun(NexusClient client, PoolSplit split, ImportReceipts receipts) {
                 .setIaid(held.getIaid())
                 .setGatewayId(held.getGatewayId())
                 .setCircuitId(held.getCircuitId())
+                .setImported(true)
                 .setRunningSession(isSession)
                 .setTtlSeconds(
                         held.getExpiresAt() == 0

@@ -9,6 +9,7 @@ import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.api.v1.Reservation;
+import io.nexus.api.v1.ReserveRequest;
 import io.nexus.cli.command.NodeCommands;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.local.EmbeddedNode;
@@ -23,11 +24,13 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Interrupts the split of a guessed pool after each step, and lets the next import resume it. */
+/** Tests the split of a guessed pool under interruptions and concurrent changes. */
 class PoolSplitterTest {
     @TempDir
     static Path dir;
@@ -58,11 +61,10 @@ class PoolSplitterTest {
                 receipts);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {0, 1, 2, 3, 4})
-    void interruptedSplit_losesNoRowAndAdmitsNoNewcomer(int steps) throws IOException {
-        String net = "10." + steps + ".0.";
-        String id = "pool-10-" + steps + "-0-0";
+    /** Imports a session and a static address into a guessed pool, and returns a file that divides the pool. */
+    private String importGuess(int subnet) throws IOException {
+        String net = "10." + subnet + ".0.";
+        String id = "pool-10-" + subnet + "-0-0";
         importFile(
                 ExitCode.OK,
                 " --apply",
@@ -70,24 +72,110 @@ class PoolSplitterTest {
         importFile(
                 ExitCode.OK, " --apply", "ann Cleartext-Password := \"made-up\"\n\tFramed-IP-Address = " + net + "9\n");
         nexus.ok("pool update " + id + " --ttl 7200");
-        nexus.ok("group create all" + steps + " " + id);
-        String bounds =
-                "/ip pool\nadd name=homes%d ranges=%s2\nadd name=shops%d ranges=%s9\n/ppp secret\nadd name=ann remote-address=%s9\n"
-                        .formatted(steps, net, steps, net, net);
-        assertThat(importFile(ExitCode.OK, "", bounds))
-                .contains("the import splits", "1 unchanged")
-                .doesNotContain("Warning");
+        nexus.ok("group create all" + subnet + " " + id);
+        return "/ip pool\nadd name=homes%d ranges=%s2\nadd name=shops%d ranges=%s9\n/ppp secret\nadd name=ann remote-address=%s9\n"
+                .formatted(subnet, net, subnet, net, net);
+    }
 
+    private PoolSplit plan(String id, String bounds) throws IOException {
         PoolSplitter splitter = new PoolSplitter(client, receipts);
         ImportPoolReader reader = new ImportPoolReader(client, List.of());
         ImportFile file = ImportFiles.read(
                 new ImportFile.Settings(Map.of(), "", false, false, null, null, "", List.of(), true),
                 reader.specs(),
                 bounds);
-        PoolSplit split = PoolProposal.of(file)
+        return PoolProposal.of(file)
                 .cuts()
                 .get(0)
                 .split(splitter.unusedRows(id).orElseThrow(), PoolSplitter.groups(client), taken -> false);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10,allocate ann --pool pool-10-10-0-0", "11,allocate ann --pool all11"})
+    void permanentAllocationInUse_preventsTheSplit(int subnet, String use) throws IOException {
+        String id = "pool-10-" + subnet + "-0-0";
+        PoolSplit split = plan(id, importGuess(subnet));
+        nexus.ok(use);
+
+        assertThat(new PoolSplitter(client, receipts).split(split)).isFalse();
+        assertThat(PoolRows.read(client, id).allocations())
+                .hasSize(2)
+                .contains(split.rows().allocations().get(1));
+    }
+
+    @Test
+    void outdatedPlan_restoresNoReleasedRow() throws IOException {
+        String id = "pool-10-12-0-0";
+        PoolSplit split = plan(id, importGuess(12));
+        nexus.ok("release ann --pool " + id);
+        PoolRows before = PoolRows.read(client, id);
+
+        assertThat(new PoolSplitter(client, receipts).split(split)).isFalse();
+        assertThat(PoolRows.read(client, id)).isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"13,true", "14,false"})
+    void changeDuringTheReleases_undoesTheSplitAndStays(int subnet, boolean reserves) throws IOException {
+        String id = "pool-10-" + subnet + "-0-0";
+        PoolSplit split = plan(id, importGuess(subnet));
+        try (ImportReceipts written = new ImportReceipts(receipts)) {
+            SplitRun run = new SplitRun(client, split, written);
+            assertThat(run.emptySource()).isTrue();
+            if (reserves) {
+                client.reservations()
+                        .reserve(ReserveRequest.newBuilder()
+                                .setPoolId(id)
+                                .setIp("10.13.0.2")
+                                .setSubscriberId("bob")
+                                .build())
+                        .join();
+            } else {
+                nexus.ok("pool update " + id + " --exclude 10.14.0.4/31");
+            }
+            run.deleteSourceIfUnchanged();
+            assertThat(run.finish()).isFalse();
+        }
+
+        PoolRows rows = PoolRows.read(client, id);
+        assertThat(rows.allocations()).hasSize(2);
+        assertThat(rows.reservations()).hasSize(reserves ? 2 : 1);
+        assertThat(new ImportPoolReader(client, List.of()).pool(id).getSpec().getExclusionsList())
+                .hasSize(split.source().getExclusionsCount() + (reserves ? 0 : 1));
+    }
+
+    @Test
+    void holderThatReturnsUnderAnotherSpelling_keepsItsAddress() throws IOException {
+        String id = "pool-10-15-0-0";
+        PoolSplit split = plan(id, importGuess(15));
+        try (ImportReceipts written = new ImportReceipts(receipts)) {
+            SplitRun run = new SplitRun(client, split, written);
+            assertThat(run.emptySource()).isTrue();
+            run.deleteSourceIfUnchanged();
+            client.createPool(CreatePoolRequest.newBuilder()
+                            .setSpec(SplitRun.closed(split.pieces().get(1)))
+                            .build())
+                    .join();
+            nexus.ok("allocate Ann --ip 10.15.0.9 --pool " + id + "-2");
+            assertThat(run.finish()).isTrue();
+        }
+
+        Allocation held = PoolRows.read(client, id + "-2").allocations().get(0);
+        assertThat(held.getSubscriberId()).isEqualTo("Ann");
+        assertThat(held.getExpiresAt()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3, 4})
+    void interruptedSplit_losesNoRowAndAdmitsNoNewcomer(int steps) throws IOException {
+        String id = "pool-10-" + steps + "-0-0";
+        String bounds = importGuess(steps);
+        assertThat(importFile(ExitCode.OK, "", bounds))
+                .contains("the import splits", "1 unchanged")
+                .doesNotContain("Warning");
+        PoolSplitter splitter = new PoolSplitter(client, receipts);
+        ImportPoolReader reader = new ImportPoolReader(client, List.of());
+        PoolSplit split = plan(id, bounds);
         splitter.journal().write(split);
         try (ImportReceipts written = new ImportReceipts(receipts)) {
             SplitRun run = new SplitRun(client, split, written);
@@ -95,7 +183,7 @@ class PoolSplitterTest {
                             .setSpec(SplitRun.closed(split.pieces().get(0)))
                             .build())
                     .join();
-            Stream.<Runnable>of(run::emptySource, run::deleteSource, createPiece, run::finish)
+            Stream.<Runnable>of(run::emptySource, run::deleteSourceIfUnchanged, createPiece, run::finish)
                     .limit(steps)
                     .forEach(Runnable::run);
         }
