@@ -36,6 +36,7 @@ public final class LeaseUsageCodec {
     private static final int HAS_INFERENCE = 0x02;
     private static final int IMPORT_STATE_SHIFT = 2;
     private static final LeaseUsage.ImportState[] IMPORT_STATES = LeaseUsage.ImportState.values();
+    private static final int USAGE_FLAGS_MAX = (IMPORT_STATES.length << IMPORT_STATE_SHIFT) - 1;
     private static final int STATE_MASK = 0x0f;
     private static final int SAME_BNG = 0x10;
     private static final int HAS_LOGIN = 0x20;
@@ -74,7 +75,7 @@ public final class LeaseUsageCodec {
 
     /** Throws {@link MalformedBytes} or IllegalArgumentException. */
     public static LeaseUsage read(ByteReader reader) {
-        int flags = reader.vint((IMPORT_STATES.length << IMPORT_STATE_SHIFT) - 1);
+        int flags = reader.vint(USAGE_FLAGS_MAX);
         long inferredAt = (flags & HAS_INFERENCE) != 0 ? reader.vint() : 0;
         Binding binding = (flags & HAS_BINDING) != 0 ? readBinding(reader) : null;
         int count = reader.vint(LeaseUsage.SESSIONS_MAX);
@@ -88,7 +89,7 @@ public final class LeaseUsageCodec {
     /** Reads a usage only as far as the line of its binding. Returns null if it has no binding. */
     @Internal
     public static @Nullable AccessLine readBoundLine(ByteReader reader) {
-        int flags = reader.vint(HAS_BINDING | HAS_INFERENCE);
+        int flags = reader.vint(USAGE_FLAGS_MAX);
         if ((flags & HAS_INFERENCE) != 0) {
             reader.vint();
         }
