@@ -48,4 +48,8 @@ final class PendingRequest {
         this.admittedNanos = admittedNanos;
         this.dueNanos = admittedNanos;
     }
+
+    boolean isDeferred() {
+        return dueNanos != admittedNanos;
+    }
 }

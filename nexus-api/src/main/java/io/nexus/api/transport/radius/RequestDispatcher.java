@@ -60,6 +60,7 @@ final class RequestDispatcher {
     /** Accounting and the later steps of an EAP exchange complete an admitted login, so they are dropped last. */
     private static final long FOLLOW_UP_QUEUE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(1_500);
 
+    /** Includes a report's deferral, because the BNG's timeout does too. */
     private static final long COMMIT_LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(UncommittedReports.LATE_MILLIS);
 
     /** Overload drops no Interim-Update, so this bounds the queue that they form. */
@@ -285,9 +286,7 @@ final class RequestDispatcher {
         for (int i = 0; i < DECISIONS_PER_TURN && canStartDecision(); i++) {
             PendingRequest request = queue.removeFirst();
             queuedLogins -= request.packet.isAccounting() ? 0 : 1;
-            // The BNG will not repeat an acknowledged report, so its commit is still worth a try.
-            if (!request.isEnded
-                    || (request.isDispensable && network.nanos() - request.admittedNanos < LIFETIME_NANOS)) {
+            if (!request.isEnded || commitsAfterItsEnd(request)) {
                 runningDecisions++;
                 var unused = Futures.guarded(() -> decide(request))
                         .whenComplete((response, thrown) -> network.execute(
@@ -297,6 +296,15 @@ final class RequestDispatcher {
             }
         }
         scheduleDecisions();
+    }
+
+    /**
+     * A BNG does not repeat an acknowledged report. A sender of copies repeats none: it awaits no response, so it may reuse
+     * the Identifier of a deferred report.
+     */
+    private boolean commitsAfterItsEnd(PendingRequest request) {
+        return (request.isDispensable || request.isDeferred())
+                && network.nanos() - request.admittedNanos < LIFETIME_NANOS;
     }
 
     /** Yields the response of a login, or nothing for a report. */
@@ -411,7 +419,7 @@ final class RequestDispatcher {
                     DropCause.UPSTREAM_TIMEOUT,
                     request,
                     "upstream " + request.slot.port().address());
-        } else if (request.isDeciding) {
+        } else if (request.isDeciding && (request.isOverdue || !request.isDeferred())) {
             drop(DropCause.OVERLOADED, request, "the client gave up before the decision");
         }
         end(request);

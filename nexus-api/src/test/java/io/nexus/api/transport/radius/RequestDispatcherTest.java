@@ -138,10 +138,7 @@ final class RequestDispatcherTest {
 
     @Test
     void deferredUpdate_reachesBillingAtOnce_andTheClusterAfterItsCycleOrBeforeAnUrgentRequest() {
-        for (int i = 0; i < 3; i++) {
-            send(update(i));
-        }
-        network.advance(Duration.ofMillis(200));
+        startDeferring();
         assertThat(answer(only(send(update(3))), ACCOUNTING_RESPONSE)).isEmpty();
         assertThat(decisions).hasSize(3);
 
@@ -153,6 +150,45 @@ final class RequestDispatcherTest {
         network.advance(Duration.ofMillis(200));
         network.take();
         assertThat(decisions).hasSize(6);
+    }
+
+    @Test
+    void deferredCopy_isCommitted_althoughItsSenderReusesTheIdentifier() {
+        clients = clients(RadiusClient.Mode.SHADOW, false);
+        startDeferring();
+        send(update(3));
+        assertThat(decisions).hasSize(3);
+
+        send(report(3));
+
+        assertThat(decisions).hasSize(5);
+        assertThat(decide(3)).isEmpty();
+        assertThat(decide(4)).hasSize(1);
+        assertThat(droppedUpdates).isZero();
+        assertThat(drops).isEmpty();
+    }
+
+    @Test
+    void deferral_doesNotDelayTheResponseWithoutAQuorum() {
+        startDeferring();
+        answer(only(send(update(3))), ACCOUNTING_RESPONSE);
+
+        network.advance(Duration.ofMillis(700));
+        dispatcher.tick();
+
+        assertThat(network.take())
+                .filteredOn(datagram -> datagram.to().equals(BNG))
+                .extracting(datagram -> datagram.message().identifier())
+                .containsExactly(3);
+        assertThat(decisions).hasSize(4);
+    }
+
+    /** Sends three reports in one cycle, so that the next cycle defers its reports. */
+    private void startDeferring() {
+        for (int i = 0; i < 3; i++) {
+            send(update(i));
+        }
+        network.advance(Duration.ofMillis(200));
     }
 
     @Test
