@@ -139,7 +139,7 @@ public record FormerRow(
         int flags = (suspicion == null ? kind.ordinal() << KIND_SHIFT : 0)
                 | (owner.duid().length > 0 ? HAS_DUID : 0)
                 | (owner.iaid() != 0 ? HAS_IAID : 0);
-        ByteWriter out = new ByteWriter(48);
+        ByteWriter out = new ByteWriter(suspicion == null ? 48 : 448);
         out.u8(suspicion == null ? VERSION : VERSION_SUSPECT).u8(flags).string(owner.subscriber());
         if ((flags & HAS_DUID) != 0) {
             out.u8(owner.duid().length).raw(owner.duid());

@@ -11,7 +11,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the <em>identifiers</em> of two encoded {@link AllocationRow}s without decoding their texts or sessions. The
+ * Compares the <em>identifiers</em> of two encoded {@link UnitRow}s without decoding their texts or sessions. The
  * identifiers are the holder, the MAC address, the attachment and the access line. Pure.
  */
 @Internal
@@ -33,18 +33,35 @@ public final class LeaseIdentifiers {
         }
     }
 
-    /** Returns a reader that stands after the attachment. */
-    private static ByteReader skipHolder(byte[] row) {
-        ByteReader in = new ByteReader(row);
+    /** Returns true if a lease has ended and left a {@link FormerRow} with the same subscriber id and DUID. */
+    public static boolean isHoldOf(byte[] lease, byte[] hold) {
+        if (!UnitRow.isAllocation(lease) || UnitRow.isAllocation(hold)) {
+            return false;
+        }
+        try {
+            return Arrays.equals(UnitRow.subscriberBytes(lease), UnitRow.subscriberBytes(hold))
+                    && Arrays.equals(readDuid(new ByteReader(lease)), readDuid(new ByteReader(hold)));
+        } catch (MalformedBytes e) {
+            return false;
+        }
+    }
+
+    /** Reads a row from its start to the end of its DUID. Both row forms have the same layout that far. */
+    private static byte[] readDuid(ByteReader in) {
         in.u8();
         int flags = in.u8();
         in.bytes();
         if ((flags & AllocationRow.HAS_MAC) != 0) {
             in.raw(AllocationRow.MAC_BYTES);
         }
-        if ((flags & AllocationRow.HAS_DUID) != 0) {
-            in.raw(in.u8());
-        }
+        return in.raw((flags & AllocationRow.HAS_DUID) != 0 ? in.u8() : 0);
+    }
+
+    /** Returns a reader that stands after the attachment. */
+    private static ByteReader skipHolder(byte[] row) {
+        ByteReader in = new ByteReader(row);
+        readDuid(in);
+        int flags = Byte.toUnsignedInt(row[1]);
         if ((flags & AllocationRow.HAS_IAID) != 0) {
             in.u32();
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.Stage;
@@ -29,6 +30,24 @@ class LeaseIdentifiersTest {
                 assertThat(LeaseIdentifiers.areSame(before, row(type, set ^ (1 << changed), 0)))
                         .isFalse();
             }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(AllocType.class)
+    void holdMatchesOnlyALeaseWithItsSubscriberAndDuid(AllocType type) {
+        for (int set = 0; set < 1 << IDENTIFIERS; set++) {
+            byte[] lease = row(type, set, 0);
+            AllocationRow decoded = AllocationRow.decode(lease);
+            FormerRow held = new FormerRow(FormerRow.Kind.YIELDING, decoded.holder(), 2, 0, 0, 0, 1, 0);
+            Suspicion restart = new Suspicion(Suspicion.Cause.RESTART, Bng.named("bng"), decoded, 1, 0, false);
+            for (byte[] hold :
+                    List.of(held.encode(), held.withSuspicion(restart).encode())) {
+                assertThat(LeaseIdentifiers.isHoldOf(lease, hold)).isTrue();
+                assertThat(List.of(row(type, set ^ 1, 0), row(type, set ^ 2, 0), hold, Arrays.copyOf(lease, 4)))
+                        .noneMatch(other -> LeaseIdentifiers.isHoldOf(other, hold));
+            }
+            assertThat(LeaseIdentifiers.isHoldOf(lease, row(type, set ^ 16, 0))).isFalse();
         }
     }
 

@@ -124,7 +124,7 @@ final class BngRestarts {
         List<CompletableFuture<Boolean>> parts = new ArrayList<>();
         boolean isUndated = leases.featureLevel() >= FeatureLevel.LEVEL_3 && !RestartTime.isIn(packet, clock.millis());
         for (Bng bng : survey.bngs) {
-            BngRow row = context.directory().poolsOf(bng).get(survey.pool.instance());
+            BngRow row = context.directory().bngIn(survey.pool.instance(), bng);
             if (scope.includes(bng)) {
                 parts.add(endSessionsFrom(survey, bng, false, isUndated, 0, context));
             } else if (row != null && row.paths().isCopied() && scope.includesCopied(bng)) {

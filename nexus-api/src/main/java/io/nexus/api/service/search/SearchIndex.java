@@ -117,7 +117,7 @@ public final class SearchIndex implements CommitListener, FeedListener, RecordLi
             }
             if (after == null) {
                 rowIndex(position.stream(), kind).remove(update.key());
-            } else if (kind == RowKeys.RESERVATION || before == null || !LeaseIdentifiers.areSame(before, after)) {
+            } else if (kind == RowKeys.RESERVATION || before == null || mayAddTerms(before, after)) {
                 rowIndex(position.stream(), kind).add(update.key(), () -> Searchable.ofRow(update.key(), after));
             }
         }
@@ -141,6 +141,10 @@ public final class SearchIndex implements CommitListener, FeedListener, RecordLi
                 recordIndex.remove(after.key().getBytes(UTF_8));
             }
         }
+    }
+
+    private static boolean mayAddTerms(byte[] before, byte[] after) {
+        return !LeaseIdentifiers.areSame(before, after) && !LeaseIdentifiers.isHoldOf(before, after);
     }
 
     /** A search finds only texts, and an Interim-Update usually changes only numbers. */

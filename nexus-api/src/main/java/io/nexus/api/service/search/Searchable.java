@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The values by which a search finds one row or record. An unknown value is empty or 0.
  *
- * <p>{@link io.nexus.statemachine.rows.LeaseIdentifiers} must cover each value of an allocation, or the index misses its change.
+ * <p>{@link io.nexus.statemachine.rows.LeaseIdentifiers} must cover each value of a lease or hold, or the index misses its change.
  *
  * @param source where the values come from, as a search result names it
  * @param mac lower-case hex digits, like {@code duid}
