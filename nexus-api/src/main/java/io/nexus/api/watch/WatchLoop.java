@@ -136,6 +136,7 @@ final class WatchLoop {
                     .forEach(
                             dispatchCursor -> session.add(new SegmentWatchCursor(dispatchCursor, hub, setup.filter())));
             sessions.add(session);
+            hasWatchers = true; // The dispatch may have ended the only other session.
             index.add(session);
             session.begin(token);
         });
