@@ -41,6 +41,7 @@ public final class TestCluster implements AutoCloseable {
     private final Map<String, TestNode> nodes = new ConcurrentHashMap<>();
     private final Set<String> isolated = ConcurrentHashMap.newKeySet();
     private final Set<String> seemAlive = ConcurrentHashMap.newKeySet();
+    private volatile Set<String> loading = Set.of();
     private volatile ClusterPlan plan;
 
     /**
@@ -156,6 +157,15 @@ public final class TestCluster implements AutoCloseable {
     public void heal() {
         seemAlive.clear();
         isolated.clear();
+    }
+
+    /** Sets the nodes that count as still loading their segments. */
+    public void setLoading(String... nodeIds) {
+        loading = Set.of(nodeIds);
+    }
+
+    public boolean mayLead(String nodeId) {
+        return !loading.contains(nodeId);
     }
 
     public boolean isCut(String a, String b) {

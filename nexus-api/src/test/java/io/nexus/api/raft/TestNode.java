@@ -88,7 +88,7 @@ public final class TestNode implements Peers, AutoCloseable {
                 this,
                 cluster::plan,
                 cluster::isAlive,
-                node -> true,
+                cluster::mayLead,
                 node -> false,
                 meters,
                 this::fatal,
