@@ -78,6 +78,11 @@ public final class CallContext implements CommandRouter.Origin {
                 : new CallContext(caller, author, fence, deadlineNanos, OptionalLong.of(System.nanoTime() + nanos));
     }
 
+    /** Returns whether the call was deferred, even if that time has passed. */
+    public boolean isDeferred() {
+        return dueNanos.isPresent();
+    }
+
     @Override
     public long deferralNanos() {
         return dueNanos.isEmpty() ? 0 : Math.max(0, dueNanos.getAsLong() - System.nanoTime());

@@ -4,14 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.service.radius.packet.RadiusPacket;
+import io.nexus.api.service.radius.session.HeartbeatRelay;
+import io.nexus.statemachine.command.ExpiryCommand.RelayHeartbeat;
+import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.Heartbeat;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.rows.LeaseIdentifiers;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.storage.RowUpdate;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -81,6 +87,29 @@ class InterimUpdateCostTest {
 
         report("Stop", 0);
         assertThat(cluster.catalogueDirectory.relayRowsOf(bng)).isEmpty();
+    }
+
+    @Test
+    void deferredRelay_isNotRepeatedForReportsInOtherPools() {
+        IntStream.range(1, USERS / 2).forEach(half -> report("Stop", 2 * half));
+        SessionReport report =
+                ((SessionCommand.Report) cluster.router.drainSubmitted().get(0)).report();
+        HeartbeatRelay relay = new HeartbeatRelay();
+        CountDownLatch deferral = new CountDownLatch(1);
+        cluster.router.hold(deferral);
+
+        for (int otherPool = 100; otherPool < 103; otherPool++) {
+            relay.relay(
+                    cluster.allocations.lineLeases(),
+                    otherPool,
+                    report,
+                    new Heartbeat(0, 60_000, false, false),
+                    cluster.clockMillis.get(),
+                    LocalCluster.deadline().deferredBy(1));
+        }
+        deferral.countDown();
+
+        assertThat(cluster.router.drainSubmitted()).singleElement().isInstanceOf(RelayHeartbeat.class);
     }
 
     /** Even users are in pool a, and odd users in pool b. */

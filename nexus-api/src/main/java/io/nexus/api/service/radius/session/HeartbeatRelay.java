@@ -35,7 +35,12 @@ public final class HeartbeatRelay {
 
     private record Origin(int instance, Bng bng, @Nullable String path) {}
 
+    private record Target(int instance, Bng bng, @Nullable String path) {}
+
     private final Map<Origin, Long> checkedAtMillis = new ConcurrentHashMap<>();
+
+    /** The deferred relays. Until the target's row shows one, a report in any other pool would repeat it. */
+    private final Map<Target, Long> inFlightSinceMillis = new ConcurrentHashMap<>();
 
     /** Relays the heartbeat of a report that was on time in the pool with this instance number. */
     public void relay(
@@ -50,7 +55,7 @@ public final class HeartbeatRelay {
                 ? Objects.requireNonNull(report.timing()).path()
                 : null;
         Origin origin = new Origin(instance, bng, path);
-        if (Math.abs(nowMillis - checkedAtMillis.getOrDefault(origin, 0L)) < BngRow.PRECISION_MILLIS) {
+        if (isRecent(checkedAtMillis.get(origin), nowMillis)) {
             return;
         }
         if (checkedAtMillis.size() >= ORIGINS_MAX) {
@@ -85,7 +90,7 @@ public final class HeartbeatRelay {
         return rows;
     }
 
-    private static void send(
+    private void send(
             LineLeaseService leases,
             Origin origin,
             Map<Integer, BngRow> rows,
@@ -101,13 +106,23 @@ public final class HeartbeatRelay {
                     && row.acceptsRelays()
                     && unheardMillis >= row.requestedMillis() / RELAYS_PER_INTERVAL;
             PoolEntry pool = isDue ? context.directory().byInstance(other) : null;
-            if (pool != null) {
+            Target target = new Target(other, row.bng(), origin.path);
+            if (pool != null && !isRecent(inFlightSinceMillis.get(target), nowMillis)) {
+                if (context.isDeferred()) {
+                    inFlightSinceMillis.put(target, nowMillis);
+                }
                 // A failure only keeps leases longer, so the report does not wait for the relay.
                 var unused = leases.submit(
-                        pool.spec().id(),
-                        found -> new ExpiryCommand.RelayHeartbeat(other, row.bng(), heartbeat, origin.path),
-                        context.withDeadline(System.nanoTime() + TIMEOUT_NANOS).deferredBy(DEFERRAL_NANOS));
+                                pool.spec().id(),
+                                found -> new ExpiryCommand.RelayHeartbeat(other, row.bng(), heartbeat, origin.path),
+                                context.withDeadline(System.nanoTime() + TIMEOUT_NANOS)
+                                        .deferredBy(context.isDeferred() ? DEFERRAL_NANOS : 0))
+                        .whenComplete((outcome, thrown) -> inFlightSinceMillis.remove(target, nowMillis));
             }
         });
+    }
+
+    private static boolean isRecent(@Nullable Long millis, long nowMillis) {
+        return millis != null && Math.abs(nowMillis - millis) < BngRow.PRECISION_MILLIS;
     }
 }
