@@ -28,7 +28,7 @@ public record DryRunResult(
             case REQUESTED -> "The requested address is available to the subscriber.";
             case NEXT_FREE -> "This is the next free address, unless another request takes it first.";
             case YIELDED ->
-                "No address is free, so the subscriber would get this one, which is on hold for its last holder or suspect.";
+                "No address is free in the pool or in the BNG's blocks, so the subscriber would get this one, which is on hold for its last holder or suspect.";
         };
     }
 

@@ -12,6 +12,6 @@ public enum Prospect {
     REQUESTED,
     /** The address is the next free one. */
     NEXT_FREE,
-    /** No address is free, so the pool would reclaim one that is on hold for another subscriber or has expired. */
+    /** The pool, or the BNG's blocks, have no free address, so one that is on hold or has expired would be reclaimed. */
     YIELDED
 }
