@@ -216,7 +216,7 @@ final class AddressSelector {
             return new Selected(Prospect.NEXT_FREE, next);
         }
         long yieldingUnit = pool.lostWrites().isAvoiding()
-                ? pool.holds().lastYielding(transaction.clockMillis(), pool.widePrefixes()::covers)
+                ? blockSelector.safestHold(pool)
                 : pool.holds().firstYielding(pool.widePrefixes()::covers);
         FormerRow yielding = formerRow(pool, yieldingUnit);
         if (yielding != null && yielding.restedAtMillis() <= transaction.clockMillis()) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>a free unit in the BNG's blocks;
  *   <li>a free unit in a block that can be bound to the BNG;
- *   <li>the oldest soft hold in the BNG's blocks;
+ *   <li>the oldest soft hold in the BNG's blocks, or the newest if lost writes may have taken the oldest;
  *   <li>the pool's oldest soft hold, if its block can be bound. Under policy LRU a released unit never becomes free, so an old
  *       pool could otherwise bind no block.
  * </ol>
@@ -75,11 +75,11 @@ final class BlockSelector {
     }
 
     private @Nullable Selected selectHeld(PoolState pool, BlockIndex blocks, String gateway, boolean mayBind) {
-        long unit = blocks.holds()
-                .first(
-                        gateway,
-                        held -> pool.plan().isOffLimits(held)
-                                || pool.widePrefixes().covers(held));
+        long unit = blocks.holds().first(gateway, pool.widePrefixes()::covers);
+        if (pool.lostWrites().isAvoiding() && !mayEndHold(pool, unit)) {
+            // The restored holds stay for days, and must not hide the later ones.
+            unit = blocks.holds().lastBefore(gateway, transaction.clockMillis(), pool.widePrefixes()::covers);
+        }
         if (mayEndHold(pool, unit)) {
             return new Selected(Prospect.YIELDED, unit);
         }
@@ -87,6 +87,26 @@ final class BlockSelector {
         return unit != UnitBitmap.NONE && blocks.isBindable(unit, transaction.clockMillis()) && mayEndHold(pool, unit)
                 ? new Selected(Prospect.YIELDED, unit, true)
                 : null;
+    }
+
+    /**
+     * Returns the soft hold that {@linkplain LostWrites lost writes} would have reached last, or {@link UnitBitmap#NONE}. Without
+     * blocks, that is the newest. With blocks, each BNG took its own holds, so it is the newest of the BNG that has the most. For
+     * example, if one BNG has 2 holds and another 50, two lost requests may have taken both of the first, however new they are.
+     */
+    long safestHold(PoolState pool) {
+        long now = transaction.clockMillis();
+        long newest = pool.holds().lastYielding(now, pool.widePrefixes()::covers);
+        BlockIndex blocks = pool.blocks().index();
+        if (blocks != null && !mayEndHold(pool, newest)) {
+            for (String gateway : blocks.holds().gatewaysByHoldCount()) {
+                long unit = blocks.holds().lastBefore(gateway, now, pool.widePrefixes()::covers);
+                if (unit != UnitBitmap.NONE) {
+                    return unit;
+                }
+            }
+        }
+        return newest;
     }
 
     /** {@linkplain LostWrites Lost writes} took the oldest holds too, so a hold from before a loss may hide a session. */

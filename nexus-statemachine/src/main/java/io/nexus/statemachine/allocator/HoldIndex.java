@@ -28,7 +28,10 @@ final class HoldIndex {
     private final RoaringBitmap suspects = new RoaringBitmap();
     private @Nullable BlockHoldIndex byBlock;
 
-    /** Copies the soft holds into a new index of the pool's blocks, and keeps them current there. Null means no blocks. */
+    /**
+     * Copies the soft holds that are not withheld into a new index of the pool's blocks, and keeps them current there. The caller
+     * must call this after each {@link #withhold}. Null means no blocks.
+     */
     void copyTo(@Nullable BlockIndex blocks) {
         byBlock = blocks == null ? null : blocks.holds();
         if (byBlock != null) {
@@ -124,7 +127,7 @@ final class HoldIndex {
             case KEPT -> kept.add(unit, former.freeAtMillis());
             case YIELDING, RESTING -> {
                 yielding.add(unit, former.restedAtMillis());
-                if (byBlock != null) {
+                if (byBlock != null && !yielding.isWithheld(unit)) {
                     byBlock.add(unit, TimeUnit.MILLISECONDS.toSeconds(former.restedAtMillis()));
                 }
             }
@@ -145,7 +148,7 @@ final class HoldIndex {
             case KEPT -> kept.remove(unit, former.freeAtMillis());
             case YIELDING, RESTING -> {
                 yielding.remove(unit, former.restedAtMillis());
-                if (byBlock != null) {
+                if (byBlock != null && !yielding.isWithheld(unit)) {
                     byBlock.remove(unit, TimeUnit.MILLISECONDS.toSeconds(former.restedAtMillis()));
                 }
             }

@@ -44,11 +44,16 @@ final class ReuseQueue {
         }
     }
 
-    /** Passes every queued unit and its second to the action, including withheld and skipped units. */
+    /** Passes every unit that is not withheld to the action, with its second. That includes skipped units. */
     void forEach(BiConsumer<Long, Long> action) {
         for (NavigableMap<Long, RoaringBitmap> order : List.of(bySecond, withheldBySecond)) {
-            order.forEach((second, units) -> units.forEach((int unit) -> action.accept(unit & 0xffff_ffffL, second)));
+            order.forEach((second, units) -> RoaringBitmap.andNot(units, withheld)
+                    .forEach((int unit) -> action.accept(unit & 0xffff_ffffL, second)));
         }
+    }
+
+    boolean isWithheld(long unit) {
+        return withheld.contains((int) unit);
     }
 
     private NavigableMap<Long, RoaringBitmap> queueOf(long unit) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.ExpiryCommand;
+import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AllocPolicy;
@@ -40,6 +41,14 @@ final class BlockHoldTest {
     private static Command.Allocate request(String subscriber, String gateway) {
         return new Command.Allocate(
                 1, Identity.of(subscriber), TestSegment.NO_MAC, null, null, 0, new Attachment(gateway, ""));
+    }
+
+    private static SessionCommand.Login radiusLogin(String subscriber, String gateway) {
+        LeaseUsage.Binding binding = new LeaseUsage.Binding(AccessLine.UNKNOWN, 1, true, 0, 0);
+        return new SessionCommand.Login(
+                new Command.Allocate(
+                        1, Identity.of(subscriber), TestSegment.NO_MAC, null, null, 600, new Attachment(gateway, "")),
+                new LoginAttempt(binding, Bng.named(gateway), "i", 1, 1, 600, false, FeatureLevel.LEVEL_3));
     }
 
     private long login(String subscriber, String gateway) {
@@ -85,11 +94,7 @@ final class BlockHoldTest {
         open(HoldPolicy.SOFT, 0);
         IntStream.range(0, 15).forEach(i -> login("s" + i, i < 8 ? "a" : "b"));
         Bng bng = Bng.named("b");
-        LeaseUsage.Binding binding = new LeaseUsage.Binding(AccessLine.UNKNOWN, 1, true, 0, 0);
-        segment.accepted(new SessionCommand.Login(
-                new Command.Allocate(
-                        1, Identity.of("ann"), TestSegment.NO_MAC, null, null, 600, new Attachment("b", "")),
-                new LoginAttempt(binding, bng, "i", 1, 1, 600, false, FeatureLevel.LEVEL_3)));
+        segment.accepted(radiusLogin("ann", "b"));
         segment.pass(300);
         segment.apply(new SessionCommand.EndBngSessions(1, bng, false, segment.clock, 0, segment.clock));
         segment.pass(10);
@@ -117,6 +122,39 @@ final class BlockHoldTest {
 
         assertThat(IntStream.range(0, 6).mapToLong(i -> login("s" + i, "b"))).containsExactly(8L, 9L, 10L, 11L, 4L, 5L);
         assertThat(login("jane", "b")).isEqualTo(12);
+    }
+
+    /** BNG b has the two newest holds. Whichever BNGs two lost requests came from, they cannot have reached units 2 to 4. */
+    @Test
+    void afterLostWrites_theBngWithTheMostHoldsYieldsItsNewest() {
+        open(HoldPolicy.SOFT, 0);
+        fill("a", "b");
+        logout("s0", "s1", "s2", "s3", "s4", "s8", "s9");
+        loseWrites();
+
+        assertThat(login("jane", "b")).isEqualTo(4);
+        segment.restart();
+        assertThat(login("john", "a")).isEqualTo(3);
+        logout("s15");
+        assertThat(login("joe", "a")).as("a hold from after the loss").isEqualTo(15);
+        assertThat(login("jim", "")).isEqualTo(2);
+    }
+
+    @Test
+    void afterLostWrites_aRestoredHoldDoesNotHideALaterOneOfTheBng() {
+        open(HoldPolicy.SOFT, 0);
+        fill("a", "b");
+        logout("s8");
+        loseWrites();
+        logout("s12", "s1");
+
+        assertThat(segment.allocation(radiusLogin("jane", "b")).unit()).isEqualTo(12);
+    }
+
+    private void loseWrites() {
+        segment.accepted(new LearningCommand.Begin(1, 1, 0, 0));
+        segment.accepted(new LearningCommand.End(1, false));
+        segment.pass(10);
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.nexus.statemachine.command.BlockCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Envelope;
 import io.nexus.statemachine.command.ExpiryCommand;
+import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.RestoreCommand;
 import io.nexus.statemachine.command.ShrinkPool;
@@ -111,8 +112,20 @@ final class BlockProperties {
                 follower.restart();
             }
         }
+        checkReplicasAgreeAfterLostWrites();
         leader.audit();
         checkEveryAddressIsServed();
+    }
+
+    /** A pool with lost writes orders its holds by their count per BNG, which a restart has to reproduce. */
+    private void checkReplicasAgreeAfterLostWrites() {
+        apply(List.of(new LearningCommand.Begin(1, 1, 0, 0)));
+        for (int number = 0; number < 20; number++) {
+            leader.pass(10);
+            follower.restart();
+            apply(subscriberCommands());
+        }
+        apply(List.of(new LearningCommand.End(1, true)));
     }
 
     private static PoolSpec withBlockLength(PoolSpec spec, int length) {
