@@ -59,7 +59,8 @@ final class RowValidationTest {
     }
 
     private RowValidator sink(ImportFile.Settings settings, Trait... traits) {
-        RowValidator sink = new RowValidator(settings, false, NOW, directory, valid, new SourceSummary(), pool -> false);
+        RowValidator sink =
+                new RowValidator(settings, false, NOW, directory, valid, new SourceSummary(), pool -> false);
         sink.layout(new SourceLayout("test", Map.of("expires_at", "Valid Until"), List.of(), Set.of(traits)));
         return sink;
     }
