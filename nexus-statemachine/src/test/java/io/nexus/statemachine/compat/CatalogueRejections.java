@@ -101,7 +101,8 @@ final class CatalogueRejections {
                         1)
                 .withOptions(new PoolOptions(RadiusAttribute.FRAMED_IPV6_ADDRESS, true)
                         .withBlockLength(126)
-                        .withSharedRange(range))
+                        .withSharedRange(range)
+                        .withOnRequest(List.of(range)))
                 .withRange(PoolRange.of(range, cidr));
     }
 
