@@ -10,6 +10,8 @@ import io.nexus.cli.common.Responses;
 import io.nexus.statemachine.model.GroupEntry;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -82,8 +84,17 @@ public record PoolChanges(List<Update> beforeRows, List<Update> afterRows, List<
                 .orElse(pool);
     }
 
+    /** The pools of a group must agree on the RADIUS attribute, so the group keeps only one while they change it. Blocks. */
     void applyBeforeRows(NexusClient client) {
+        List<String> changing = beforeRows.stream()
+                .filter(update -> update.fields().contains("radius_attribute"))
+                .map(update -> update.to.getId())
+                .toList();
+        Map<String, List<String>> reduced = new TreeMap<>(changing.isEmpty() ? Map.of() : PoolSplitter.groups(client));
+        reduced.values().removeIf(pools -> pools.size() == 1 || !changing.containsAll(pools));
+        reduced.forEach((id, pools) -> new GroupChange(id, pools.subList(0, 1), false).apply(client));
         beforeRows.forEach(update -> update.apply(client));
+        reduced.forEach((id, pools) -> new GroupChange(id, pools, false).apply(client));
     }
 
     /** Changes the groups last, so that no login through a group takes the address of a row. Blocks. */

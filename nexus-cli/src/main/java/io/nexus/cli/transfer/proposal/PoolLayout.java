@@ -6,13 +6,13 @@ import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.Prefix;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -34,20 +34,20 @@ final class PoolLayout {
     private final NavigableMap<Prefix, PoolDraft> drafts = new TreeMap<>();
     private final AddressSet foreign;
     private final SpaceNetworks networks;
-    private final Predicate<String> isInGroup;
+    private final Map<String, List<String>> groups;
     private final List<Part> unreachable = new ArrayList<>();
 
     /**
      * Starts a layout.
      *
      * @param foreign the addresses of the pools that the import must leave alone
-     * @param isInGroup whether the pool with an id shares a pool group with others
+     * @param groups the pool ids of each pool group
      */
-    PoolLayout(List<PoolDraft> earlier, SpaceNetworks networks, AddressSet foreign, Predicate<String> isInGroup) {
+    PoolLayout(List<PoolDraft> earlier, SpaceNetworks networks, AddressSet foreign, Map<String, List<String>> groups) {
         earlier.forEach(draft -> drafts.put(draft.span.first(), draft));
         this.foreign = foreign;
         this.networks = networks;
-        this.isInGroup = isInGroup;
+        this.groups = groups;
     }
 
     Collection<PoolDraft> drafts() {
@@ -90,16 +90,23 @@ final class PoolLayout {
         merge(wideGaps > WIDE_GAPS_MAX ? FAR_BITS : NEAR_BITS);
     }
 
-    /** The pools of a group must agree on the RADIUS attribute, so one of them cannot change it. */
-    boolean mayChangeAttribute(PoolDraft draft) {
-        return !isInGroup.test(draft.id);
+    /**
+     * The pools of a group must agree on the RADIUS attribute, so they leave the group to change it. They may leave only the group
+     * of their name, because a repeated import restores no other after an interruption.
+     */
+    boolean mayChangeAttribute(String name, List<PoolDraft> pools) {
+        Set<String> ids = pools.stream().map(draft -> draft.id).collect(Collectors.toSet());
+        return groups.entrySet().stream()
+                .filter(group -> group.getValue().size() > 1 && !Collections.disjoint(ids, group.getValue()))
+                .allMatch(group -> group.getKey().equals(name) && ids.containsAll(group.getValue()));
     }
 
     private void adopt(PoolDraft draft, Part part) {
         draft.claims.add(part);
         if (!draft.isStated
                 && (draft.shape.equals(part.shape())
-                        || (draft.shape.length() == part.shape().length() && mayChangeAttribute(draft)))) {
+                        || (draft.shape.length() == part.shape().length()
+                                && mayChangeAttribute(draft.name, List.of(draft))))) {
             draft.isStated = true;
             draft.name = part.name();
             draft.shape = part.shape();

@@ -110,12 +110,8 @@ final class ProposalBuilder {
         unrecorded.forEach(blocked::add);
         networks.infrastructure().forEach(address -> blocked.add(AddressRange.of(address)));
 
-        PoolLayout layout = new PoolLayout(
-                earlier,
-                networks,
-                foreign,
-                id -> file.directory().groups().values().stream()
-                        .anyMatch(members -> members.size() > 1 && members.contains(id)));
+        PoolLayout layout =
+                new PoolLayout(earlier, networks, foreign, file.directory().groups());
         new SpacePlanner(space, networks, rows, names, notes).plan(layout, foreign, blocked);
         changes.groups().addAll(names.assign(layout.drafts()));
         earlier.forEach(this::addCut);

@@ -119,14 +119,17 @@ final class SpacePlanner {
         rows.stream()
                 .filter(row -> row.hints().attribute() == DELEGATED)
                 .forEach(row -> delegated.add(AddressRange.of(row.first())));
+        // An interrupted import may have changed only some pools of a name.
         layout.drafts().stream()
-                .filter(draft -> draft.shape.attribute() == RadiusAttribute.FRAMED_IPV6_PREFIX)
+                .filter(draft -> draft.shape.attribute() == RadiusAttribute.FRAMED_IPV6_PREFIX
+                        || draft.shape.attribute() == DELEGATED)
                 .collect(Collectors.groupingBy(draft -> draft.name))
                 .forEach((name, pools) -> {
-                    if (pools.stream().noneMatch(draft -> delegated.overlaps(draft.span))) {
+                    if (pools.stream().allMatch(draft -> draft.shape.attribute() == DELEGATED)
+                            || pools.stream().noneMatch(draft -> delegated.overlaps(draft.span))) {
                         return;
                     }
-                    if (pools.stream().allMatch(layout::mayChangeAttribute)) {
+                    if (layout.mayChangeAttribute(name, pools)) {
                         pools.forEach(draft -> draft.shape = new Shape(draft.shape.length(), DELEGATED));
                     } else {
                         notes.add(

@@ -226,7 +226,7 @@ final class Migration {
     }
 
     /** Inserts the ISP's number, also into its MAC addresses. */
-    private String numbered(String text) {
+    String numbered(String text) {
         return text.replace("~", Integer.toString(number)).replace("02:ab:00:", "02:ab:%02x:".formatted(number));
     }
 

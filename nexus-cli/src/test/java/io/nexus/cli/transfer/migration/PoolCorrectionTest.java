@@ -182,6 +182,28 @@ class PoolCorrectionTest {
         assertThat(migration.fill("pd~")).containsExactly("2001:db8:~:11::/64");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"ranges first", "row first", "interrupted"})
+    void delegatedRow_makesAllPoolsOfItsGroupDelegated(String order) {
+        String ranges = pools(
+                        "name=pd~ prefix=2001:db8:~:10::/63 prefix-length=64",
+                        "name=pd~ prefix=2001:db8:~:f010::/64 prefix-length=64")
+                .replace("/ip ", "/ipv6 ");
+        String row = "ann~ Cleartext-Password := \"made-up\"\n\tDelegated-IPv6-Prefix = 2001:db8:~:10::/64\n";
+        NodeCommands nexus = NodeCommands.of(node.grpc());
+        if (order.equals("interrupted")) {
+            migration.importFile(ranges);
+            nexus.ok(migration.numbered("group update pd~ pd~-1"));
+            nexus.ok(migration.numbered("pool update pd~-1 --radius-attribute Delegated-IPv6-Prefix"));
+            migration.importFile(row);
+        } else {
+            importInOrder(order.equals("row first"), ranges, row);
+        }
+
+        assertThat(migration.fill("pd~")).containsExactlyInAnyOrder("2001:db8:~:11::/64", "2001:db8:~:f010::/64");
+        assertThat(nexus.ok(migration.numbered("pool show pd~-1 -o json"))).contains("Delegated-IPv6-Prefix");
+    }
+
     @Test
     void guess_isOnePoolAndTheAdviceWorks() {
         String report = migration.importFile(IntStream.rangeClosed(1, 6)
