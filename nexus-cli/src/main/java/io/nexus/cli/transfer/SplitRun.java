@@ -1,5 +1,7 @@
 package io.nexus.cli.transfer;
 
+import static io.nexus.statemachine.model.SplitMarks.CLOSED_KEY;
+
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.client.NexusClientException;
 import io.nexus.api.client.NexusStream;
@@ -16,6 +18,7 @@ import io.nexus.cli.common.Responses;
 import io.nexus.cli.transfer.validation.ImportMark;
 import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.model.PoolRules;
+import io.nexus.statemachine.model.SplitMarks;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -23,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -30,10 +34,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * Applies one {@link PoolSplit}. The deletion of the source pool is the commit point: {@link #finish} writes the rows to the
  * source while that exists, and otherwise to the pieces. A pool is <em>closed</em> while it may lack rows: all its addresses are
- * on request, so no newcomer gets one. Every method blocks.
+ * on request, so no newcomer gets one. The {@linkplain SplitMarks marker} makes the cluster refuse other clients meanwhile.
+ * Every method blocks.
  */
 record SplitRun(NexusClient client, PoolSplit split, ImportReceipts receipts) {
-    private static final String CLOSED_KEY = "import.closed";
     private static final int IN_FLIGHT_MAX = 64;
 
     /** A closed pool has no exclusions, because an exclusion may cover an allocation. */
@@ -58,9 +62,36 @@ record SplitRun(NexusClient client, PoolSplit split, ImportReceipts receipts) {
                 && PoolRows.read(client, id).equals(split.rows());
     }
 
+    private PoolSpec marker() {
+        PoolSpec source = split.source();
+        return PoolSpec.newBuilder()
+                .setId(SplitMarks.MARKER)
+                .setSpace(SplitMarks.MARKER)
+                .setCidr("192.0.2.0/30") // A pool needs addresses; RFC 5737 reserves these.
+                .setDraining(true)
+                .setReplicas(source.getReplicas())
+                .putMetadata(SplitMarks.POOL_KEY, source.getId())
+                .putMetadata(SplitMarks.SPACE_KEY, TargetPool.validate(source).space())
+                .putMetadata(SplitMarks.RANGE_KEY, source.getRange())
+                .build();
+    }
+
+    private static String requestId() {
+        return SplitMarks.REQUEST_ID_PREFIX + UUID.randomUUID();
+    }
+
+    void create(PoolSpec pool) {
+        Responses.await(client.createPool(CreatePoolRequest.newBuilder()
+                .setSpec(pool)
+                .setRequestId(requestId())
+                .build()));
+    }
+
     private PoolSpec drainingSource() {
         return split.source().toBuilder()
                 .setDraining(true)
+                .clearOnRequest()
+                .addOnRequest(TargetPool.validate(split.source()).addresses().toString())
                 .putMetadata(CLOSED_KEY, "split")
                 .build();
     }
@@ -68,6 +99,10 @@ record SplitRun(NexusClient client, PoolSplit split, ImportReceipts receipts) {
     /** Releases the source's allocations. Returns false as soon as the pool turns out to have changed, or to be in use. */
     boolean emptySource() {
         PoolSpec source = split.source();
+        create(marker());
+        if (!source.equals(reader().specs().get(source.getId()))) {
+            return false;
+        }
         update(drainingSource());
         AtomicBoolean isUnused =
                 new AtomicBoolean(PoolRows.read(client, source.getId()).equals(split.rows()));
@@ -138,8 +173,7 @@ record SplitRun(NexusClient client, PoolSplit split, ImportReceipts receipts) {
         for (PoolSpec pool : isCommitted ? split.pieces() : List.of(split.source())) {
             PoolSpec current = existing.get(pool.getId());
             if (current == null) {
-                Responses.await(client.createPool(
-                        CreatePoolRequest.newBuilder().setSpec(closed(pool)).build()));
+                create(closed(pool));
                 unfinished.add(pool);
             } else if (current.containsMetadata(CLOSED_KEY)) {
                 update(withAdditions(closed(pool), pool, current));
@@ -154,10 +188,15 @@ record SplitRun(NexusClient client, PoolSplit split, ImportReceipts receipts) {
             restoreGroups(isCommitted ? split.groupsAfter() : split.groupsBefore());
             unfinished.forEach(this::update);
         }
+        PoolSpec marker = existing.get(SplitMarks.MARKER);
+        if (marker != null && marker.getMetadataMap().equals(marker().getMetadataMap())) {
+            Responses.await(client.deletePool(
+                    DeletePoolRequest.newBuilder().setId(SplitMarks.MARKER).build()));
+        }
         return isCommitted;
     }
 
-    /** Adds the exclusions and metadata that an operator has given to a closed pool, which may stay closed for days. */
+    /** Adds the exclusions and metadata that an operator has given to a closed pool after deleting the marker. */
     private static PoolSpec withAdditions(PoolSpec target, PoolSpec planned, PoolSpec current) {
         Map<String, String> metadata = new HashMap<>(current.getMetadataMap());
         metadata.remove(CLOSED_KEY);
@@ -195,7 +234,9 @@ record SplitRun(NexusClient client, PoolSplit split, ImportReceipts receipts) {
         for (Reservation reserved : rows.reservations()) {
             window.submit(
                     () -> client.reservations()
-                            .reserve(ReservedRow.of(pool.getId(), reserved).request()),
+                            .reserve(ReservedRow.of(pool.getId(), reserved).request().toBuilder()
+                                    .setRequestId(requestId())
+                                    .build()),
                     refusals::add);
         }
         window.drain();
@@ -218,6 +259,7 @@ record SplitRun(NexusClient client, PoolSplit split, ImportReceipts receipts) {
                 .setGatewayId(held.getGatewayId())
                 .setCircuitId(held.getCircuitId())
                 .setImported(true)
+                .setRequestId(requestId())
                 .setRunningSession(isSession)
                 .setTtlSeconds(
                         held.getExpiresAt() == 0
@@ -255,6 +297,7 @@ record SplitRun(NexusClient client, PoolSplit split, ImportReceipts receipts) {
     private void update(PoolSpec pool) {
         Responses.await(client.updatePool(UpdatePoolRequest.newBuilder()
                 .setSpec(pool)
+                .setRequestId(requestId())
                 .addAllFields(List.of("draining", "exclusions", "on_request", "metadata"))
                 .build()));
     }

@@ -7,15 +7,18 @@ import io.nexus.api.client.NexusClient;
 import io.nexus.api.client.NexusClientException;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.Allocation;
-import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.api.v1.Reservation;
-import io.nexus.api.v1.ReserveRequest;
 import io.nexus.cli.command.NodeCommands;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.local.EmbeddedNode;
 import io.nexus.cli.transfer.proposal.PoolProposal;
 import io.nexus.cli.transfer.validation.ImportFile;
+import io.nexus.statemachine.model.SplitMarks;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,6 +35,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the split of a guessed pool under interruptions and concurrent changes. */
 class PoolSplitterTest {
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
+
     @TempDir
     static Path dir;
 
@@ -114,34 +119,85 @@ class PoolSplitterTest {
         assertThat(PoolRows.read(client, id)).isEqualTo(before);
     }
 
-    @ParameterizedTest
-    @CsvSource({"13,true", "14,false"})
-    void changeDuringTheReleases_undoesTheSplitAndStays(int subnet, boolean reserves) throws IOException {
-        String id = "pool-10-" + subnet + "-0-0";
-        PoolSplit split = plan(id, importGuess(subnet));
+    private static HttpResponse<String> send(String method, String route, String body) {
+        return HTTP.sendAsync(
+                        HttpRequest.newBuilder(URI.create("http://" + node.http() + "/api/v1/" + route))
+                                .header("Content-Type", "application/json")
+                                .header("Accept", "application/json")
+                                .method(method, HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')))
+                                .build(),
+                        HttpResponse.BodyHandlers.ofString())
+                .join();
+    }
+
+    private static HttpResponse<String> staticLogin(String user, String ip) {
+        return send(
+                "POST",
+                "radius/access?unmanaged=accept",
+                "{'NAS-Identifier':'bng-1','User-Name':'%s','reply:Framed-IP-Address':'%s'}".formatted(user, ip));
+    }
+
+    private static void assertFenced(HttpResponse<String> response) {
+        assertThat(response.body()).as("%s", response).contains("An import is splitting");
+        assertThat(response.statusCode()).isEqualTo(503);
+    }
+
+    private static void assertAddressIsFenced(String pool, String ip) {
+        assertFenced(staticLogin("eve", ip));
+        assertFenced(
+                send("POST", "allocations", "{'pool_id':'%s','subscriber_id':'eve','ip':'%s'}".formatted(pool, ip)));
+        assertFenced(send("POST", "pools/" + pool + "/reservations", "{'ip':'" + ip + "','subscriber_id':'eve'}"));
+    }
+
+    @Test
+    void otherClients_areRefusedUntilTheSplitHasFinished() throws IOException {
+        String id = "pool-10-13-0-0";
+        PoolSplit split = plan(id, importGuess(13));
         try (ImportReceipts written = new ImportReceipts(receipts)) {
             SplitRun run = new SplitRun(client, split, written);
             assertThat(run.emptySource()).isTrue();
-            if (reserves) {
-                client.reservations()
-                        .reserve(ReserveRequest.newBuilder()
-                                .setPoolId(id)
-                                .setIp("10.13.0.2")
-                                .setSubscriberId("bob")
-                                .build())
-                        .join();
-            } else {
-                nexus.ok("pool update " + id + " --exclude 10.14.0.4/31");
-            }
+            assertAddressIsFenced(id, "10.13.0.2");
+            assertFenced(send("PATCH", "pools/" + id, "{'draining':false}"));
+            assertFenced(send("DELETE", "pools/" + id + "/reservations/10.13.0.9", ""));
+            // This request id passes the node's check, as any request does on a node that lags. The segment refuses it.
+            assertFenced(send(
+                    "POST",
+                    "pools/" + id + "/reservations",
+                    "{'subscriber_id':'eve','ip':'10.13.0.2','request_id':'import-split-1'}"));
+
+            run.deleteSourceIfUnchanged();
+            assertAddressIsFenced(id, "10.13.0.2");
+            assertFenced(send("POST", "pools", "{'id':'other','cidr':'10.13.0.0/24'}"));
+            assertThat(staticLogin("joe", "10.13.1.2").statusCode()).isBetween(200, 204);
+
+            run.create(SplitRun.closed(split.pieces().get(0)));
+            assertAddressIsFenced(id + "-1", "10.13.0.2");
+            assertThat(run.finish()).isTrue();
+        }
+
+        assertThat(new ImportPoolReader(client, List.of()).specs()).doesNotContainKey(SplitMarks.MARKER);
+        assertThat(staticLogin("eve", "10.13.0.2").body()).contains("ADDRESS_TAKEN");
+        assertThat(staticLogin("ann", "10.13.0.9").statusCode()).isEqualTo(200);
+    }
+
+    @Test
+    void updateAfterTheMarkerIsDeleted_undoesTheSplitAndStays() throws IOException {
+        String id = "pool-10-14-0-0";
+        PoolSplit split = plan(id, importGuess(14));
+        try (ImportReceipts written = new ImportReceipts(receipts)) {
+            SplitRun run = new SplitRun(client, split, written);
+            assertThat(run.emptySource()).isTrue();
+            nexus.ok("pool delete " + SplitMarks.MARKER);
+            nexus.ok("pool update " + id + " --exclude 10.14.0.4/31");
             run.deleteSourceIfUnchanged();
             assertThat(run.finish()).isFalse();
         }
 
         PoolRows rows = PoolRows.read(client, id);
         assertThat(rows.allocations()).hasSize(2);
-        assertThat(rows.reservations()).hasSize(reserves ? 2 : 1);
+        assertThat(rows.reservations()).hasSize(1);
         assertThat(new ImportPoolReader(client, List.of()).pool(id).getSpec().getExclusionsList())
-                .hasSize(split.source().getExclusionsCount() + (reserves ? 0 : 1));
+                .hasSize(split.source().getExclusionsCount() + 1);
     }
 
     @Test
@@ -152,11 +208,12 @@ class PoolSplitterTest {
             SplitRun run = new SplitRun(client, split, written);
             assertThat(run.emptySource()).isTrue();
             run.deleteSourceIfUnchanged();
-            client.createPool(CreatePoolRequest.newBuilder()
-                            .setSpec(SplitRun.closed(split.pieces().get(1)))
-                            .build())
-                    .join();
-            nexus.ok("allocate Ann --ip 10.15.0.9 --pool " + id + "-2");
+            run.create(SplitRun.closed(split.pieces().get(1)));
+            assertThat(new ImportPoolReader(client, List.of()).specs()).containsKey(id + "-2");
+            send(
+                    "POST",
+                    "radius/accounting",
+                    "{'Acct-Status-Type':'Start','Acct-Session-Id':'1','NAS-Identifier':'bng-1','User-Name':'Ann','Framed-IP-Address':'10.15.0.9'}");
             assertThat(run.finish()).isTrue();
         }
 
@@ -179,10 +236,8 @@ class PoolSplitterTest {
         splitter.journal().write(split);
         try (ImportReceipts written = new ImportReceipts(receipts)) {
             SplitRun run = new SplitRun(client, split, written);
-            Runnable createPiece = () -> client.createPool(CreatePoolRequest.newBuilder()
-                            .setSpec(SplitRun.closed(split.pieces().get(0)))
-                            .build())
-                    .join();
+            Runnable createPiece =
+                    () -> run.create(SplitRun.closed(split.pieces().get(0)));
             Stream.<Runnable>of(run::emptySource, run::deleteSourceIfUnchanged, createPiece, run::finish)
                     .limit(steps)
                     .forEach(Runnable::run);

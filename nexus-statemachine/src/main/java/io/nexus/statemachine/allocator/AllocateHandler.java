@@ -14,6 +14,7 @@ import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Prospect;
 import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.model.SplitMarks;
 import io.nexus.statemachine.model.Stage;
 import io.nexus.statemachine.model.StaticOrigin;
 import io.nexus.statemachine.rows.AllocationRow;
@@ -193,6 +194,12 @@ final class AllocateHandler {
     }
 
     private Outcome allocateNew(long commandId, Request request, @Nullable UnitState unitState, PoolState pool) {
+        if (request.requested != null
+                && !request.isImport
+                && !isForReports
+                && SplitMarks.isClosed(pool.entry().spec())) {
+            return Rejections.beingSplit();
+        }
         AddressSelector.Request selectorRequest = toSelectorRequest(request, unitState, pool, commandId);
         if (request.lease.type() == AllocType.PERMANENT
                 && pool.reservations().originOf(selectorRequest.requestedUnit()) == StaticOrigin.FILE_ALLOCATION

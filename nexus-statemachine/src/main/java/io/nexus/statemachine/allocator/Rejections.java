@@ -7,6 +7,7 @@ import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.model.SplitMarks;
 import io.nexus.statemachine.rows.AllocationRow;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,10 @@ final class Rejections {
 
     static Rejected unknownPool(int instance) {
         return Rejected.because(Reason.NO_SUCH_POOL, "Pool instance %d does not exist in this segment.", instance);
+    }
+
+    static Rejected beingSplit() {
+        return Rejected.because(Reason.SEGMENT_RECOVERING, SplitMarks.REFUSAL);
     }
 
     static Rejected sealed(PoolState pool) {

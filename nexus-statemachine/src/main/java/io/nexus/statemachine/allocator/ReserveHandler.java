@@ -9,6 +9,7 @@ import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.model.SplitMarks;
 import io.nexus.statemachine.model.StaticOrigin;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
@@ -158,6 +159,9 @@ final class ReserveHandler {
         }
         if (pool.isSealed()) {
             return Rejections.sealed(pool);
+        }
+        if (pool.terms().draining() && SplitMarks.isClosed(pool.entry().spec())) {
+            return Rejections.beingSplit(); // The import is about to delete the pool with its reservations.
         }
         return pool.plan().unit(prefix).isEmpty() ? Rejections.notInPool(pool, prefix) : null;
     }

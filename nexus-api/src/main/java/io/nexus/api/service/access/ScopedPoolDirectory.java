@@ -17,6 +17,11 @@ import org.jspecify.annotations.Nullable;
 /** A view of the pool directory in which the pools outside a scope do not exist. Thread-safe; never blocks. */
 record ScopedPoolDirectory(PoolDirectory directory, Scope scope) implements PoolDirectory {
     @Override
+    public @Nullable PoolEntry splitMarker() {
+        return directory.splitMarker();
+    }
+
+    @Override
     public @Nullable PoolEntry byId(String poolId) {
         return visible(directory.byId(poolId));
     }

@@ -24,6 +24,7 @@ import io.nexus.api.service.lookup.PoolGroupLookups;
 import io.nexus.api.service.lookup.PoolGroupReader;
 import io.nexus.api.service.lookup.SubscriberResolver;
 import io.nexus.api.service.pool.PoolCommands;
+import io.nexus.api.service.pool.SplitFence;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.ConfirmRequest;
 import io.nexus.api.v1.ReleaseRequest;
@@ -195,6 +196,9 @@ public final class AllocationService {
 
     private CompletableFuture<Granted> allocate(AllocationSpec spec, CallContext context) {
         context.scope().requireRealmOf(spec.holder().subscriber());
+        if (!spec.acceptsAnyAddress()) {
+            SplitFence.checkId(spec.poolId(), spec.idempotency(), context);
+        }
         return subscriberResolver
                 .forAllocation(spec.holder(), spec.poolId(), spec.ip(), context)
                 .thenCompose(holder -> context.resolveGroup(spec.poolId()).thenCompose(group -> {

@@ -2,6 +2,7 @@ package io.nexus.api.service.allocation;
 
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.RequestValidator;
+import io.nexus.api.service.pool.SplitFence;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.ImportAllocation;
@@ -106,6 +107,9 @@ record AllocationSpec(
     Command command(PoolEntry pool) {
         if (isOffer) {
             return forLogin(new Command.Offer(pool.instance(), holder, mac, requested(pool), ttlSeconds, attachment));
+        }
+        if (isImport) {
+            SplitFence.requireOpen(pool, idempotency); // The segment cannot tell one import from another.
         }
         Command.Allocate allocate =
                 new Command.Allocate(pool.instance(), holder, mac, requested(pool), type, ttlSeconds, attachment);

@@ -6,6 +6,7 @@ import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.SplitMarks;
 import io.nexus.statemachine.rows.BlockSummaryRow;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.LearningRow;
@@ -22,6 +23,11 @@ public interface PoolDirectory {
     /** Returns the catalogue's entry for the pool id. */
     @Nullable
     PoolEntry byId(String poolId);
+
+    /** Returns the {@linkplain SplitMarks marker} of a running split, whatever the caller's scope. */
+    default @Nullable PoolEntry splitMarker() {
+        return byId(SplitMarks.MARKER);
+    }
 
     /** Prefers the entry in the pool's own segment, so the pool is known whenever one of its allocations is. */
     @Nullable

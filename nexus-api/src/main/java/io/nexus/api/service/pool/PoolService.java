@@ -183,6 +183,7 @@ public final class PoolService {
             PoolEntry existing = context.directory().byId(spec.id()); // repeating its definition needs no grant
             PoolGrants.require(context.scope().limits(), existing == null ? null : existing.spec(), spec);
             requireFeatureLevel(spec);
+            SplitFence.checkDefinition(spec, idempotency, context);
             return catalogue
                     .call("create pool", spec.id(), idempotency, context, request, node)
                     .submit(new Command.CreatePool(spec, singleReplicaPools.candidateNodes(spec, node)))
@@ -224,24 +225,33 @@ public final class PoolService {
             CatalogueCalls.Call call = catalogue.call(
                     "update pool", id, idempotency, context, change.body(), new TreeSet<>(change.fields()));
             if (!idempotency.hasReceipts(router)) {
-                return update(change, id, call, UPDATE_ATTEMPTS_MAX, context);
+                return update(change, id, idempotency, call, UPDATE_ATTEMPTS_MAX, context);
             }
             // Look for a receipt first: the gateway check reserves an address before the catalogue is written.
             return call.submit(new Command.Tick()).thenCompose(earlier -> {
                 accepted(earlier);
                 return Outcomes.isReplay(earlier)
                         ? changed(earlier, context)
-                        : update(change, id, call, UPDATE_ATTEMPTS_MAX, context);
+                        : update(change, id, idempotency, call, UPDATE_ATTEMPTS_MAX, context);
             });
         });
     }
 
     private CompletableFuture<ChangedPool> update(
-            Requests.PoolChange change, String id, CatalogueCalls.Call call, int attemptsLeft, CallContext context) {
-        return context.resolver().fetchPool("id", id, context.deadlineNanos()).thenCompose(entry -> {
+            Requests.PoolChange change,
+            String id,
+            Idempotency idempotency,
+            CatalogueCalls.Call call,
+            int attemptsLeft,
+            CallContext context) {
+        CompletableFuture<PoolEntry> current = context.resolver()
+                .fetchPool("id", id, context.deadlineNanos())
+                .thenCompose(entry -> SplitFence.requireUpdatable(entry, idempotency, context));
+        return current.thenCompose(entry -> {
             PoolSpec wanted = PoolUpdateValidator.apply(entry.spec(), change);
             PoolGrants.require(context.scope().limits(), entry.spec(), wanted);
             requireFeatureLevel(wanted);
+            SplitFence.checkDefinition(wanted, idempotency, context);
             Command command = new Command.UpdatePool(entry.instance(), entry.revision(), wanted);
             return Futures.either(
                     blocks.requireUnaffected(entry, wanted, context)
@@ -252,7 +262,7 @@ public final class PoolService {
                                     () -> call.submit(command).thenCompose(result -> changed(result, context)))),
                     CompletableFuture::completedFuture,
                     problem -> problem.reason() == Reason.POOL_CHANGED && attemptsLeft > 1
-                            ? update(change, id, call, attemptsLeft - 1, context)
+                            ? update(change, id, idempotency, call, attemptsLeft - 1, context)
                             : CompletableFuture.failedFuture(problem.exception()));
         });
     }
@@ -430,20 +440,19 @@ public final class PoolService {
                         .exception();
             }
             context.scope().requireRealmOf(request.subscriber());
+            SplitFence.checkId(request.poolId(), idempotency, context);
             return commands.submitOnce(
                             RequestValidator.pool("pool_id", request.poolId()),
                             context.ids().of("reserve", request.poolId(), idempotency.requestId()),
                             idempotency,
-                            pool -> origin != null
-                                    ? new StaticCommand.Add(
-                                            pool.instance(),
-                                            RequestValidator.unit(request.ip(), pool.spec()),
-                                            claimant.name(),
-                                            origin)
-                                    : new Command.Reserve(
-                                            pool.instance(),
-                                            RequestValidator.unit(request.ip(), pool.spec()),
-                                            claimant),
+                            pool -> {
+                                int instance = SplitFence.requireOpen(pool, idempotency)
+                                        .instance();
+                                Prefix unit = RequestValidator.unit(request.ip(), pool.spec());
+                                return origin != null
+                                        ? new StaticCommand.Add(instance, unit, claimant.name(), origin)
+                                        : new Command.Reserve(instance, unit, claimant);
+                            },
                             context,
                             request.ip() + request.staticOrigin(),
                             claimant)
@@ -465,7 +474,9 @@ public final class PoolService {
                         RequestValidator.pool("pool_id", poolId),
                         context.ids().of("unreserve", poolId, idempotency.requestId()),
                         idempotency,
-                        pool -> new Command.Unreserve(pool.instance(), RequestValidator.unit(ip, pool.spec())),
+                        pool -> new Command.Unreserve(
+                                SplitFence.requireOpen(pool, idempotency).instance(),
+                                RequestValidator.unit(ip, pool.spec())),
                         context,
                         ip)
                 .thenApply(result -> new Unreserved(result.accepted().changed(), result.token())));

@@ -3,6 +3,7 @@ package io.nexus.api.service.radius;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.pool.PoolService;
+import io.nexus.api.service.pool.SplitFence;
 import io.nexus.api.service.radius.session.LeaseSource;
 import io.nexus.api.service.radius.session.RadiusLease;
 import io.nexus.statemachine.model.AddressPlan;
@@ -45,9 +46,10 @@ record StaticAddresses(PoolService pools) {
     private Optional<LeaseSource> sourceOf(
             @Nullable RadiusAttribute attribute, Prefix prefix, String space, CallContext context) {
         PoolEntry pool = pools.containing(space, prefix, context).orElse(null);
+        String spaceName = space.isEmpty() ? PoolSpec.DEFAULT_SPACE : space;
+        SplitFence.checkAddresses(spaceName, AddressRange.of(prefix), context);
         OptionalLong unit = pool == null ? OptionalLong.empty() : AddressPlan.unitContaining(pool.spec(), prefix);
         if (pool == null || unit.isEmpty()) {
-            String spaceName = space.isEmpty() ? PoolSpec.DEFAULT_SPACE : space;
             context.scope()
                     .requireNoForeignPool(spaceName, prefix); // no lease could keep the address from another line
             requireNoOverlap(prefix, space, context);
