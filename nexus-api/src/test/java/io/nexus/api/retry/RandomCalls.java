@@ -37,20 +37,21 @@ final class RandomCalls {
     private final Map<String, Supplier<String>> requests = new LinkedHashMap<>();
     private final List<String> weighted = new ArrayList<>();
     private byte[] backedPool;
+    private String releaseOfLastImport;
 
     RandomCalls(RetryCluster nexus, Random random) {
         this.nexus = nexus;
         this.random = random;
-        add("Allocate", 14, () -> holder() + gateway() + ttl());
+        add("Allocate", 14, () -> (isImport() ? importedLease() : holder()) + gateway() + ttl());
         add("Offer", 6, () -> holder() + gateway());
         add("Confirm", 6, () -> holder() + gateway() + ttl());
         add("Renew", 6, () -> holder() + gateway() + ttl());
-        add("Release", 10, this::holder);
+        add("Release", 10, () -> isImport() && releaseOfLastImport != null ? releaseOfLastImport : holder());
         add("Decline", 2, this::holder);
         add("ReleaseAll", 3, () -> subscriber() + scope());
         add("RenewAll", 2, () -> subscriber() + scope() + ttl());
         add("ReleaseGateway", 3, () -> bng() + scope());
-        add("Reserve", 2, () -> address() + subscriber());
+        add("Reserve", 2, () -> address() + subscriber() + (isImport() ? " static_origin: 'file'" : ""));
         add("Unreserve", 3, this::address);
         add(
                 "BindBlock",
@@ -121,6 +122,17 @@ final class RandomCalls {
     /** In protobuf text format, without a request id. */
     String request(String rpc) {
         return requests.get(rpc).get();
+    }
+
+    /** Decides whether the next request has the fields that an import sets. */
+    private boolean isImport() {
+        return nexus.cluster.router.featureLevel() >= FeatureLevel.LEVEL_3 && random.nextInt(4) == 0;
+    }
+
+    private String importedLease() {
+        String lease = address() + subscriber();
+        releaseOfLastImport = lease + " unused_since: " + nexus.cluster.clockMillis.get() / 1_000;
+        return lease + " imported: true";
     }
 
     private String holder() {

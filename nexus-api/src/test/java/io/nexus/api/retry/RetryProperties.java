@@ -109,6 +109,8 @@ final class RetryProperties {
             "Report",
             "FindBngs",
             "EndBngSessions",
+            // A RADIUS reply moves a static address: StaticAddressHttpTest.
+            "Move",
             // Nodes propose these for lease expiry, and a duplicate stores the same values.
             "SetLimits",
             "SetClockOffset",
