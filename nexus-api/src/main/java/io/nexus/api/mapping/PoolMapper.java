@@ -56,7 +56,10 @@ public final class PoolMapper {
 
     public static Requests.PoolChange request(UpdatePoolRequest request) {
         return new Requests.PoolChange(
-                request(request.getSpec()), new TreeSet<>(request.getFieldsList()), request.getTakeShare());
+                request(request.getSpec()),
+                new TreeSet<>(request.getFieldsList()),
+                request.getTakeShare(),
+                request.hasIfRevision() ? Integer.valueOf(request.getIfRevision()) : null);
     }
 
     public static Requests.Reserve request(ReserveRequest request) {
@@ -74,6 +77,7 @@ public final class PoolMapper {
         Pool.Builder pool = Pool.newBuilder()
                 .setSpec(spec(view.entry().spec()))
                 .setInstance(view.entry().instance())
+                .setRevision(view.entry().revision())
                 .setSegment(view.entry().segment())
                 .setSize(view.usage().size())
                 .setAllocated(view.usage().allocated())

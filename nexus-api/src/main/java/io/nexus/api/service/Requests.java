@@ -114,10 +114,15 @@ public final class Requests {
      * @param body the pool's id and the new values
      * @param fields the fields to change, by their names in {@code nexus.v1.PoolSpec}; all others keep their values
      * @param takesShare the caller confirms that Nexus may allocate the addresses that leave the shared range
+     * @param ifRevision the revision that the pool must have; null for any
      */
-    public record PoolChange(NewPool body, Set<String> fields, boolean takesShare) {
+    public record PoolChange(
+            NewPool body,
+            Set<String> fields,
+            boolean takesShare,
+            @Nullable Integer ifRevision) {
         public PoolChange(NewPool body, Set<String> fields) {
-            this(body, fields, false);
+            this(body, fields, false, null);
         }
 
         public PoolChange {

@@ -1,11 +1,9 @@
 package io.nexus.cli.transfer;
 
-import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.UpdateGroupRequest;
-import io.nexus.api.v1.UpdatePoolRequest;
 import io.nexus.cli.common.Responses;
 import io.nexus.statemachine.model.GroupEntry;
 import java.util.ArrayList;
@@ -20,28 +18,8 @@ import java.util.stream.Stream;
  * @param beforeRows the updates that fit the pools of earlier imports to the file
  * @param afterRows the updates that exclude the addresses which a pool needed only to take a running lease
  */
-public record PoolChanges(List<Update> beforeRows, List<Update> afterRows, List<GroupChange> groups) {
+public record PoolChanges(List<PoolUpdate> beforeRows, List<PoolUpdate> afterRows, List<GroupChange> groups) {
     public static final PoolChanges NONE = new PoolChanges(List.of(), List.of(), List.of());
-
-    /** The settings of one pool before and after an update. */
-    public record Update(PoolSpec from, PoolSpec to) {
-        /** Returns the names of the fields that differ. */
-        public List<String> fields() {
-            return PoolSpec.getDescriptor().getFields().stream()
-                    .filter(field -> field.isMapField()
-                            ? !from.getMetadataMap().equals(to.getMetadataMap())
-                            : !from.getField(field).equals(to.getField(field)))
-                    .map(FieldDescriptor::getName)
-                    .toList();
-        }
-
-        private void apply(NexusClient client) {
-            Responses.await(client.updatePool(UpdatePoolRequest.newBuilder()
-                    .setSpec(to)
-                    .addAllFields(fields())
-                    .build()));
-        }
-    }
 
     /** A pool group with all the pools that it is going to have. */
     public record GroupChange(String id, List<String> pools, boolean isNew) {
@@ -63,9 +41,9 @@ public record PoolChanges(List<Update> beforeRows, List<Update> afterRows, List<
         List<String> refusals = new ArrayList<>();
         Stream.concat(beforeRows.stream(), afterRows.stream()).forEach(update -> {
             try {
-                TargetPool.validate(update.to);
+                TargetPool.validate(update.to());
             } catch (ProblemException invalid) {
-                refusals.add("Pool " + update.to.getId() + " cannot be changed: " + invalid.getMessage());
+                refusals.add("Pool " + update.to().getId() + " cannot be changed: " + invalid.getMessage());
             }
         });
         groups.stream()
@@ -78,7 +56,7 @@ public record PoolChanges(List<Update> beforeRows, List<Update> afterRows, List<
     /** Returns a pool of the cluster as it is while the import writes the rows. */
     public PoolSpec revised(PoolSpec pool) {
         return beforeRows.stream()
-                .map(Update::to)
+                .map(PoolUpdate::to)
                 .filter(to -> to.getId().equals(pool.getId()))
                 .findFirst()
                 .orElse(pool);
@@ -88,7 +66,7 @@ public record PoolChanges(List<Update> beforeRows, List<Update> afterRows, List<
     void applyBeforeRows(NexusClient client) {
         List<String> changing = beforeRows.stream()
                 .filter(update -> update.fields().contains("radius_attribute"))
-                .map(update -> update.to.getId())
+                .map(update -> update.to().getId())
                 .toList();
         Map<String, List<String>> reduced = new TreeMap<>(changing.isEmpty() ? Map.of() : PoolSplitter.groups(client));
         reduced.values().removeIf(pools -> pools.size() == 1 || !changing.containsAll(pools));

@@ -10,10 +10,10 @@ import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.api.v1.DeletePoolRequest;
 import io.nexus.api.v1.Group;
+import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.api.v1.Reservation;
-import io.nexus.api.v1.UpdatePoolRequest;
 import io.nexus.cli.common.Responses;
 import io.nexus.cli.transfer.validation.ImportMark;
 import io.nexus.statemachine.allocator.session.ReportMatcher;
@@ -87,11 +87,11 @@ record SplitRun(NexusClient client, PoolSplit split, ImportReceipts receipts) {
                 .build()));
     }
 
-    private PoolSpec drainingSource() {
-        return split.source().toBuilder()
+    private static PoolSpec draining(PoolSpec pool) {
+        return pool.toBuilder()
                 .setDraining(true)
                 .clearOnRequest()
-                .addOnRequest(TargetPool.validate(split.source()).addresses().toString())
+                .addOnRequest(TargetPool.validate(pool).addresses().toString())
                 .putMetadata(CLOSED_KEY, "split")
                 .build();
     }
@@ -100,10 +100,11 @@ record SplitRun(NexusClient client, PoolSplit split, ImportReceipts receipts) {
     boolean emptySource() {
         PoolSpec source = split.source();
         create(marker());
-        if (!source.equals(reader().specs().get(source.getId()))) {
+        Pool read = reader().pool(source.getId());
+        if (!source.equals(read.getSpec())
+                || !new PoolUpdate(source, draining(source)).tryApply(client, read, SplitMarks.REQUEST_ID_PREFIX)) {
             return false;
         }
-        update(drainingSource());
         AtomicBoolean isUnused =
                 new AtomicBoolean(PoolRows.read(client, source.getId()).equals(split.rows()));
         RequestWindow window = new RequestWindow(IN_FLIGHT_MAX);
@@ -133,7 +134,7 @@ record SplitRun(NexusClient client, PoolSplit split, ImportReceipts receipts) {
     /** Deletes the source, unless it has a setting or a reservation that the pieces would lack. */
     void deleteSourceIfUnchanged() {
         String id = split.source().getId();
-        if (drainingSource().equals(reader().specs().get(id))
+        if (draining(split.source()).equals(reader().specs().get(id))
                 && Set.copyOf(split.rows().reservations()).containsAll(PoolRows.readReservations(client, id))) {
             deleteSource();
         }
@@ -176,8 +177,8 @@ record SplitRun(NexusClient client, PoolSplit split, ImportReceipts receipts) {
                 create(closed(pool));
                 unfinished.add(pool);
             } else if (current.containsMetadata(CLOSED_KEY)) {
-                update(withAdditions(closed(pool), pool, current));
-                unfinished.add(withAdditions(pool, pool, current));
+                update(draining(pool), closed(pool));
+                unfinished.add(pool);
             } else if (!current.getMetadataOrDefault(ImportMark.KEY, "")
                     .equals(pool.getMetadataOrDefault(ImportMark.KEY, ""))) {
                 writeRows(pool); // Somebody has changed or recreated the pool, so nothing shows that it has its rows.
@@ -186,7 +187,7 @@ record SplitRun(NexusClient client, PoolSplit split, ImportReceipts receipts) {
         if (!unfinished.isEmpty()) {
             unfinished.forEach(this::writeRows);
             restoreGroups(isCommitted ? split.groupsAfter() : split.groupsBefore());
-            unfinished.forEach(this::update);
+            unfinished.forEach(pool -> update(closed(pool), pool));
         }
         PoolSpec marker = existing.get(SplitMarks.MARKER);
         if (marker != null && marker.getMetadataMap().equals(marker().getMetadataMap())) {
@@ -194,18 +195,6 @@ record SplitRun(NexusClient client, PoolSplit split, ImportReceipts receipts) {
                     DeletePoolRequest.newBuilder().setId(SplitMarks.MARKER).build()));
         }
         return isCommitted;
-    }
-
-    /** Adds the exclusions and metadata that an operator has given to a closed pool after deleting the marker. */
-    private static PoolSpec withAdditions(PoolSpec target, PoolSpec planned, PoolSpec current) {
-        Map<String, String> metadata = new HashMap<>(current.getMetadataMap());
-        metadata.remove(CLOSED_KEY);
-        List<String> exclusions = new ArrayList<>(current.getExclusionsList());
-        exclusions.removeAll(planned.getExclusionsList());
-        return target.toBuilder()
-                .putAllMetadata(metadata)
-                .addAllExclusions(exclusions)
-                .build();
     }
 
     /** A holder that has returned meanwhile keeps its identity, such as {@code Ann} for the imported {@code ann}. */
@@ -294,12 +283,8 @@ record SplitRun(NexusClient client, PoolSplit split, ImportReceipts receipts) {
         }
     }
 
-    private void update(PoolSpec pool) {
-        Responses.await(client.updatePool(UpdatePoolRequest.newBuilder()
-                .setSpec(pool)
-                .setRequestId(requestId())
-                .addAllFields(List.of("draining", "exclusions", "on_request", "metadata"))
-                .build()));
+    private void update(PoolSpec from, PoolSpec to) {
+        new PoolUpdate(from, to).apply(client, SplitMarks.REQUEST_ID_PREFIX);
     }
 
     private ImportPoolReader reader() {

@@ -7,6 +7,8 @@ import io.nexus.api.client.NexusClient;
 import io.nexus.api.client.NexusClientException;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.Allocation;
+import io.nexus.api.v1.Pool;
+import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.Reservation;
 import io.nexus.cli.command.NodeCommands;
 import io.nexus.cli.common.ExitCode;
@@ -198,6 +200,36 @@ class PoolSplitterTest {
         assertThat(rows.reservations()).hasSize(1);
         assertThat(new ImportPoolReader(client, List.of()).pool(id).getSpec().getExclusionsList())
                 .hasSize(split.source().getExclusionsCount() + 1);
+    }
+
+    @Test
+    void concurrentUpdate_isNeverOverwritten() throws IOException {
+        String id = "pool-10-16-0-0";
+        importGuess(16);
+        ImportPoolReader reader = new ImportPoolReader(client, List.of());
+        Pool read = reader.pool(id);
+        PoolUpdate update = new PoolUpdate(
+                read.getSpec(),
+                read.getSpec().toBuilder()
+                        .clearExclusions()
+                        .addExclusions("10.16.0.7")
+                        .putMetadata("by", "import")
+                        .build());
+        nexus.ok("pool update " + id + " --exclude 10.16.0.4/31");
+        assertThat(send("PATCH", "pools/" + id, "{'metadata':{'site':'north'}}").statusCode())
+                .isEqualTo(200);
+        PoolSpec changed = reader.pool(id).getSpec();
+
+        assertThat(update.tryApply(client, read, "")).isFalse();
+        assertThat(reader.pool(id).getSpec()).isEqualTo(changed);
+
+        update.apply(client);
+        PoolSpec merged = reader.pool(id).getSpec();
+        assertThat(merged.getExclusionsList())
+                .hasSize(2)
+                .contains("10.16.0.4/31")
+                .anyMatch(text -> text.startsWith("10.16.0.7"));
+        assertThat(merged.getMetadataMap()).containsOnlyKeys("site", "by");
     }
 
     @Test

@@ -252,6 +252,10 @@ public final class PoolService {
             PoolGrants.require(context.scope().limits(), entry.spec(), wanted);
             requireFeatureLevel(wanted);
             SplitFence.checkDefinition(wanted, idempotency, context);
+            Integer required = change.ifRevision();
+            if (required != null && required != entry.revision() && !wanted.equals(entry.spec())) {
+                throw ProvisioningGuard.revisionMismatch(entry.revision(), required);
+            }
             Command command = new Command.UpdatePool(entry.instance(), entry.revision(), wanted);
             return Futures.either(
                     blocks.requireUnaffected(entry, wanted, context)

@@ -47,10 +47,14 @@ final class ProvisioningGuard {
             return requested;
         }
         if (requested > checked) {
-            throw Problem.of(Reason.VERSION_MISMATCH, "The revision is %d, not %d. Read it again.", checked, requested)
-                    .exception();
+            throw revisionMismatch(checked, requested);
         }
         return requested == ANY_REVISION ? checked : requested;
+    }
+
+    static RuntimeException revisionMismatch(int current, int requested) {
+        return Problem.of(Reason.VERSION_MISMATCH, "The revision is %d, not %d. Read it again.", current, requested)
+                .exception();
     }
 
     private static Problem redacted(Problem problem) {

@@ -7,8 +7,8 @@ import static java.util.stream.Collectors.toList;
 
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.transfer.PoolChanges;
-import io.nexus.cli.transfer.PoolChanges.Update;
 import io.nexus.cli.transfer.PoolContents;
+import io.nexus.cli.transfer.PoolUpdate;
 import io.nexus.cli.transfer.proposal.Part.Use;
 import io.nexus.cli.transfer.validation.ImportFile;
 import io.nexus.cli.transfer.validation.ImportMark;
@@ -156,11 +156,11 @@ final class ProposalBuilder {
         if (draft.existing == null) {
             pools.add(forRows);
         } else if (!draft.existing.spec().equals(forRows)) {
-            changes.beforeRows().add(new Update(draft.existing.spec(), forRows));
+            changes.beforeRows().add(new PoolUpdate(draft.existing.spec(), forRows));
         }
         PoolSpec last = draft.build(space, members, dynamic, networks);
         if (!last.equals(forRows)) {
-            changes.afterRows().add(new Update(forRows, last));
+            changes.afterRows().add(new PoolUpdate(forRows, last));
         }
     }
 

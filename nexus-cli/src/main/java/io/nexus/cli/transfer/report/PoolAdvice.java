@@ -5,6 +5,7 @@ import io.nexus.api.service.pool.PoolSuggestions;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.common.Plurals;
 import io.nexus.cli.transfer.PoolChanges;
+import io.nexus.cli.transfer.PoolUpdate;
 import io.nexus.cli.transfer.proposal.AddressSet;
 import io.nexus.cli.transfer.proposal.PoolProposal;
 import io.nexus.cli.transfer.validation.ImportFile;
@@ -97,7 +98,7 @@ public final class PoolAdvice {
         if (!changes.equals(PoolChanges.NONE)) {
             lines.add(isApplied ? "The import made these changes:" : "With --apply, the import makes these changes:");
             Stream.concat(changes.beforeRows().stream(), changes.afterRows().stream())
-                    .map(PoolChanges.Update::to)
+                    .map(PoolUpdate::to)
                     .forEach(pool -> lines.add("  Pool " + pool.getId() + " has the range " + pool.getRange()
                             + (pool.getExclusionsCount() == 0
                                     ? ""

@@ -181,7 +181,7 @@ final class RequestParser {
         }
         fields.remove("request_id");
         fields.remove("take_share");
-        return new Requests.PoolChange(pool(id, body), fields, body.flag("take_share"));
+        return new Requests.PoolChange(pool(id, body), fields, body.flag("take_share"), null);
     }
 
     static Requests.Reserve reserve(String poolId, JsonFields body) {
