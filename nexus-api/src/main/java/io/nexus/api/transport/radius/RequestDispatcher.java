@@ -11,10 +11,8 @@ import io.nexus.api.transport.radius.codec.RadiusMessage;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.InstantSource;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -76,8 +74,7 @@ final class RequestDispatcher {
     /** In the order of admission. */
     private final Map<PendingRequest.Key, PendingRequest> pending = new LinkedHashMap<>();
 
-    private final Deque<PendingRequest> queue = new ArrayDeque<>();
-    private int queuedLogins;
+    private final DecisionQueue queue = new DecisionQueue();
     private int runningDecisions;
     private boolean isStartScheduled;
     private long shedsUntilNanos;
@@ -184,7 +181,8 @@ final class RequestDispatcher {
         return isFollowUp
                 ? isLate(FOLLOW_UP_QUEUE_NANOS_MAX)
                 : isLate(LOGIN_QUEUE_NANOS_MAX)
-                        || (network.nanos() - shedsUntilNanos < 0 && queuedLogins + recentLogins >= SHEDDING_QUEUE_MAX);
+                        || (network.nanos() - shedsUntilNanos < 0
+                                && queue.logins() + recentLogins >= SHEDDING_QUEUE_MAX);
     }
 
     /** A node that has just started is slow for a few seconds. A drop would gain nothing while it has few requests. */
@@ -193,8 +191,7 @@ final class RequestDispatcher {
     }
 
     private long queueNanos() {
-        PendingRequest oldest = queue.peekFirst();
-        return oldest == null ? 0 : network.nanos() - oldest.queuedNanos;
+        return queue.delayNanos(network.nanos());
     }
 
     /** A BNG may end a session whose Interim-Update is dropped, and billing must get all records without a majority. */
@@ -204,9 +201,9 @@ final class RequestDispatcher {
 
     /** Without a majority, decisions back up until they time out, so a report does not join them. */
     private boolean skipsCommit(PendingRequest request) {
-        return request.packet.isAccounting()
-                && queueNanos() > FOLLOW_UP_QUEUE_NANOS_MAX
-                && (queue.size() >= BACKLOG_MAX || !canServe.getAsBoolean());
+        boolean isBehind =
+                queueNanos() > FOLLOW_UP_QUEUE_NANOS_MAX || (queue.hasPostponed() && request.packet.isInterimUpdate());
+        return request.packet.isAccounting() && isBehind && (queue.size() >= BACKLOG_MAX || !canServe.getAsBoolean());
     }
 
     /** A request that waits for a retransmission or a silent AAA server gives way, so that an outage blocks no others. */
@@ -242,8 +239,7 @@ final class RequestDispatcher {
         } else {
             request.isDeciding = true;
             request.queuedNanos = network.nanos();
-            queue.addLast(request);
-            queuedLogins += request.packet.isAccounting() ? 0 : 1;
+            queue.add(request);
             if (request.dueNanos - request.queuedNanos <= ReportDeferral.TRANSIT_NANOS) {
                 scheduleDecisions();
             }
@@ -284,8 +280,7 @@ final class RequestDispatcher {
         isStartScheduled = false;
         recentLogins = 0;
         for (int i = 0; i < DECISIONS_PER_TURN && canStartDecision(); i++) {
-            PendingRequest request = queue.removeFirst();
-            queuedLogins -= request.packet.isAccounting() ? 0 : 1;
+            PendingRequest request = queue.remove();
             if (!request.isEnded || commitsAfterItsEnd(request)) {
                 runningDecisions++;
                 var unused = Futures.guarded(() -> decide(request))

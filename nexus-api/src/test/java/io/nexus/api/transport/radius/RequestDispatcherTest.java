@@ -54,6 +54,7 @@ final class RequestDispatcherTest {
     private final FakeNetwork network = new FakeNetwork();
     private final List<DropCause> drops = new ArrayList<>();
     private final List<CompletableFuture<Void>> decisions = new ArrayList<>();
+    private final List<ClientPacket> decided = new ArrayList<>();
     private final List<String> refusedLogins = new ArrayList<>();
     private RadiusClients clients = clients(RadiusClient.Mode.PROXY, false);
     private boolean canServe = true;
@@ -109,6 +110,7 @@ final class RequestDispatcherTest {
                 network.advance(decisionCost);
                 return CompletableFuture.completedFuture(null);
             }
+            decided.add(request);
             decisions.add(new CompletableFuture<>());
             return decisions.get(decisions.size() - 1);
         }
@@ -412,6 +414,44 @@ final class RequestDispatcherTest {
 
         assertThat(network.take()).isEmpty();
         assertThat(droppedUpdates).isOne();
+    }
+
+    @Test
+    void acknowledgedBacklog_delaysNoOtherUser_andKeepsEachUsersOrder() {
+        clients = clients(RadiusClient.Mode.SHADOW, false);
+        int backlog = 2_000;
+        for (int i = 0; i < backlog; i++) {
+            sendStatus(i, 3, Attribute.text(Attribute.USER_NAME, "user" + i));
+        }
+        network.take();
+        pass(2);
+        assertThat(network.take()).hasSize(backlog);
+        decide(0);
+        decide(1);
+
+        Attribute lastUser = Attribute.text(Attribute.USER_NAME, "user" + (backlog - 1));
+        sendStatus(backlog, 2, lastUser);
+        sendStatus(backlog + 1, 7, ADDRESS);
+        for (int i = 2; i < decisions.size(); i++) {
+            decide(i);
+        }
+
+        assertThat(drops).isEmpty();
+        assertThat(decided.subList(0, RequestDispatcher.DECISIONS_MAX + 5))
+                .filteredOn(packet -> lastUser.equals(packet.message().first(Attribute.USER_NAME)))
+                .extracting(ClientPacket::isInterimUpdate)
+                .containsExactly(true, false);
+        assertThat(decided)
+                .hasSize(backlog + 2)
+                .last()
+                .matches(on -> !on.message().has(Attribute.USER_NAME));
+    }
+
+    private void sendStatus(int number, int statusType, Attribute attribute) {
+        List<Attribute> attributes = List.of(Attribute.integer(Attribute.ACCT_STATUS_TYPE, statusType), attribute);
+        accounting.deliver(
+                new InetSocketAddress(BNG.getAddress(), 10_000 + number),
+                signer.signRequest(new RadiusMessage(ACCOUNTING_REQUEST, 1, attributes)));
     }
 
     private void acknowledgeUpdateBehind(int backlog) {
