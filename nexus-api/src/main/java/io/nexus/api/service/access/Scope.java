@@ -16,6 +16,7 @@ import io.nexus.statemachine.model.IspEntry;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.model.SplitMarks;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -181,9 +182,12 @@ public final class Scope {
     /**
      * Throws PERMISSION_DENIED if the caller may not create a pool or pool group with this id: it belongs to one outside the
      * scope, or it is free and another credential names it, whose requests would then reach the caller's pools.
+     * The id of the {@linkplain SplitMarks split marker} is always claimed.
      */
     public void requireUnclaimed(String id) {
-        if (limited != null && !limited.allowsTarget(id) && (limited.exists(id) || limited.isNamedByAnyone(id))) {
+        if (limited != null
+                && !limited.allowsTarget(id)
+                && (limited.exists(id) || limited.isNamedByAnyone(id) || id.equals(SplitMarks.MARKER))) {
             throw outsideTarget(id);
         }
     }

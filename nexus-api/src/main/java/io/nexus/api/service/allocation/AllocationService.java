@@ -206,14 +206,19 @@ public final class AllocationService {
                     AllocationSpec resolved = spec.withHolder(holder);
                     return group.isPresent()
                             ? PoolGroupAllocator.allocate(groupAccess, group.get(), resolved, null, commandId, context)
-                            : commands.submit(spec.poolId(), commandId, spec.idempotency(), resolved::command, context)
-                                    .exceptionallyCompose(
-                                            thrown -> PoolGroupAllocator.hasOnlySuspects(Problems.of(thrown))
+                            : commands.submit(
+                                            spec.poolId(),
+                                            commandId,
+                                            spec.idempotency(),
+                                            pool -> resolved.command(pool, context),
+                                            context)
+                                    .exceptionallyCompose(thrown ->
+                                            PoolGroupAllocator.hasOnlySuspects(Problems.of(thrown))
                                                     ? commands.submit(
                                                             spec.poolId(),
                                                             commandId,
                                                             spec.idempotency(),
-                                                            pool -> new LastResort(resolved.command(pool)),
+                                                            pool -> new LastResort(resolved.command(pool, context)),
                                                             context)
                                                     : CompletableFuture.failedFuture(thrown))
                                     .thenApply(Granted::of);

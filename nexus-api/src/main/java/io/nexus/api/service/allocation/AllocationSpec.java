@@ -2,6 +2,7 @@ package io.nexus.api.service.allocation;
 
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.RequestValidator;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.pool.SplitFence;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.statemachine.command.Command;
@@ -104,12 +105,12 @@ record AllocationSpec(
     }
 
     /** Builds the command for a request that names a pool and not a pool group. */
-    Command command(PoolEntry pool) {
+    Command command(PoolEntry pool, CallContext context) {
         if (isOffer) {
             return forLogin(new Command.Offer(pool.instance(), holder, mac, requested(pool), ttlSeconds, attachment));
         }
         if (isImport) {
-            SplitFence.requireOpen(pool, idempotency); // The segment cannot tell one import from another.
+            SplitFence.requireOpen(pool, idempotency, context); // The segment cannot tell one import from another.
         }
         Command.Allocate allocate =
                 new Command.Allocate(pool.instance(), holder, mac, requested(pool), type, ttlSeconds, attachment);

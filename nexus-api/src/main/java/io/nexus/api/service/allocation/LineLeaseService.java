@@ -186,7 +186,7 @@ public final class LineLeaseService {
         CompletableFuture<Granted> granted = group.isPresent()
                 ? PoolGroupAllocator.allocate(access, group.get(), spec, request.firstPoolId, commandId, context)
                 : access.commands()
-                        .submit(request.poolId, commandId, spec::command, context)
+                        .submit(request.poolId, commandId, pool -> spec.command(pool, context), context)
                         .thenApply(Granted::of);
         return Futures.either(granted, CompletableFuture::completedFuture, problem -> {
             if (problem.reason() != Reason.VERSION_MISMATCH) {

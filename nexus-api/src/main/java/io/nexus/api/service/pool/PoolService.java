@@ -450,7 +450,7 @@ public final class PoolService {
                             context.ids().of("reserve", request.poolId(), idempotency.requestId()),
                             idempotency,
                             pool -> {
-                                int instance = SplitFence.requireOpen(pool, idempotency)
+                                int instance = SplitFence.requireOpen(pool, idempotency, context)
                                         .instance();
                                 Prefix unit = RequestValidator.unit(request.ip(), pool.spec());
                                 return origin != null
@@ -479,7 +479,8 @@ public final class PoolService {
                         context.ids().of("unreserve", poolId, idempotency.requestId()),
                         idempotency,
                         pool -> new Command.Unreserve(
-                                SplitFence.requireOpen(pool, idempotency).instance(),
+                                SplitFence.requireOpen(pool, idempotency, context)
+                                        .instance(),
                                 RequestValidator.unit(ip, pool.spec())),
                         context,
                         ip)

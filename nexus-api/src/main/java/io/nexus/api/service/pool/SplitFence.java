@@ -35,15 +35,15 @@ public final class SplitFence {
     /** Throws if the pool with this id is being split, even if it is deleted already. */
     public static void checkId(String poolId, Idempotency request, CallContext context) {
         if (poolId.equals(marker(context).get(SplitMarks.POOL_KEY))
-                && !isOwn(request)
+                && !isOwn(request, context)
                 && context.scope().allowsTarget(poolId)) {
             throw refusal();
         }
     }
 
     /** Returns the pool, or throws if it is closed to the request. */
-    public static PoolEntry requireOpen(PoolEntry pool, Idempotency request) {
-        if (SplitMarks.isClosed(pool.spec()) && !isOwn(request)) {
+    public static PoolEntry requireOpen(PoolEntry pool, Idempotency request, CallContext context) {
+        if (SplitMarks.isClosed(pool.spec()) && !isOwn(request, context)) {
             throw refusal();
         }
         return pool;
@@ -54,14 +54,14 @@ public final class SplitFence {
         if (pool.id().equals(SplitMarks.MARKER) && !context.scope().isUnlimited()) {
             throw Scope.outsideTarget(pool.id());
         }
-        if (!isOwn(request)) {
+        if (!isOwn(request, context)) {
             checkAddresses(pool.space(), pool.addresses(), context);
         }
     }
 
     /** Fails for a closed pool, unless the meta group's leader confirms that an operator has deleted the marker. */
     static CompletableFuture<PoolEntry> requireUpdatable(PoolEntry pool, Idempotency request, CallContext context) {
-        if (!SplitMarks.isClosed(pool.spec()) || isOwn(request)) {
+        if (!SplitMarks.isClosed(pool.spec()) || isOwn(request, context)) {
             return CompletableFuture.completedFuture(pool);
         }
         return Futures.either(
@@ -78,9 +78,12 @@ public final class SplitFence {
         return marker == null ? Map.of() : marker.spec().metadata();
     }
 
-    private static boolean isOwn(Idempotency request) {
+    /** Any client can choose its request id, but only a credential without limits can run a split. */
+    private static boolean isOwn(Idempotency request, CallContext context) {
         String id = request.requestId();
-        return id != null && id.startsWith(SplitMarks.REQUEST_ID_PREFIX);
+        return id != null
+                && id.startsWith(SplitMarks.REQUEST_ID_PREFIX)
+                && context.scope().isUnlimited();
     }
 
     private static RuntimeException refusal() {

@@ -493,6 +493,25 @@ final class TenantIsolationHttpTest {
     }
 
     @Test
+    void limitedCredential_canNeitherPreventASplitNorPassAsIt() {
+        Caller provisioner = caller("provisioner", Role.PROVISIONER, List.of(), List.of("red"), List.of());
+        provisioner.expect(403, "POST", "/api/v1/groups", "{'id':'nexus-import-split','pools':['red-1']}");
+        admin.expect(
+                201,
+                "POST",
+                "/api/v1/pools",
+                "{'id':'nexus-import-split','cidr':'192.0.2.0/30',"
+                        + "'metadata':{'pool':'red-1','space':'red','range':'10.0.0.0-10.0.1.255'}}");
+        String row = "{'subscriber_id':'eve','ip':'10.0.0.9','request_id':'import-split-1'}";
+        String pool = "{'id':'red-2','cidr':'10.0.1.0/24','space':'red','request_id':'import-split-2'}";
+
+        provisioner.expect(503, "POST", "/api/v1/pools/red-1/reservations", row);
+        provisioner.expect(503, "POST", "/api/v1/pools", pool);
+        red.expect(503, "POST", "/api/v1/allocations", row.replace("{", "{'pool_id':'red-1',"));
+        admin.expect(201, "POST", "/api/v1/pools", pool);
+    }
+
+    @Test
     void export_endsWhenItsCredentialIsRevoked() {
         admin.allocate("jane", "red-1");
         http.cluster.access.revokeDuringNextRequest("red");
