@@ -135,6 +135,10 @@ public final class PoolSplitter {
                     return false;
                 }
                 journal.write(next);
+                if (!run.start()) {
+                    journal.delete();
+                    return false;
+                }
                 if (run.emptySource()) {
                     run.deleteSourceIfUnchanged();
                 }

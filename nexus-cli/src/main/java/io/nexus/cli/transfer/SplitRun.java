@@ -18,6 +18,7 @@ import io.nexus.cli.common.Responses;
 import io.nexus.cli.transfer.validation.ImportMark;
 import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.model.PoolRules;
+import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.SplitMarks;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -96,15 +97,33 @@ record SplitRun(NexusClient client, PoolSplit split, ImportReceipts receipts) {
                 .build();
     }
 
-    /** Releases the source's allocations. Returns false as soon as the pool turns out to have changed, or to be in use. */
-    boolean emptySource() {
-        PoolSpec source = split.source();
+    /** Creates the marker and closes the source. Returns false, and leaves nothing to finish, if the source has changed or is gone. */
+    boolean start() {
         create(marker());
-        Pool read = reader().pool(source.getId());
-        if (!source.equals(read.getSpec())
-                || !new PoolUpdate(source, draining(source)).tryApply(client, read, SplitMarks.REQUEST_ID_PREFIX)) {
+        boolean isClosed = closeSource();
+        if (!isClosed) {
+            deleteMarker();
+        }
+        return isClosed;
+    }
+
+    private boolean closeSource() {
+        PoolSpec source = split.source();
+        try {
+            Pool read = reader().pool(source.getId());
+            return source.equals(read.getSpec())
+                    && new PoolUpdate(source, draining(source)).tryApply(client, read, SplitMarks.REQUEST_ID_PREFIX);
+        } catch (NexusClientException failure) {
+            if (!Reason.NO_SUCH_POOL.name().equals(failure.reason())) {
+                throw failure;
+            }
             return false;
         }
+    }
+
+    /** Releases the closed source's allocations. Returns false as soon as a row turns out to have changed, or to be in use. */
+    boolean emptySource() {
+        PoolSpec source = split.source();
         AtomicBoolean isUnused =
                 new AtomicBoolean(PoolRows.read(client, source.getId()).equals(split.rows()));
         RequestWindow window = new RequestWindow(IN_FLIGHT_MAX);
@@ -189,12 +208,16 @@ record SplitRun(NexusClient client, PoolSplit split, ImportReceipts receipts) {
             restoreGroups(isCommitted ? split.groupsAfter() : split.groupsBefore());
             unfinished.forEach(pool -> update(closed(pool), pool));
         }
-        PoolSpec marker = existing.get(SplitMarks.MARKER);
+        deleteMarker();
+        return isCommitted;
+    }
+
+    private void deleteMarker() {
+        PoolSpec marker = reader().specs().get(SplitMarks.MARKER);
         if (marker != null && marker.getMetadataMap().equals(marker().getMetadataMap())) {
             Responses.await(client.deletePool(
                     DeletePoolRequest.newBuilder().setId(SplitMarks.MARKER).build()));
         }
-        return isCommitted;
     }
 
     /** A holder that has returned meanwhile keeps its identity, such as {@code Ann} for the imported {@code ann}. */

@@ -157,7 +157,7 @@ class PoolSplitterTest {
         PoolSplit split = plan(id, importGuess(13));
         try (ImportReceipts written = new ImportReceipts(receipts)) {
             SplitRun run = new SplitRun(client, split, written);
-            assertThat(run.emptySource()).isTrue();
+            assertThat(run.start() && run.emptySource()).isTrue();
             assertAddressIsFenced(id, "10.13.0.2");
             assertFenced(send("PATCH", "pools/" + id, "{'draining':false}"));
             assertFenced(send("DELETE", "pools/" + id + "/reservations/10.13.0.9", ""));
@@ -188,7 +188,7 @@ class PoolSplitterTest {
         PoolSplit split = plan(id, importGuess(14));
         try (ImportReceipts written = new ImportReceipts(receipts)) {
             SplitRun run = new SplitRun(client, split, written);
-            assertThat(run.emptySource()).isTrue();
+            assertThat(run.start() && run.emptySource()).isTrue();
             nexus.ok("pool delete " + SplitMarks.MARKER);
             nexus.ok("pool update " + id + " --exclude 10.14.0.4/31");
             run.deleteSourceIfUnchanged();
@@ -233,12 +233,29 @@ class PoolSplitterTest {
     }
 
     @Test
+    void sourceDeletedBeforeTheStart_leavesNoMarker() throws IOException {
+        String id = "pool-10-17-0-0";
+        PoolSplit split = plan(id, importGuess(17));
+        nexus.ok("release ann --pool " + id);
+        PoolRows.read(client, id)
+                .allocations()
+                .forEach(held -> nexus.ok("release bob --pool " + id + " --iaid " + held.getIaid()));
+        client.catalogue().deleteGroup("all17").join();
+        nexus.ok("pool delete " + id);
+
+        try (ImportReceipts written = new ImportReceipts(receipts)) {
+            assertThat(new SplitRun(client, split, written).start()).isFalse();
+        }
+        assertThat(new ImportPoolReader(client, List.of()).specs()).doesNotContainKeys(SplitMarks.MARKER, id + "-1");
+    }
+
+    @Test
     void holderThatReturnsUnderAnotherSpelling_keepsItsAddress() throws IOException {
         String id = "pool-10-15-0-0";
         PoolSplit split = plan(id, importGuess(15));
         try (ImportReceipts written = new ImportReceipts(receipts)) {
             SplitRun run = new SplitRun(client, split, written);
-            assertThat(run.emptySource()).isTrue();
+            assertThat(run.start() && run.emptySource()).isTrue();
             run.deleteSourceIfUnchanged();
             run.create(SplitRun.closed(split.pieces().get(1)));
             assertThat(new ImportPoolReader(client, List.of()).specs()).containsKey(id + "-2");
@@ -255,7 +272,7 @@ class PoolSplitterTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 1, 2, 3, 4})
+    @ValueSource(ints = {0, 1, 2, 3, 4, 5})
     void interruptedSplit_losesNoRowAndAdmitsNoNewcomer(int steps) throws IOException {
         String id = "pool-10-" + steps + "-0-0";
         String bounds = importGuess(steps);
@@ -270,7 +287,7 @@ class PoolSplitterTest {
             SplitRun run = new SplitRun(client, split, written);
             Runnable createPiece =
                     () -> run.create(SplitRun.closed(split.pieces().get(0)));
-            Stream.<Runnable>of(run::emptySource, run::deleteSourceIfUnchanged, createPiece, run::finish)
+            Stream.<Runnable>of(run::start, run::emptySource, run::deleteSourceIfUnchanged, createPiece, run::finish)
                     .limit(steps)
                     .forEach(Runnable::run);
         }
