@@ -3,8 +3,6 @@ package io.nexus.cli.transfer;
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.v1.PoolSpec;
-import io.nexus.api.v1.UpdateGroupRequest;
-import io.nexus.cli.common.Responses;
 import io.nexus.statemachine.model.GroupEntry;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,20 +19,6 @@ import java.util.stream.Stream;
 public record PoolChanges(List<PoolUpdate> beforeRows, List<PoolUpdate> afterRows, List<GroupChange> groups) {
     public static final PoolChanges NONE = new PoolChanges(List.of(), List.of(), List.of());
 
-    /** A pool group with all the pools that it is going to have. */
-    public record GroupChange(String id, List<String> pools, boolean isNew) {
-        void apply(NexusClient client) {
-            Responses.await(
-                    isNew
-                            ? client.catalogue().createGroup(id, pools)
-                            : client.catalogue()
-                                    .updateGroup(UpdateGroupRequest.newBuilder()
-                                            .setId(id)
-                                            .addAllPools(pools)
-                                            .build()));
-        }
-    }
-
     /** Returns a sentence for each change that the cluster would refuse. */
     public List<String> refusals(int featureLevel) {
         int groupPoolsMax = GroupEntry.poolsMax(featureLevel);
@@ -47,8 +31,8 @@ public record PoolChanges(List<PoolUpdate> beforeRows, List<PoolUpdate> afterRow
             }
         });
         groups.stream()
-                .filter(group -> group.pools.size() > groupPoolsMax)
-                .forEach(group -> refusals.add("Pool group " + group.id + " would need " + group.pools.size()
+                .filter(group -> group.pools().size() > groupPoolsMax)
+                .forEach(group -> refusals.add("Pool group " + group.id() + " would need " + group.pools().size()
                         + " pools, but the limit at the cluster's feature level is " + groupPoolsMax + "."));
         return refusals;
     }
@@ -70,9 +54,9 @@ public record PoolChanges(List<PoolUpdate> beforeRows, List<PoolUpdate> afterRow
                 .toList();
         Map<String, List<String>> reduced = new TreeMap<>(changing.isEmpty() ? Map.of() : PoolSplitter.groups(client));
         reduced.values().removeIf(pools -> pools.size() == 1 || !changing.containsAll(pools));
-        reduced.forEach((id, pools) -> new GroupChange(id, pools.subList(0, 1), false).apply(client));
+        reduced.forEach((id, pools) -> new GroupChange(id, pools, pools.subList(0, 1)).apply(client));
         beforeRows.forEach(update -> update.apply(client));
-        reduced.forEach((id, pools) -> new GroupChange(id, pools, false).apply(client));
+        reduced.forEach((id, pools) -> new GroupChange(id, pools.subList(0, 1), pools).apply(client));
     }
 
     /** Changes the groups last, so that no login through a group takes the address of a row. Blocks. */

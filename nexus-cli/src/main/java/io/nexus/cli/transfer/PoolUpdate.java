@@ -2,18 +2,11 @@ package io.nexus.cli.transfer;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.nexus.api.client.NexusClient;
-import io.nexus.api.client.NexusClientException;
 import io.nexus.api.mapping.PoolMapper;
 import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.UpdatePoolRequest;
-import io.nexus.cli.common.CommandException;
-import io.nexus.cli.common.ExitCode;
-import io.nexus.cli.common.Responses;
-import io.nexus.statemachine.model.Reason;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.UUID;
 
 /**
@@ -21,8 +14,6 @@ import java.util.UUID;
  * have changed since the plan. For example, an update of the exclusions from A to B turns the exclusions A and C into B and C.
  */
 public record PoolUpdate(PoolSpec from, PoolSpec to) {
-    private static final int ATTEMPTS_MAX = 10;
-
     /** Returns the names of the fields that differ. */
     public List<String> fields() {
         return PoolSpec.getDescriptor().getFields().stream()
@@ -40,13 +31,7 @@ public record PoolUpdate(PoolSpec from, PoolSpec to) {
     /** Applies the difference to the pool's current settings. Blocks. */
     void apply(NexusClient client, String requestIdPrefix) {
         ImportPoolReader reader = new ImportPoolReader(client, List.of());
-        for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-            if (tryApply(client, reader.pool(to.getId()), requestIdPrefix)) {
-                return;
-            }
-        }
-        throw new CommandException(
-                ExitCode.UNAVAILABLE, "Another client keeps changing pool " + to.getId() + ". Run the import again.");
+        OptimisticUpdates.retry("pool " + to.getId(), () -> tryApply(client, reader.pool(to.getId()), requestIdPrefix));
     }
 
     /** Returns false, and changes nothing, if the pool has changed since the caller read it. Blocks. */
@@ -60,15 +45,7 @@ public record PoolUpdate(PoolSpec from, PoolSpec to) {
         if (!requestIdPrefix.isEmpty()) {
             request.setRequestId(requestIdPrefix + UUID.randomUUID());
         }
-        try {
-            Responses.await(client.updatePool(request.build()));
-            return true;
-        } catch (NexusClientException failure) {
-            if (!Reason.VERSION_MISMATCH.name().equals(failure.reason())) {
-                throw failure;
-            }
-            return false;
-        }
+        return OptimisticUpdates.isApplied(client.updatePool(request.build()));
     }
 
     private PoolSpec mergedWith(PoolSpec current) {
@@ -77,14 +54,9 @@ public record PoolUpdate(PoolSpec from, PoolSpec to) {
         PoolSpec.Builder merged = to.toBuilder();
         for (FieldDescriptor field : PoolSpec.getDescriptor().getFields()) {
             if (field.isRepeated()) {
-                Set<Object> values = values(wanted, field);
-                Set<Object> removed = values(base, field);
-                removed.removeAll(values(current, field));
-                Set<Object> added = values(current, field);
-                added.removeAll(values(base, field));
-                values.removeAll(removed);
-                values.addAll(added);
-                merged.setField(field, List.copyOf(values));
+                merged.setField(
+                        field,
+                        OptimisticUpdates.merge(values(base, field), values(wanted, field), values(current, field)));
             }
         }
         return merged.build();
@@ -95,7 +67,7 @@ public record PoolUpdate(PoolSpec from, PoolSpec to) {
         return PoolMapper.spec(TargetPool.validate(pool));
     }
 
-    private static Set<Object> values(PoolSpec pool, FieldDescriptor field) {
-        return new LinkedHashSet<>((List<?>) pool.getField(field));
+    private static List<Object> values(PoolSpec pool, FieldDescriptor field) {
+        return List.copyOf((List<?>) pool.getField(field));
     }
 }

@@ -300,7 +300,7 @@ record SplitRun(NexusClient client, PoolSplit split, ImportReceipts receipts) {
 
     private void setGroup(String id, List<String> pools, Map<String, List<String>> current) {
         if (!pools.isEmpty()) {
-            new PoolChanges.GroupChange(id, pools, !current.containsKey(id)).apply(client);
+            new GroupChange(id, current.getOrDefault(id, List.of()), pools).apply(client);
         } else if (current.containsKey(id)) {
             Responses.await(client.catalogue().deleteGroup(id));
         }

@@ -1,7 +1,7 @@
 package io.nexus.cli.transfer.proposal;
 
 import io.nexus.api.service.pool.NewPoolIds;
-import io.nexus.cli.transfer.PoolChanges.GroupChange;
+import io.nexus.cli.transfer.GroupChange;
 import io.nexus.cli.transfer.proposal.Part.Use;
 import io.nexus.cli.transfer.validation.ImportFile;
 import io.nexus.cli.transfer.validation.ImportMark;
@@ -142,11 +142,11 @@ final class PoolNames {
                         .forEach(draft -> pools.remove(draft.id));
                 pools.addAll(wanted);
                 if (!pools.equals(Set.copyOf(current))) {
-                    changes.add(
-                            new GroupChange(name, List.copyOf(pools.size() == wanted.size() ? wanted : pools), false));
+                    changes.add(new GroupChange(
+                            name, current, List.copyOf(pools.size() == wanted.size() ? wanted : pools)));
                 }
             } else if (!directory.has(name) && !wanted.contains(name)) {
-                changes.add(new GroupChange(name, wanted, true));
+                changes.add(new GroupChange(name, List.of(), wanted));
             } else if (!wanted.equals(List.of(name)) && own.stream().anyMatch(draft -> draft.isStated)) {
                 outgrown.add(name);
                 notes.add("Warning: " + name

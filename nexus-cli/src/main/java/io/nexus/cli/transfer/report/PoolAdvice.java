@@ -4,6 +4,7 @@ import io.nexus.api.common.ShellWords;
 import io.nexus.api.service.pool.PoolSuggestions;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.common.Plurals;
+import io.nexus.cli.transfer.GroupChange;
 import io.nexus.cli.transfer.PoolChanges;
 import io.nexus.cli.transfer.PoolUpdate;
 import io.nexus.cli.transfer.proposal.AddressSet;
@@ -118,7 +119,7 @@ public final class PoolAdvice {
         Map<String, List<PoolSpec>> byName =
                 proposal.pools().stream().collect(Collectors.groupingBy(PoolAdvice::guessedName));
         Map<String, List<PoolSpec>> large = new TreeMap<>();
-        for (PoolChanges.GroupChange group : proposal.changes().groups()) {
+        for (GroupChange group : proposal.changes().groups()) {
             List<PoolSpec> pools = byName.getOrDefault(group.id(), List.of());
             if (pools.size() > LISTED_GUESSES_MAX
                     && pools.stream()

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.service.pool.PoolSuggestions;
 import io.nexus.api.v1.PoolSpec;
+import io.nexus.cli.transfer.GroupChange;
 import io.nexus.cli.transfer.ImportFiles;
-import io.nexus.cli.transfer.PoolChanges.GroupChange;
 import io.nexus.cli.transfer.PoolPlan;
 import io.nexus.cli.transfer.proposal.PoolProposal;
 import io.nexus.cli.transfer.report.PoolAdvice;
@@ -227,7 +227,7 @@ final class PoolProposalTest {
 
         assertThat(proposal.pools()).extracting(PoolSpec::getExclusionsCount).containsExactly(767, 331);
         assertThat(proposal.changes().groups())
-                .containsExactly(new GroupChange("homes", List.of("homes-2", "homes-1"), true));
+                .containsExactly(new GroupChange("homes", List.of(), List.of("homes-2", "homes-1")));
         assertThat(allocatable(2400)).isEqualTo(fixed);
     }
 
