@@ -150,13 +150,7 @@ public final class PoolPlan {
                 continue;
             }
             try {
-                create(
-                        client,
-                        pool.toBuilder()
-                                .setDraining(true)
-                                .clearMetadata()
-                                .putMetadata(UNFINISHED, "true")
-                                .build());
+                create(client, asUnfinished(pool));
                 finish(client, pool);
             } catch (NexusClientException refusal) {
                 if (!Reason.UPGRADE_REQUIRED.name().equals(refusal.reason())) {
@@ -177,11 +171,20 @@ public final class PoolPlan {
 
     private void finish(NexusClient client, PoolSpec pool) {
         pauseBlocks(client, pool);
-        Responses.await(client.updatePool(UpdatePoolRequest.newBuilder()
-                .setSpec(PoolSpec.newBuilder().setId(pool.getId()).putAllMetadata(pool.getMetadataMap()))
-                .addFields("draining")
-                .addFields("metadata")
-                .build()));
+        PoolSpec from = asUnfinished(
+                new ImportPoolReader(client, List.of()).pool(pool.getId()).getSpec());
+        PoolSpec to = asFinished(from).toBuilder()
+                .putAllMetadata(pool.getMetadataMap())
+                .build();
+        new PoolUpdate(from, to).apply(client);
+    }
+
+    private static PoolSpec asUnfinished(PoolSpec pool) {
+        return pool.toBuilder()
+                .setDraining(true)
+                .clearMetadata()
+                .putMetadata(UNFINISHED, "true")
+                .build();
     }
 
     /**

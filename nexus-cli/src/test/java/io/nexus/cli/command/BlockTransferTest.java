@@ -134,8 +134,8 @@ class BlockTransferTest {
     void import_finishesThePoolOfAnImportThatDiedBeforeThePause() throws IOException {
         createSource("died", 9);
         source.ok("pool update died --meta site=north");
-        target.ok(
-                "pool create died --cidr 10.9.1.0/24 --all-addresses --block-length 28 --meta import.unfinished=true");
+        target.ok("pool create died --cidr 10.9.1.0/24 --all-addresses --block-length 28 --meta import.unfinished=true"
+                + " --meta owner=operations");
         target.ok("pool update died --drain");
 
         assertThat(target.ok("import --apply", export("died"))).contains("binds and publishes no block for an hour");
@@ -143,7 +143,7 @@ class BlockTransferTest {
         target.ok("allocate john --pool died --gateway bng-3");
         assertThat(target.blocks("died")).isEqualTo(paused(9));
         assertThat(target.ok("export --pool died"))
-                .contains("10.9.1.50", "north")
+                .contains("10.9.1.50", "north", "operations")
                 .doesNotContain("unfinished");
     }
 
