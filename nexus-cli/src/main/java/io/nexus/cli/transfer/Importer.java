@@ -95,6 +95,7 @@ public final class Importer {
 
     /** Makes the import change pools and pool groups too. Call this before it runs. */
     public void setPoolChanges(PoolChanges changes) {
+        changes.requirePermitted(client);
         poolChanges = changes;
     }
 

@@ -3,11 +3,11 @@ package io.nexus.cli.transfer;
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.v1.PoolSpec;
+import io.nexus.cli.common.CommandException;
+import io.nexus.cli.common.ExitCode;
 import io.nexus.statemachine.model.GroupEntry;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -32,8 +32,9 @@ public record PoolChanges(List<PoolUpdate> beforeRows, List<PoolUpdate> afterRow
         });
         groups.stream()
                 .filter(group -> group.pools().size() > groupPoolsMax)
-                .forEach(group -> refusals.add("Pool group " + group.id() + " would need " + group.pools().size()
-                        + " pools, but the limit at the cluster's feature level is " + groupPoolsMax + "."));
+                .forEach(group -> refusals.add("Pool group " + group.id() + " would need "
+                        + group.pools().size() + " pools, but the limit at the cluster's feature level is "
+                        + groupPoolsMax + "."));
         return refusals;
     }
 
@@ -46,17 +47,21 @@ public record PoolChanges(List<PoolUpdate> beforeRows, List<PoolUpdate> afterRow
                 .orElse(pool);
     }
 
-    /** The pools of a group must agree on the RADIUS attribute, so the group keeps only one while they change it. Blocks. */
+    /** Throws if a limited credential would take pools out of a group, because it could lose the right to put them back. Blocks. */
+    void requirePermitted(NexusClient client) {
+        List<GroupAttributeChange> needed = GroupAttributeChange.neededBy(beforeRows, client);
+        if (!needed.isEmpty() && !PoolSplitter.hasUnlimitedCredential(client)) {
+            throw new CommandException(
+                    ExitCode.DENIED,
+                    "The file changes the RADIUS attribute of pool group "
+                            + needed.get(0).id() + ", which needs a credential without limits. Nothing was changed.");
+        }
+    }
+
+    /** Changes the groups' attributes first, so that no other update fails while a group lacks pools. Blocks. */
     void applyBeforeRows(NexusClient client) {
-        List<String> changing = beforeRows.stream()
-                .filter(update -> update.fields().contains("radius_attribute"))
-                .map(update -> update.to().getId())
-                .toList();
-        Map<String, List<String>> reduced = new TreeMap<>(changing.isEmpty() ? Map.of() : PoolSplitter.groups(client));
-        reduced.values().removeIf(pools -> pools.size() == 1 || !changing.containsAll(pools));
-        reduced.forEach((id, pools) -> new GroupChange(id, pools, pools.subList(0, 1)).apply(client));
+        GroupAttributeChange.neededBy(beforeRows, client).forEach(change -> change.apply(client));
         beforeRows.forEach(update -> update.apply(client));
-        reduced.forEach((id, pools) -> new GroupChange(id, pools.subList(0, 1), pools).apply(client));
     }
 
     /** Changes the groups last, so that no login through a group takes the address of a row. Blocks. */

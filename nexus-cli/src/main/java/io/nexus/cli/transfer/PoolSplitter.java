@@ -83,7 +83,7 @@ public final class PoolSplitter {
             return split.rows().addresses().stream().allMatch(address -> closed.addressRefusal(address) == null)
                     && split.groupsAfter().stream()
                             .allMatch(group -> group.getPoolsCount() <= GroupEntry.poolsMax(FeatureLevel.LEVEL_3))
-                    && hasUnlimitedCredential()
+                    && hasUnlimitedCredential(client)
                     && Responses.await(client.catalogue().listIsps()).getIspsList().stream()
                             .allMatch(isp -> Collections.disjoint(deleted, isp.getPoolsList()));
         } catch (ProblemException invalid) {
@@ -92,7 +92,7 @@ public final class PoolSplitter {
     }
 
     /** A limited credential may be able to delete the pool but not to create its pieces. Only an unlimited one can list sessions. */
-    private boolean hasUnlimitedCredential() {
+    static boolean hasUnlimitedCredential(NexusClient client) {
         try {
             Responses.await(client.records()
                     .listSessions(ListRecordsRequest.newBuilder().setLimit(1).build()));

@@ -183,7 +183,7 @@ class PoolCorrectionTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"ranges first", "row first", "interrupted"})
+    @ValueSource(strings = {"ranges first", "row first", "interrupted", "interrupted late"})
     void delegatedRow_makesAllPoolsOfItsGroupDelegated(String order) {
         String ranges = pools(
                         "name=pd~ prefix=2001:db8:~:10::/63 prefix-length=64",
@@ -191,10 +191,13 @@ class PoolCorrectionTest {
                 .replace("/ip ", "/ipv6 ");
         String row = "ann~ Cleartext-Password := \"made-up\"\n\tDelegated-IPv6-Prefix = 2001:db8:~:10::/64\n";
         NodeCommands nexus = NodeCommands.of(node.grpc());
-        if (order.equals("interrupted")) {
+        if (order.startsWith("interrupted")) {
             migration.importFile(ranges);
             nexus.ok(migration.numbered("group update pd~ pd~-1"));
             nexus.ok(migration.numbered("pool update pd~-1 --radius-attribute Delegated-IPv6-Prefix"));
+            if (order.endsWith("late")) {
+                nexus.ok(migration.numbered("pool update pd~-2 --radius-attribute Delegated-IPv6-Prefix"));
+            }
             migration.importFile(row);
         } else {
             importInOrder(order.equals("row first"), ranges, row);
