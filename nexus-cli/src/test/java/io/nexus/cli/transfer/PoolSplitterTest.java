@@ -250,6 +250,32 @@ class PoolSplitterTest {
     }
 
     @Test
+    void importWithoutTheJournal_opensNoClosedPool() throws IOException {
+        String id = "pool-10-18-0-0";
+        String user = "%s Cleartext-Password := \"made-up\"\n\tFramed-IP-Address = 10.18.0.%d\n";
+        importFile(
+                ExitCode.OK,
+                " --apply",
+                user.formatted("kim", 2) + user.formatted("lee", 3) + user.formatted("max", 4));
+        String bounds = "/ip pool\nadd name=homes18 ranges=10.18.0.2-10.18.0.3\nadd name=shops18 ranges=10.18.0.4\n";
+        PoolSplit split = plan(id, bounds);
+        try (ImportReceipts written = new ImportReceipts(receipts)) {
+            SplitRun run = new SplitRun(client, split, written);
+            assertThat(run.start() && run.emptySource()).isTrue();
+            run.deleteSourceIfUnchanged();
+            split.pieces().forEach(piece -> run.create(SplitRun.closed(piece)));
+        }
+
+        assertThat(importFile(ExitCode.REFUSED, "", bounds)).contains("other receipts");
+        nexus.ok("pool delete " + SplitMarks.MARKER);
+        importFile(ExitCode.OK, " --apply", bounds);
+
+        assertThat(send("POST", "allocations", "{'pool_id':'" + id + "-1','subscriber_id':'eve'}")
+                        .body())
+                .contains("POOL_EXHAUSTED");
+    }
+
+    @Test
     void holderThatReturnsUnderAnotherSpelling_keepsItsAddress() throws IOException {
         String id = "pool-10-15-0-0";
         PoolSplit split = plan(id, importGuess(15));

@@ -19,10 +19,12 @@ import io.nexus.cli.transfer.proposal.PoolProposal;
 import io.nexus.cli.transfer.report.ImportReport;
 import io.nexus.cli.transfer.report.PoolAdvice;
 import io.nexus.cli.transfer.validation.ImportFile;
+import io.nexus.statemachine.model.SplitMarks;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -104,7 +106,14 @@ public final class ImportCommand implements Callable<Integer> {
             }
             splitter.resume();
         }
-        ImportPreparation.Prepared prepared = preparation.prepare(importer.existingPools(), splitter);
+        Map<String, PoolSpec> existing = importer.existingPools();
+        if (existing.containsKey(SplitMarks.MARKER)) {
+            throw new CommandException(
+                    ExitCode.REFUSED,
+                    "An import with other receipts is splitting a pool. Wait for it, or run it again with --apply if it was"
+                            + " interrupted. If its journal is lost, see docs/reference/import.md#splitting-a-pool.");
+        }
+        ImportPreparation.Prepared prepared = preparation.prepare(existing, splitter);
         refuseIfInvalid(prepared);
         for (PoolSplit split : prepared.splits()) {
             if (applying.apply && !splitter.split(split)) {

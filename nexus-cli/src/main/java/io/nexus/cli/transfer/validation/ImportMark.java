@@ -3,6 +3,7 @@ package io.nexus.cli.transfer.validation;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nexus.api.v1.PoolSpec;
+import io.nexus.statemachine.model.SplitMarks;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,7 @@ public record ImportMark(String name, boolean isStated) {
         int slash = text.indexOf('/');
         if (slash < 1
                 || pool.getDraining()
+                || pool.containsMetadata(SplitMarks.CLOSED_KEY)
                 || pool.getBlockLength() > 0
                 || !pool.getSharedRange().isEmpty()) {
             return null;
