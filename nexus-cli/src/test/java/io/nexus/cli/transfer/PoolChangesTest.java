@@ -87,6 +87,8 @@ class PoolChangesTest {
             assertThat(admin.run(ExitCode.DENIED, apply, dir.resolve("receipts"), users, "--api-key-file", keyFile))
                     .contains("a credential without limits");
             assertThat(admin.ok("group list")).contains("pd-1, pd-2");
+            assertThat(admin.ok(apply, dir.resolve("receipts"), users))
+                    .contains("Pool pd-2 has the RADIUS attribute Delegated-IPv6-Prefix.");
         }
     }
 

@@ -108,6 +108,12 @@ public final class PoolAdvice {
                                     ? ""
                                     : ", with " + String.join(",", pool.getOnRequestList()) + " only on request")
                             + "."));
+            changes.beforeRows().stream()
+                    .filter(update -> update.fields().contains("radius_attribute"))
+                    .map(PoolUpdate::to)
+                    .forEach(pool -> lines.add("  Pool " + pool.getId() + " has the RADIUS attribute "
+                            + (pool.getRadiusAttribute().isEmpty() ? "of its prefix length" : pool.getRadiusAttribute())
+                            + "."));
             groupCommands(changes).forEach(command -> lines.add(line(command)));
         }
         lines.addAll(proposal.notes());
