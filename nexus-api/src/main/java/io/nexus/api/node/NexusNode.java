@@ -140,8 +140,12 @@ public final class NexusNode implements AutoCloseable {
         CredentialExpiry expiry = new CredentialExpiry(
                 opened.credentials()::credentials, opened.gate().credentialClock());
         expiry.registerGauge(meters);
-        NodeReadiness ready =
-                new NodeReadiness(opened, credentials, this::problems, () -> warnings(opened, access, expiry));
+        NodeReadiness ready = new NodeReadiness(
+                opened,
+                credentials,
+                this::problems,
+                () -> warnings(opened, access, expiry),
+                new StartupBacklog(this::pendingRadiusRequests, System::nanoTime));
         readiness = ready;
         PeerServer peerServer = startServers(opened, access, ready);
         opened.bootstrap().start();
@@ -215,6 +219,11 @@ public final class NexusNode implements AutoCloseable {
                 .addKeyValue("http", setup.addresses().httpAddr())
                 .log("Listening");
         return peerServer;
+    }
+
+    private int pendingRadiusRequests() {
+        RadiusSubsystem subsystem = radius;
+        return subsystem == null ? 0 : subsystem.pendingRequests();
     }
 
     /** Loads changed TLS files without waiting for the next poll. */

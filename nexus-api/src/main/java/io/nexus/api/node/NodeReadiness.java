@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
 /**
  * Decides whether the node is ready. A ready node has joined a cluster, is not shutting down, and has no stopped Raft
  * group and no stalled disk. Each segment must have caught up with its leader once since the start, and the records
- * with another node. The {@link EnginePreloader} must have finished.
+ * with another node. The {@link EnginePreloader} must have finished, and the {@link StartupBacklog} must be over.
  *
  * <p>Catching up once is enough, so a node that is partitioned later stays ready and keeps serving lookups.
  * Single-replica segments are ignored, because their node may be down for a long time and other nodes must not wait for
@@ -42,6 +42,7 @@ final class NodeReadiness implements Readiness {
     private final Supplier<List<String>> runningProblems;
     private final Supplier<List<Warning>> warnings;
     private final FormerMembership formerMembership;
+    private final StartupBacklog backlog;
     private final BitSet caughtUpOnce = new BitSet();
     private volatile boolean stopping;
 
@@ -54,7 +55,9 @@ final class NodeReadiness implements Readiness {
             NodeBase base,
             CredentialCatchUp credentials,
             Supplier<List<String>> runningProblems,
-            Supplier<List<Warning>> warnings) {
+            Supplier<List<Warning>> warnings,
+            StartupBacklog backlog) {
+        this.backlog = backlog;
         this.base = base;
         this.gate = base.gate();
         this.credentials = credentials;
@@ -145,6 +148,9 @@ final class NodeReadiness implements Readiness {
             if (groups.group(segment).condition() == RaftGroupView.Condition.STOPPED) {
                 reasons.add("segment " + segment + " has stopped on this node; see the node's log for the cause");
             }
+        }
+        if (reasons.isEmpty() && backlog.delaysReadiness()) {
+            reasons.add("this node is answering the RADIUS requests that arrived during its start");
         }
         return reasons;
     }

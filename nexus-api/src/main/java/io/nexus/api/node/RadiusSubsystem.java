@@ -91,6 +91,10 @@ final class RadiusSubsystem implements AutoCloseable {
         return resolved;
     }
 
+    int pendingRequests() {
+        return endpoint.pendingRequests();
+    }
+
     List<Warning> warnings() {
         String self = base.identity().nodeId();
         RadiusClients clients = base.radiusClients().get();

@@ -92,6 +92,11 @@ public final class RadiusEndpoint implements AutoCloseable {
         silentUpstreams = dispatcher.silentUpstreams();
     }
 
+    /** Returns the number of unanswered requests at the last tick. Any thread may call this. */
+    public int pendingRequests() {
+        return pendingRequests;
+    }
+
     /** Returns the AAA servers' ports that are skipped because they do not respond. Any thread may call this. */
     public List<InetSocketAddress> silentUpstreams() {
         return silentUpstreams;
