@@ -22,7 +22,7 @@ import java.util.List;
 
 /**
  * Keeps a running {@link PoolSplit} on disk, because the cluster lacks its rows between their release and their allocation. The
- * file is {@link #MAGIC} and six lists, each a count and that many length-delimited protobuf messages.
+ * file is {@link #MAGIC}, six lists and the split's id. A list is a count and that many length-delimited protobuf messages.
  */
 record SplitJournal(Path file) {
     private static final long MAGIC = 0x4e58_5350_4c54_3031L; // NXSPLT01
@@ -51,6 +51,7 @@ record SplitJournal(Path file) {
                     message.writeDelimitedTo(out);
                 }
             }
+            out.writeUTF(split.id());
             out.flush();
             channel.force(true);
         }
@@ -68,7 +69,8 @@ record SplitJournal(Path file) {
                     readList(in, PoolSpec.parser()),
                     readList(in, Group.parser()),
                     readList(in, Group.parser()),
-                    new PoolRows(readList(in, Allocation.parser()), readList(in, Reservation.parser())));
+                    new PoolRows(readList(in, Allocation.parser()), readList(in, Reservation.parser())),
+                    in.readUTF());
         }
     }
 

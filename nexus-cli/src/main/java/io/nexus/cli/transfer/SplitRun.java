@@ -71,6 +71,7 @@ record SplitRun(NexusClient client, PoolSplit split, ImportReceipts receipts) {
                 .setCidr("192.0.2.0/30") // A pool needs addresses; RFC 5737 reserves these.
                 .setDraining(true)
                 .setReplicas(source.getReplicas())
+                .putMetadata("split", split.id())
                 .putMetadata(SplitMarks.POOL_KEY, source.getId())
                 .putMetadata(SplitMarks.SPACE_KEY, TargetPool.validate(source).space())
                 .putMetadata(SplitMarks.RANGE_KEY, source.getRange())
@@ -97,9 +98,19 @@ record SplitRun(NexusClient client, PoolSplit split, ImportReceipts receipts) {
                 .build();
     }
 
-    /** Creates the marker and closes the source. Returns false, and leaves nothing to finish, if the source has changed or is gone. */
+    /**
+     * Creates the marker and closes the source. Returns false, and leaves nothing to finish, if another split is running, or if
+     * the source has changed or is gone.
+     */
     boolean start() {
-        create(marker());
+        try {
+            create(marker());
+        } catch (NexusClientException failure) {
+            if (!Reason.POOL_EXISTS.name().equals(failure.reason())) {
+                throw failure;
+            }
+            return false;
+        }
         boolean isClosed = closeSource();
         if (!isClosed) {
             deleteMarker();

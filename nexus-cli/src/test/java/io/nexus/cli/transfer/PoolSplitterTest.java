@@ -276,6 +276,21 @@ class PoolSplitterTest {
     }
 
     @Test
+    void secondImportOfTheSameSplit_leavesTheFirstOnesMarker() throws IOException {
+        String id = "pool-10-30-0-0";
+        String bounds = importGuess(30);
+        try (ImportReceipts written = new ImportReceipts(receipts)) {
+            SplitRun first = new SplitRun(client, plan(id, bounds), written);
+            SplitRun second = new SplitRun(client, plan(id, bounds), written);
+            assertThat(first.start() && first.emptySource()).isTrue();
+            assertThat(second.start()).isFalse();
+            first.deleteSourceIfUnchanged();
+            assertAddressIsFenced(id, "10.30.0.2");
+            assertThat(first.finish()).isTrue();
+        }
+    }
+
+    @Test
     void holderThatReturnsUnderAnotherSpelling_keepsItsAddress() throws IOException {
         String id = "pool-10-15-0-0";
         PoolSplit split = plan(id, importGuess(15));

@@ -106,18 +106,11 @@ public final class ImportCommand implements Callable<Integer> {
             }
             splitter.resume();
         }
-        Map<String, PoolSpec> existing = importer.existingPools();
-        if (existing.containsKey(SplitMarks.MARKER)) {
-            throw new CommandException(
-                    ExitCode.REFUSED,
-                    "An import with other receipts is splitting a pool. Wait for it, or run it again with --apply if it was"
-                            + " interrupted. If its journal is lost, see docs/reference/import.md#splitting-a-pool.");
-        }
-        ImportPreparation.Prepared prepared = preparation.prepare(existing, splitter);
+        ImportPreparation.Prepared prepared = preparation.prepare(poolsOutsideSplit(importer), splitter);
         refuseIfInvalid(prepared);
         for (PoolSplit split : prepared.splits()) {
             if (applying.apply && !splitter.split(split)) {
-                ImportPreparation.Prepared withoutSplits = preparation.prepare(importer.existingPools(), null);
+                ImportPreparation.Prepared withoutSplits = preparation.prepare(poolsOutsideSplit(importer), null);
                 refuseIfInvalid(withoutSplits);
                 return withoutSplits;
             }
@@ -132,6 +125,18 @@ public final class ImportCommand implements Callable<Integer> {
             importer.assume(prepared.splits());
         }
         return prepared;
+    }
+
+    /** Reads the pools, and fails while another import splits one. */
+    private static Map<String, PoolSpec> poolsOutsideSplit(Importer importer) {
+        Map<String, PoolSpec> existing = importer.existingPools();
+        if (existing.containsKey(SplitMarks.MARKER)) {
+            throw new CommandException(
+                    ExitCode.REFUSED,
+                    "An import with other receipts is splitting a pool. Wait for it, or run it again with --apply if it was"
+                            + " interrupted. If its journal is lost, see docs/reference/import.md#splitting-a-pool.");
+        }
+        return existing;
     }
 
     private void refuseIfInvalid(ImportPreparation.Prepared prepared) {
