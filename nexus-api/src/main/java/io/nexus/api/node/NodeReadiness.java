@@ -104,7 +104,15 @@ final class NodeReadiness implements Readiness {
 
     @Override
     public List<String> writeObstacles() {
-        List<String> reasons = reasons();
+        return withLostContact(reasons());
+    }
+
+    /** Like {@link #writable}, but also true during the start's backlog, which the RADIUS endpoint must serve as usual. */
+    boolean canCommit() {
+        return withLostContact(reasonsBesidesBacklog()).isEmpty();
+    }
+
+    private List<String> withLostContact(List<String> reasons) {
         boolean inContact = replicatedGroups()
                 .filter(segment -> segment != ClusterPlan.META_SEGMENT)
                 .mapToLong(cluster::stalenessMillis)
@@ -121,6 +129,13 @@ final class NodeReadiness implements Readiness {
 
     @Override
     public List<String> reasons() {
+        List<String> reasons = reasonsBesidesBacklog();
+        return reasons.isEmpty() && backlog.delaysReadiness()
+                ? List.of("this node is answering the RADIUS requests that arrived during its start")
+                : reasons;
+    }
+
+    private List<String> reasonsBesidesBacklog() {
         if (stopping) {
             return List.of("this node is stopping");
         }
@@ -148,9 +163,6 @@ final class NodeReadiness implements Readiness {
             if (groups.group(segment).condition() == RaftGroupView.Condition.STOPPED) {
                 reasons.add("segment " + segment + " has stopped on this node; see the node's log for the cause");
             }
-        }
-        if (reasons.isEmpty() && backlog.delaysReadiness()) {
-            reasons.add("this node is answering the RADIUS requests that arrived during its start");
         }
         return reasons;
     }

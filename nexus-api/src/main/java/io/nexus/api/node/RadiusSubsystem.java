@@ -32,7 +32,7 @@ final class RadiusSubsystem implements AutoCloseable {
             RadiusConfig config,
             NodeBase base,
             Services services,
-            Readiness readiness,
+            NodeReadiness readiness,
             AccessControl access,
             FatalHandler fatal)
             throws IOException {
@@ -51,7 +51,7 @@ final class RadiusSubsystem implements AutoCloseable {
                                 base.meters(),
                                 base.setup().self(base.identity().nodeId()).name(),
                                 base.radiusClients()),
-                        readiness::writable,
+                        readiness::canCommit,
                         new CountingListener(services.radiusCounters),
                         services.clock,
                         base.meters(),

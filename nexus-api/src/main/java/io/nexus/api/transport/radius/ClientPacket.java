@@ -13,6 +13,8 @@ import java.net.InetSocketAddress;
 public record ClientPacket(RadiusClient client, InetSocketAddress source, RadiusMessage message, long receivedSeconds) {
     private static final Attribute INTERIM_UPDATE = Attribute.integer(Attribute.ACCT_STATUS_TYPE, 3);
     private static final Attribute START = Attribute.integer(Attribute.ACCT_STATUS_TYPE, 1);
+    private static final Attribute ACCOUNTING_ON = Attribute.integer(Attribute.ACCT_STATUS_TYPE, 7);
+    private static final Attribute ACCOUNTING_OFF = Attribute.integer(Attribute.ACCT_STATUS_TYPE, 8);
     private static final Attribute NO_DELAY = Attribute.integer(Attribute.ACCT_DELAY_TIME, 0);
 
     boolean isAccounting() {
@@ -25,6 +27,11 @@ public record ClientPacket(RadiusClient client, InetSocketAddress source, Radius
 
     boolean isStart() {
         return isAccounting() && START.equals(message.first(Attribute.ACCT_STATUS_TYPE));
+    }
+
+    boolean isAccountingOnOrOff() {
+        Attribute type = message.first(Attribute.ACCT_STATUS_TYPE);
+        return isAccounting() && (ACCOUNTING_ON.equals(type) || ACCOUNTING_OFF.equals(type));
     }
 
     /** Returns whether the report has waited at its sender (RFC 2866, section 5.2). */

@@ -6,13 +6,14 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Orders the requests that wait for a call to the cluster. After a start or an election, thousands of them are reports that the
  * node has acknowledged already. The queue <em>postpones</em> those, so that they delay no request that a BNG still waits for.
  *
- * <p>Requests with the same User-Name keep their order, and one without a name, such as an Accounting-On, overtakes nothing.
- * The dispatcher limits the size. Not thread-safe.
+ * <p>Requests with the same User-Name, or without one the same Acct-Session-Id, keep their order. An Accounting-On or
+ * Accounting-Off overtakes nothing. The dispatcher limits the size. Not thread-safe.
  */
 final class DecisionQueue {
     /** Postponed reports get at least one of this many turns, so that a reconnect storm does not starve them. */
@@ -20,7 +21,7 @@ final class DecisionQueue {
 
     private final Deque<PendingRequest> requests = new ArrayDeque<>();
 
-    /** By User-Name, oldest first. */
+    /** By {@link #orderKey}, oldest first. */
     private final Map<Attribute, PendingRequest> postponed = new LinkedHashMap<>();
 
     private int logins;
@@ -35,27 +36,36 @@ final class DecisionQueue {
     PendingRequest remove() {
         boolean isTurnOfPostponed = ++turns % TURNS_PER_POSTPONED == 0;
         while (!requests.isEmpty()) {
-            Attribute user = requests.getFirst().packet.message().first(Attribute.USER_NAME);
+            Attribute key = orderKey(requests.getFirst().packet);
             if (!postponed.isEmpty()) {
-                if (user == null || isTurnOfPostponed) {
+                if (key == null || isTurnOfPostponed) {
                     break;
                 }
-                PendingRequest earlier = postponed.remove(user);
+                PendingRequest earlier = postponed.remove(key);
                 if (earlier != null) {
                     return earlier;
                 }
             }
             PendingRequest next = requests.removeFirst();
-            if (user == null || !next.isEnded || !next.isDispensable) {
+            if (key == null || !next.isEnded || !next.isDispensable) {
                 logins -= next.packet.isAccounting() ? 0 : 1;
                 return next;
             }
-            postponed.put(user, next);
+            postponed.put(key, next);
         }
         Iterator<PendingRequest> reports = postponed.values().iterator();
         PendingRequest oldest = reports.next();
         reports.remove();
         return oldest;
+    }
+
+    /** Returns null for a request that may concern any session. */
+    private static @Nullable Attribute orderKey(ClientPacket packet) {
+        if (packet.isAccountingOnOrOff()) {
+            return null;
+        }
+        Attribute user = packet.message().first(Attribute.USER_NAME);
+        return user != null ? user : packet.message().first(Attribute.ACCT_SESSION_ID);
     }
 
     /** Returns how long the oldest request has queued, apart from the postponed ones. */

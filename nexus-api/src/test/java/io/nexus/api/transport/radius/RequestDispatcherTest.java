@@ -421,7 +421,8 @@ final class RequestDispatcherTest {
         clients = clients(RadiusClient.Mode.SHADOW, false);
         int backlog = 2_000;
         for (int i = 0; i < backlog; i++) {
-            sendStatus(i, 3, Attribute.text(Attribute.USER_NAME, "user" + i));
+            sendStatus(
+                    i, 3, Attribute.text(i % 100 == 0 ? Attribute.ACCT_SESSION_ID : Attribute.USER_NAME, "user" + i));
         }
         network.take();
         pass(2);
@@ -431,7 +432,7 @@ final class RequestDispatcherTest {
 
         Attribute lastUser = Attribute.text(Attribute.USER_NAME, "user" + (backlog - 1));
         sendStatus(backlog, 2, lastUser);
-        sendStatus(backlog + 1, 7, ADDRESS);
+        sendStatus(backlog + 1, 7, USER);
         for (int i = 2; i < decisions.size(); i++) {
             decide(i);
         }
@@ -441,10 +442,7 @@ final class RequestDispatcherTest {
                 .filteredOn(packet -> lastUser.equals(packet.message().first(Attribute.USER_NAME)))
                 .extracting(ClientPacket::isInterimUpdate)
                 .containsExactly(true, false);
-        assertThat(decided)
-                .hasSize(backlog + 2)
-                .last()
-                .matches(on -> !on.message().has(Attribute.USER_NAME));
+        assertThat(decided).hasSize(backlog + 2).last().matches(ClientPacket::isAccountingOnOrOff);
     }
 
     private void sendStatus(int number, int statusType, Attribute attribute) {
