@@ -116,6 +116,8 @@ final class RetryProperties {
             "SetClockOffset",
             "RelayHeartbeat",
             "DoubtRestart",
+            "QueueRestart",
+            "ContinueRestarts",
             // Only wraps an allocation in a pool that RADIUS uses: RadiusSuspectHttpTest.
             "LastResort",
             // Of the RPCs without a request id.

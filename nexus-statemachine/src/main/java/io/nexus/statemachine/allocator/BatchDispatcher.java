@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  *       unchanged.
  *   <li>Pending cutoffs are applied to the rows that the command concerns. A <em>cutoff</em> records the release of a whole
  *       BNG whose rows are not all rewritten yet. Without this step, a command could renew a released lease.
+ *       The {@link RestartQueue} is applied likewise, so that a dead session keeps no login out.
  *   <li>During a recovery or a restore, a command that could take the address of a missing allocation is rejected.
  *   <li>A retry gets the outcome of its first attempt ({@link SegmentDeduplicator}), so it has no second effect.
  *   <li>The handler decides.
@@ -103,7 +104,7 @@ final class BatchDispatcher {
                 recovery,
                 learning,
                 listener);
-        restarts = new BngRestartHandler(transaction, bngReleases, usages);
+        restarts = new BngRestartHandler(state, transaction, bngReleases, usages);
     }
 
     /** Begins the batch, given the time of the one before. */
@@ -125,6 +126,10 @@ final class BatchDispatcher {
             for (CommandScope scope : CommandScope.allOf(step)) {
                 bngReleases.applyCutoff(scope, pools.get(scope.instance()));
             }
+            handOverDisputed();
+        }
+        if (!state.restarts.isEmpty()) {
+            restarts.applyQueued(command);
             handOverDisputed();
         }
         Command checked = command instanceof Command.Foresee foresee ? foresee.wish() : step;
@@ -191,7 +196,13 @@ final class BatchDispatcher {
             return collisions.dismiss(dismiss, pools.get(dismiss.instance()), transaction.notes());
         } else if (command instanceof BlockCommand block) {
             return new BlockHandler(transaction).apply(block, pools.get(block.instance()));
+        } else if (command instanceof ExpiryCommand.QueueRestart queue) {
+            Rejected recovering = recovery.rejectionForPool(queue.part().instance());
+            return recovering != null ? recovering : restarts.queue(queue.part());
+        } else if (command instanceof ExpiryCommand.ContinueRestarts) {
+            return restarts.continueQueued();
         } else if (command instanceof ExpiryCommand.DoubtRestart doubt) {
+            restarts.doubtQueued(doubt);
             PoolState pool = pools.get(doubt.instance());
             return pool != null && transaction.suspects().doubtRestart(pool, doubt.bng())
                     ? Accepted.CHANGED
@@ -215,6 +226,7 @@ final class BatchDispatcher {
         } else if (command instanceof Command.Tick) {
             return Accepted.UNCHANGED;
         } else if (command instanceof Command.BeginIncarnation begin) {
+            state.restarts.replaceAll(part -> null); // lost reports may have disproved them
             Outcome begun = recovery.begin(begin.incarnation());
             state.needsBlockPause = recovery.needsBlockPause(pools.values());
             return begun;
@@ -337,6 +349,7 @@ final class BatchDispatcher {
         List<RowUpdate> updates = transaction.updates();
         recovery.write(updates);
         state.guard.write(updates);
+        state.restarts.write(updates);
         updates.addAll(bindings.updates());
         collisions.write(updates);
         if (!updates.isEmpty() || deduplicator.hasNewEntries()) {

@@ -5,18 +5,29 @@ import static io.nexus.statemachine.allocator.session.Loops.filter;
 
 import io.nexus.statemachine.allocator.session.SessionList;
 import io.nexus.statemachine.allocator.session.SessionTracker;
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.command.SessionCommand.EndBngSessions;
 import io.nexus.statemachine.command.SessionCommand.FindBngs;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AccountingSession.State;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.EndReason;
+import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.ReportTiming;
 import io.nexus.statemachine.model.SessionTiming;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.BngRow;
+import io.nexus.statemachine.rows.LineKeys;
 import io.nexus.statemachine.rows.Suspicion;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Ends the sessions of a BNG that sent Accounting-On or Accounting-Off. Lives for one batch. */
@@ -24,17 +35,26 @@ final class BngRestartHandler {
     /** Bounds the size of a batch's change set, and how long other requests wait behind it. */
     private static final int UNITS_PER_BATCH = 1_024;
 
+    /** A queued restart first ends this many leases, which show whether the BNG's sessions are older than the restart. */
+    private static final int SAMPLE_UNITS = 4;
+
+    /** Each login advances the queue, so that it finds an address in a full pool. */
+    private static final int UNITS_PER_LOGIN = 2;
+
     private static final int BNGS_MAX = 256;
 
     /** A younger Event-Timestamp adds nothing to the restart time that the node has derived from the packet. */
     private static final long EVENT_AGE_MILLIS_MIN = 10_000;
 
+    private final SegmentState state;
     private final BatchTransaction transaction;
     private final BngReleaseHandler bngReleases;
     private final LeaseUsageWriter writer;
     private int visited;
 
-    BngRestartHandler(BatchTransaction transaction, BngReleaseHandler bngReleases, LeaseUsageWriter writer) {
+    BngRestartHandler(
+            SegmentState state, BatchTransaction transaction, BngReleaseHandler bngReleases, LeaseUsageWriter writer) {
+        this.state = state;
         this.transaction = transaction;
         this.bngReleases = bngReleases;
         this.writer = writer;
@@ -50,7 +70,118 @@ final class BngRestartHandler {
         if (pool == null) {
             return Rejections.unknownPool(command.instance());
         }
-        int budget = Math.max(1, UNITS_PER_BATCH - visited);
+        return endNext(command, pool, Math.max(1, UNITS_PER_BATCH - visited));
+    }
+
+    Outcome queue(EndBngSessions part) {
+        PoolState pool = state.pools.get(part.instance());
+        if (pool == null || state.restarts.isFull()) {
+            return end(part, pool);
+        }
+        long leases = part.isUnbound()
+                ? pool.gatewayIds().count(part.bng().name())
+                : pool.bngs().unitsOf(part.bng()).getLongCardinality();
+        Outcome.ReleasedPart sample = endNext(part, pool, SAMPLE_UNITS);
+        if (sample.nextUnit() == 0) {
+            return sample;
+        }
+        state.restarts.add(remainder(part, sample.nextUnit(), part.isDoubtful()));
+        return new Outcome.ReleasedPart(leases * sample.count() / SAMPLE_UNITS, 0);
+    }
+
+    /** A restart time that is ahead of the log would also end the sessions that start while the part is queued. */
+    private EndBngSessions remainder(EndBngSessions part, long fromUnit, boolean isDoubtful) {
+        return new EndBngSessions(
+                part.instance(),
+                part.bng(),
+                part.isUnbound(),
+                Math.min(part.restartedAtMillis(), transaction.clockMillis()),
+                fromUnit,
+                part.eventMillis(),
+                isDoubtful);
+    }
+
+    Outcome continueQueued() {
+        int before = visited;
+        state.restarts.replaceAll(part -> continuePart(part, UNITS_PER_BATCH));
+        return visited > before ? Outcome.Accepted.CHANGED : Outcome.Accepted.UNCHANGED;
+    }
+
+    private @Nullable EndBngSessions continuePart(EndBngSessions part, int visitedMax) {
+        PoolState pool = state.pools.get(part.instance());
+        if (pool == null) {
+            return null;
+        }
+        if (visited >= visitedMax || state.recovery.rejectionForPool(part.instance()) != null) {
+            return part;
+        }
+        boolean isDoubtful = isDoubtful(part, pool);
+        if (isDoubtful && !part.isDoubtful() && transaction.suspects().doubtRestart(pool, part.bng())) {
+            return part; // the addresses that the part has freed so far come first
+        }
+        long next = endNext(remainder(part, part.fromUnit(), isDoubtful), pool, visitedMax - visited)
+                .nextUnit();
+        return next == 0 ? null : remainder(part, next, isDoubtful);
+    }
+
+    /** Makes a queued restart reserve its remaining addresses too. */
+    void doubtQueued(ExpiryCommand.DoubtRestart doubt) {
+        state.restarts.replaceAll(
+                part -> part.instance() == doubt.instance() && part.bng().sharesAttributeWith(doubt.bng())
+                        ? remainder(part, part.fromUnit(), true)
+                        : part);
+    }
+
+    /** Ends the queued sessions of a command's subscriber and addresses. The many lines of a crowded name wait for their turn. */
+    void applyQueued(Command command) {
+        if (command instanceof SessionCommand.Report report) {
+            applyQueued(report.instance(), report.report().subscriber(), report.named(), pool -> report.taggedUnit());
+        }
+        for (CommandScope scope : CommandScope.allOf(SessionCommand.Login.unwrap(command))) {
+            Identity holder = scope.holder();
+            applyQueued(
+                    scope.instance(),
+                    holder == null ? "" : holder.subscriber(),
+                    Stream.ofNullable(scope.prefix()).toList(),
+                    pool -> holder == null ? UnitBitmap.NONE : pool.reservedFor(holder, scope.mac()));
+            if (command instanceof SessionCommand.Login) {
+                int visitedMax = visited + UNITS_PER_LOGIN;
+                state.restarts.replaceAll(
+                        part -> part.instance() == scope.instance() ? continuePart(part, visitedMax) : part);
+            }
+        }
+    }
+
+    private void applyQueued(
+            int instance, String subscriber, List<Prefix> addresses, ToLongFunction<PoolState> furtherUnit) {
+        PoolState pool = state.pools.get(instance);
+        List<EndBngSessions> parts =
+                filter(state.restarts.parts(), part -> part.instance() == instance && !part.isUnbound());
+        if (pool == null || parts.isEmpty() || state.recovery.rejectionForPool(instance) != null) {
+            return;
+        }
+        Set<Long> units = new TreeSet<>(Set.of(furtherUnit.applyAsLong(pool)));
+        addresses.forEach(address -> pool.plan().unit(address).ifPresent(units::add));
+        if (!subscriber.isEmpty()) {
+            transaction.subscribers().rowsLike(pool, subscriber, LineKeys::new).forEach(row -> units.add(row.unit()));
+        }
+        for (EndBngSessions part : parts) {
+            for (long unit : units) {
+                if (unit >= part.fromUnit()
+                        && pool.bngs().unitsFrom(part.bng(), unit, 1).contains(unit)) {
+                    endNext(remainder(part, unit, isDoubtful(part, pool)), pool, 1);
+                }
+            }
+        }
+    }
+
+    /** True also if a report has disproved the restart since. */
+    private static boolean isDoubtful(EndBngSessions part, PoolState pool) {
+        BngRow row = pool.bngTable().get(part.bng());
+        return part.isDoubtful() || (row != null && row.paths().disprovedAtMillis() >= part.restartedAtMillis());
+    }
+
+    private Outcome.ReleasedPart endNext(EndBngSessions command, PoolState pool, int budget) {
         List<Long> units = command.isUnbound()
                 ? pool.gatewayIds().unitsFrom(command.bng().name(), command.fromUnit(), budget)
                 : pool.bngs().unitsFrom(command.bng(), command.fromUnit(), budget);

@@ -161,6 +161,9 @@ public final class SegmentEngine implements Engine {
         due.addAll(state.sweeper.due(rows, trustedMillis));
         due.addAll(staticSweeper.due(rows, trustedMillis));
         state.poolsWithCutoffs.forEach(instance -> due.add(new Command.FinishRelease(instance)));
+        if (!state.restarts.isEmpty()) {
+            due.add(new ExpiryCommand.ContinueRestarts());
+        }
         return due;
     }
 

@@ -38,6 +38,7 @@ final class SegmentState {
     final CrowdedNames crowds = new CrowdedNames(pools);
     final RecentCommands recent = new RecentCommands();
 
+    final RestartQueue restarts = new RestartQueue();
     final HistorySweeper sweeper = new HistorySweeper();
     final RecoveryHandler recovery = new RecoveryHandler();
     final Set<Integer> poolsWithCutoffs = ConcurrentHashMap.newKeySet(); // pool instances with pending BNG releases
@@ -57,6 +58,7 @@ final class SegmentState {
         guard.load(null);
         guard.clockSteps().load(null);
         crowds.clear();
+        restarts.load(null);
         recent.clear();
         sweeper.clear();
         recovery.clear();
@@ -103,6 +105,7 @@ final class SegmentState {
             }
             case RowKeys.EXPIRY_GUARD -> guard.load(value);
             case RowKeys.CLOCK -> guard.clockSteps().load(value);
+            case RowKeys.RESTARTS -> restarts.load(value);
             case RowKeys.RECOVERY -> recovery.load(value);
             case RowKeys.RESTORATION -> recovery.restoreProgress().load(poolOf(key), value);
             case RowKeys.COLLISION ->

@@ -3,6 +3,7 @@ package io.nexus.statemachine.audit;
 import io.nexus.crdt.Digest;
 import io.nexus.statemachine.audit.Violation.Kind;
 import io.nexus.statemachine.codec.MalformedBytes;
+import io.nexus.statemachine.codec.RestartCodec;
 import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.BlockRow;
@@ -105,6 +106,7 @@ final class RowAudit {
             case RowKeys.EXPIRY_GUARD -> ExpiryGuardRow.decode(value);
             case RowKeys.HISTORY_NOTE -> HistoryNoteRow.decode(value);
             case RowKeys.COLLISION -> CollisionRow.decode(value);
+            case RowKeys.RESTARTS -> RestartCodec.decodeRow(value);
             case RowKeys.CLOCK -> ClockRow.decode(value);
             case RowKeys.HISTORY -> history.row(poolOf(key), key, value);
             case RowKeys.RESERVATION -> reservation(key, ReservationRow.decode(value));

@@ -241,6 +241,8 @@ public final class CommandCodec {
                     ExpiryCommandCodec.RELAY_HEARTBEAT_3,
                     ExpiryCommandCodec.RELEASE_SUSPECTS,
                     ExpiryCommandCodec.SET_CLOCK_OFFSET,
+                    ExpiryCommandCodec.QUEUE_RESTART,
+                    ExpiryCommandCodec.CONTINUE_RESTARTS,
                     ExpiryCommandCodec.DOUBT_RESTART -> ExpiryCommandCodec.read(type, reader);
             case BlockCommandCodec.BIND, BlockCommandCodec.RELEASE -> BlockCommandCodec.read(type, reader);
             case OPEN_POOL -> new OpenPool(PoolEntryCodec.read(reader));

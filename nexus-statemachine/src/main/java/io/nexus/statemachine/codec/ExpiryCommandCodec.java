@@ -17,6 +17,8 @@ final class ExpiryCommandCodec {
     static final int DOUBT_RESTART = 123;
     static final int RELEASE_SUSPECTS = 124;
     static final int SET_CLOCK_OFFSET = 130;
+    static final int QUEUE_RESTART = 144;
+    static final int CONTINUE_RESTARTS = 145;
 
     private ExpiryCommandCodec() {}
 
@@ -35,6 +37,10 @@ final class ExpiryCommandCodec {
             writer.u8(SET_CLOCK_OFFSET).svint(offset.offsetMillis()).vint(offset.ageMillis());
         } else if (command instanceof ExpiryCommand.DoubtRestart doubt) {
             LeaseUsageCodec.writeBng(writer.u8(DOUBT_RESTART).vint31(doubt.instance()), doubt.bng());
+        } else if (command instanceof ExpiryCommand.QueueRestart queue) {
+            RestartCodec.write(writer.u8(QUEUE_RESTART), queue.part());
+        } else if (command instanceof ExpiryCommand.ContinueRestarts) {
+            writer.u8(CONTINUE_RESTARTS);
         } else {
             RelayHeartbeat relay = (RelayHeartbeat) command;
             LeaseUsageCodec.writeBng(
@@ -56,6 +62,8 @@ final class ExpiryCommandCodec {
             case RELEASE_SUSPECTS -> new ExpiryCommand.ReleaseSuspects(reader.vint31(), reader.bool());
             case SET_CLOCK_OFFSET -> new ExpiryCommand.SetClockOffset(reader.svint(), reader.vint());
             case DOUBT_RESTART -> new ExpiryCommand.DoubtRestart(reader.vint31(), LeaseUsageCodec.readBng(reader));
+            case QUEUE_RESTART -> new ExpiryCommand.QueueRestart(RestartCodec.read(reader));
+            case CONTINUE_RESTARTS -> new ExpiryCommand.ContinueRestarts();
             default ->
                 new RelayHeartbeat(
                         reader.vint31(),

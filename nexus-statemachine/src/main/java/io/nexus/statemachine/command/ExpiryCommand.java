@@ -55,6 +55,25 @@ public sealed interface ExpiryCommand extends Command.Further {
     }
 
     /**
+     * Like its part, but stores most of the work in the segment, so that a large BNG need not wait for it. The count of its
+     * {@link Outcome.ReleasedPart} is then an estimate. If the segment's queue is full, the sender continues as for the part.
+     */
+    record QueueRestart(SessionCommand.EndBngSessions part) implements ExpiryCommand {
+        @Override
+        public int requiredFeatureLevel() {
+            return FeatureLevel.LEVEL_3;
+        }
+    }
+
+    /** Ends the next sessions of the {@linkplain QueueRestart queued restarts}. Only the leader proposes it. */
+    record ContinueRestarts() implements ExpiryCommand {
+        @Override
+        public int requiredFeatureLevel() {
+            return FeatureLevel.LEVEL_3;
+        }
+    }
+
+    /**
      * Treats the pool's suspect addresses as released. The sender repeats the command until its count is 0.
      *
      * @param onlyOutside only those that a shrink removes; none once the shrink has finished

@@ -26,6 +26,7 @@ public final class RowKeys {
 
     public static final byte EXPIRY_GUARD = 0x18;
     public static final byte CLOCK = 0x1E;
+    public static final byte RESTARTS = 0x10;
     public static final byte BLOCK = 0x19;
     public static final byte BLOCK_SUMMARY = 0x1B;
     public static final byte LEARNING = 0x1C;

@@ -29,6 +29,7 @@
  * +------+---------------+-------------+
  * | 0x18 |                                EXPIRY_GUARD {@link io.nexus.statemachine.rows.ExpiryGuardRow}
  * | 0x1E |                                CLOCK       {@link io.nexus.statemachine.rows.ClockRow}
+ * | 0x10 |                                RESTARTS    {@link io.nexus.statemachine.codec.RestartCodec}
  * +------+---------------+-----------+
  * | 0x19 | instance u32  | unit u32  |    BLOCK       {@link io.nexus.statemachine.rows.BlockRow}
  * +------+---------------+-----------+

@@ -148,16 +148,18 @@ final class SessionReplicaProperties {
                     report.isOutdated(),
                     report.leaseSeconds());
         }
-        return command instanceof SessionCommand.EndBngSessions end
-                ? new SessionCommand.EndBngSessions(
-                        end.instance(),
-                        end.bng(),
-                        end.isUnbound(),
-                        end.restartedAtMillis(),
-                        end.fromUnit(),
-                        eventMillis,
-                        level == FeatureLevel.LEVEL_3 && random.nextBoolean())
-                : command;
+        if (!(command instanceof SessionCommand.EndBngSessions end)) {
+            return command;
+        }
+        SessionCommand.EndBngSessions part = new SessionCommand.EndBngSessions(
+                end.instance(),
+                end.bng(),
+                end.isUnbound(),
+                end.restartedAtMillis(),
+                end.fromUnit(),
+                eventMillis,
+                level == FeatureLevel.LEVEL_3 && random.nextBoolean());
+        return level == FeatureLevel.LEVEL_3 && random.nextBoolean() ? new ExpiryCommand.QueueRestart(part) : part;
     }
 
     /** The follower gets the batch through the codec, as it would from the log. */

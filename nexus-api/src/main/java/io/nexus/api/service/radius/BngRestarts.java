@@ -34,10 +34,13 @@ import java.util.stream.Collectors;
 /**
  * Handles Accounting-On and Accounting-Off: the sessions that the BNG had before are over. A first round asks every pool
  * which BNGs the packet may mean, and when the packet was first seen. A second round ends the sessions of those that it
- * certainly means. Thread-safe, never blocks.
+ * certainly means. For a large BNG it only queues that work in the segments. Thread-safe, never blocks.
  */
 final class BngRestarts {
     private static final int POOLS_IN_FLIGHT_PER_SEGMENT = 16;
+
+    /** A BNG with more leases might give up before they have all ended. */
+    private static final int AWAITED_LEASES_MAX = 2_048;
 
     /**
      * After this time a packet that carries no time is acknowledged even if a pool is unavailable. The log forgets the first
@@ -75,8 +78,12 @@ final class BngRestarts {
             Set<Bng> known =
                     surveys.stream().flatMap(survey -> survey.bngs.stream()).collect(Collectors.toSet());
             RestartScope scope = new RestartScope(identity.bng(), known, surveys.size() == surveyRound.size());
+            boolean queues = leases.featureLevel() >= FeatureLevel.LEVEL_3
+                    && countLeases(surveys, scope, context) > AWAITED_LEASES_MAX;
             List<CompletableFuture<Boolean>> endRound = throttled(
-                    surveys, survey -> survey.pool.segment(), survey -> endSessions(survey, scope, packet, context));
+                    surveys,
+                    survey -> survey.pool.segment(),
+                    survey -> endSessions(survey, scope, packet, queues, context));
             CompletableFuture<Void> done = Futures.all(endRound).thenAcceptBoth(Futures.all(surveyRound), (a, b) -> {});
             boolean givesUp = !time.isStated()
                     && surveys.stream().anyMatch(survey -> now - survey.restartedAtMillis > RETRANSMISSION_MILLIS_MAX);
@@ -119,24 +126,35 @@ final class BngRestarts {
                                 new AtomicLong()));
     }
 
+    private static long countLeases(List<Survey> surveys, RestartScope scope, CallContext context) {
+        long count = 0;
+        for (Survey survey : surveys) {
+            for (Bng bng : survey.bngs) {
+                BngRow row = context.directory().bngIn(survey.pool.instance(), bng);
+                count += row != null && (scope.includes(bng) || scope.includesCopied(bng)) ? row.leases() : 0;
+            }
+        }
+        return count;
+    }
+
     private CompletableFuture<Boolean> endSessions(
-            Survey survey, RestartScope scope, RadiusPacket packet, CallContext context) {
+            Survey survey, RestartScope scope, RadiusPacket packet, boolean queues, CallContext context) {
         List<CompletableFuture<Boolean>> parts = new ArrayList<>();
         boolean isUndated = leases.featureLevel() >= FeatureLevel.LEVEL_3 && !RestartTime.isIn(packet, clock.millis());
         for (Bng bng : survey.bngs) {
             BngRow row = context.directory().bngIn(survey.pool.instance(), bng);
             if (scope.includes(bng)) {
-                parts.add(endSessionsFrom(survey, bng, false, isUndated, 0, context));
+                parts.add(endSessionsFrom(survey, bng, false, isUndated, 0, queues, context));
             } else if (row != null && row.paths().isCopied() && scope.includesCopied(bng)) {
                 parts.add(endSessionsFrom(
-                        survey, bng, false, isUndated || !scope.reported().isSentFromNasAddress(), 0, context));
+                        survey, bng, false, isUndated || !scope.reported().isSentFromNasAddress(), 0, queues, context));
             }
         }
         CompletableFuture<Boolean> all = Futures.all(parts).thenApply(done -> true);
         if (scope.includesUnboundLeases() && !packet.bngId().isEmpty()) {
             // This pass reads every lease that the BNG still has, so it runs after the others have ended theirs.
             all = all.thenCompose(
-                    done -> endSessionsFrom(survey, Bng.named(packet.bngId()), true, isUndated, 0, context));
+                    done -> endSessionsFrom(survey, Bng.named(packet.bngId()), true, isUndated, 0, queues, context));
         }
         return all.whenComplete((done, thrown) -> {
             if (survey.ended.get() > 0) {
@@ -147,17 +165,26 @@ final class BngRestarts {
 
     /** Ends the sessions in chunks, so that no command delays other requests for long. */
     private CompletableFuture<Boolean> endSessionsFrom(
-            Survey survey, Bng bng, boolean isUnbound, boolean isDoubtful, long fromUnit, CallContext context) {
+            Survey survey,
+            Bng bng,
+            boolean isUnbound,
+            boolean isDoubtful,
+            long fromUnit,
+            boolean queues,
+            CallContext context) {
         return leases.submit(
                         survey.pool.spec().id(),
-                        pool -> new EndBngSessions(
-                                pool.instance(),
-                                bng,
-                                isUnbound,
-                                survey.restartedAtMillis,
-                                fromUnit,
-                                survey.eventMillis,
-                                isDoubtful),
+                        pool -> {
+                            EndBngSessions part = new EndBngSessions(
+                                    pool.instance(),
+                                    bng,
+                                    isUnbound,
+                                    survey.restartedAtMillis,
+                                    fromUnit,
+                                    survey.eventMillis,
+                                    isDoubtful);
+                            return queues ? new ExpiryCommand.QueueRestart(part) : part;
+                        },
                         context)
                 .thenCompose(outcome -> {
                     outcome.ifPresent(part -> survey.ended.addAndGet(((Outcome.ReleasedPart) part).count()));
@@ -165,7 +192,7 @@ final class BngRestarts {
                             .orElse(0L);
                     return next == 0
                             ? CompletableFuture.completedFuture(true)
-                            : endSessionsFrom(survey, bng, isUnbound, isDoubtful, next, context);
+                            : endSessionsFrom(survey, bng, isUnbound, isDoubtful, next, queues, context);
                 });
     }
 

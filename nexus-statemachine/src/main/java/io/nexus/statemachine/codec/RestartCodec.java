@@ -1,0 +1,59 @@
+package io.nexus.statemachine.codec;
+
+import io.nexus.crdt.Internal;
+import io.nexus.statemachine.command.SessionCommand.EndBngSessions;
+import java.util.List;
+
+/**
+ * Encodes the queued part of a BNG's restart, in a command and in the segment's RESTARTS row. Both need feature level 3.
+ *
+ * <pre>
+ * part: | instance | bng | is unbound: bool | restarted at | next unit | event time | is doubtful: bool |   numbers are vints
+ * row:  | version | count | parts, oldest first |
+ * </pre>
+ */
+@Internal
+public final class RestartCodec {
+    private static final int VERSION = 1;
+    private static final int PART_BYTES_MIN = 6;
+
+    private RestartCodec() {}
+
+    public static byte[] encodeRow(List<EndBngSessions> parts) {
+        ByteWriter writer = new ByteWriter().u8(VERSION);
+        ListCodec.write(writer, parts, RestartCodec::write);
+        return writer.toByteArray();
+    }
+
+    /** Throws {@link MalformedBytes} or IllegalArgumentException if the value is invalid. */
+    public static List<EndBngSessions> decodeRow(byte[] value) {
+        ByteReader reader = new ByteReader(value);
+        int version = reader.u8();
+        if (version != VERSION) {
+            throw reader.malformed("RESTARTS row has unknown version " + version);
+        }
+        List<EndBngSessions> parts = ListCodec.read(reader, PART_BYTES_MIN, RestartCodec::read);
+        reader.end();
+        return parts;
+    }
+
+    static void write(ByteWriter writer, EndBngSessions part) {
+        LeaseUsageCodec.writeBng(writer.vint31(part.instance()), part.bng());
+        writer.bool(part.isUnbound())
+                .vint(part.restartedAtMillis())
+                .vint(part.fromUnit())
+                .vint(part.eventMillis())
+                .bool(part.isDoubtful());
+    }
+
+    static EndBngSessions read(ByteReader reader) {
+        return new EndBngSessions(
+                reader.vint31(),
+                LeaseUsageCodec.readBng(reader),
+                reader.bool(),
+                reader.vint(),
+                reader.vint(),
+                reader.vint(),
+                reader.bool());
+    }
+}
