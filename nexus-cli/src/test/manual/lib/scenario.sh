@@ -6,6 +6,9 @@ trap 'echo "failed: $BASH_COMMAND" >&2' ERR
 BLOCKS=$PWD/blocks
 export PATH=$ROOT/scripts:$PATH NEXUS_COMPILER=quick TZ=UTC XDG_STATE_HOME=$PWD/state
 ip link set lo up
+# Netty warns in each command unless some interface has both a MAC address and an IP address.
+ip link add eth0 type veth peer name eth1
+ip address add 203.0.113.254/32 dev eth0
 
 # Runs the named blocks in this shell. Usage: follow BLOCK...
 follow() {
