@@ -71,8 +71,8 @@ api:
   http_addr: :9001
 
 node:
-  # Data directory. It holds the node's identity, so never share or copy it. Under systemd, the
-  # default is the unit's state directory. (path of a directory; NEXUS_DATA_DIR)
+  # Data directory. It holds the node's identity, so never run both a copy and its original. Under
+  # systemd, the default is the unit's state directory. (path of a directory; NEXUS_DATA_DIR)
   data_dir: ./nexus-data
 
 limits:

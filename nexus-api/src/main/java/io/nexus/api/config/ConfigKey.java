@@ -104,8 +104,8 @@ public enum ConfigKey {
             "node.data_dir",
             ValueKind.path(),
             "./nexus-data",
-            "Data directory. It holds the node's identity, so never share or copy it. Under systemd, the default is"
-                    + " the unit's state directory."),
+            "Data directory. It holds the node's identity, so never run both a copy and its original. Under systemd,"
+                    + " the default is the unit's state directory."),
     QUEUE_COMMANDS(
             "limits.queue_commands",
             ValueKind.count(16, 1_000_000),
