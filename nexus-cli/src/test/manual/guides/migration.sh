@@ -33,8 +33,8 @@ while read -r user port address; do
   send accounting "$user" "$port" Acct-Status-Type Interim-Update Framed-IP-Address "$address"
 done <sessions
 send 'access?pool_id=fibre' ann 500 reply:Framed-IP-Address 100.70.0.200
-send accounting ann 500 Acct-Status-Type Start
+send accounting ann 500 Acct-Status-Type Start Framed-IP-Address 100.70.0.200
 send 'access?pool_id=fibre' newcomer 501
-send accounting newcomer 501 Acct-Status-Type Start
+send accounting newcomer 501 Acct-Status-Type Start Framed-IP-Address 100.70.0.131
 follow verify check-reports export load check-load
 runuser -u postgres -- "$programs/pg_ctl" stop --pgdata /run/postgresql/data
