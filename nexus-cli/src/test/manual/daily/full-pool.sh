@@ -1,0 +1,20 @@
+# shellcheck shell=bash
+# shellcheck source-path=SCRIPTDIR
+# shellcheck source=../lib/proxy.sh
+source "$ROOT/nexus-cli/src/test/manual/lib/proxy.sh"
+
+start_proxy
+nexus pool create homes --cidr 100.64.0.0/29 --ttl 1h
+nexus isp set acme --realm acme.example --pool homes
+for line in 1 2 3 4 5; do
+  dial "user$line@acme.example" "S$line" "$line"
+done
+dial_refused jane@acme.example S6 6
+follow alerts usage grow shrink
+
+follow group switch
+dial jane@acme.example S7 6
+account Interim-Update user1@acme.example S1 1
+follow check drain
+account Stop jane@acme.example S7 6
+follow delete
