@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -287,6 +289,8 @@ public final class MetricNames {
             gauge(PROCESS_MAX_FDS, "File descriptor limit"),
             gauge(PROCESS_START, "Process start as Unix time"));
 
+    private static final Pattern LABELS_IN_HELP = Pattern.compile("(?<=, by )\\w+( and \\w+)*");
+
     private final SortedMap<String, Metric> byName;
 
     private MetricNames(SortedMap<String, Metric> byName) {
@@ -302,13 +306,20 @@ public final class MetricNames {
 
     /**
      * Returns a copy with additional metrics: counters if the name ends in {@code _total}, and otherwise gauges. A name
-     * that is already declared keeps its description.
+     * that is already declared keeps its description. The help text names the labels: "Match index, by segment and peer"
+     * declares {@code segment} and {@code peer}.
      */
     public MetricNames with(Map<String, String> helpByName) {
         SortedMap<String, Metric> names = new TreeMap<>(byName);
-        helpByName.forEach((name, help) ->
-                names.putIfAbsent(name, name.endsWith("_total") ? counter(name, help) : gauge(name, help)));
+        helpByName.forEach((name, help) -> names.putIfAbsent(
+                name,
+                name.endsWith("_total") ? counter(name, help, labelsIn(help)) : gauge(name, help, labelsIn(help))));
         return new MetricNames(names);
+    }
+
+    private static String[] labelsIn(String help) {
+        Matcher labels = LABELS_IN_HELP.matcher(help);
+        return labels.find() ? labels.group().split(" and ", -1) : new String[0];
     }
 
     public @Nullable Metric find(String name) {
@@ -323,7 +334,7 @@ public final class MetricNames {
     /**
      * The description of one metric.
      *
-     * @param labels the label keys; also empty for a metric added through {@link #with}
+     * @param labels the label keys
      */
     public record Metric(String name, Type type, List<String> labels, String help) {}
 

@@ -3,7 +3,7 @@ package io.nexus.api.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.config.ConfigLoader.Loaded;
-import io.nexus.api.docs.DocFile;
+import io.nexus.crdt.docs.DocFile;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.nexus.api.error;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
-import io.nexus.api.docs.DocFile;
+import io.nexus.crdt.docs.DocFile;
 import io.nexus.statemachine.model.Reason;
 import java.util.Arrays;
 import java.util.stream.Collectors;

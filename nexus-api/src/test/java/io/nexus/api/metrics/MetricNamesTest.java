@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.api.admin.recovery.IncarnationReconciler;
 import io.nexus.api.admin.verify.AuditMetrics;
 import io.nexus.api.cluster.placement.PlacementMetrics;
-import io.nexus.api.docs.DocFile;
 import io.nexus.api.metrics.MetricNames.Metric;
 import io.nexus.api.metrics.MetricNames.Type;
 import io.nexus.api.raft.metrics.ConsensusMetrics;
 import io.nexus.api.replication.FeedMetrics;
 import io.nexus.api.replication.records.RecordMetrics;
+import io.nexus.crdt.docs.DocFile;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -60,6 +60,8 @@ final class MetricNamesTest {
     }
 
     private static String labels(Metric metric) {
-        return metric.labels().stream().map(label -> "`" + label + "`").collect(Collectors.joining(", "));
+        return metric.labels().isEmpty()
+                ? "none"
+                : metric.labels().stream().map(label -> "`" + label + "`").collect(Collectors.joining(", "));
     }
 }

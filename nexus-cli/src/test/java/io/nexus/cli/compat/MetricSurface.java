@@ -7,6 +7,7 @@ import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.raft.metrics.ConsensusMetrics;
 import io.nexus.api.replication.FeedMetrics;
 import io.nexus.api.replication.records.RecordMetrics;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -38,5 +39,14 @@ final class MetricSurface {
                     .forEach(label -> surface.add(name + " exported with " + label.group(1)));
         }
         return surface;
+    }
+
+    /** Returns the exported labels that the declarations, and therefore the reference, omit. */
+    static List<String> undeclaredLabels(Surface surface) {
+        return surface.lines().stream()
+                .filter(line -> line.matches("\\w+ exported with (?!le$|quantile$)\\w+"))
+                .filter(line ->
+                        !surface.lines().contains(line.replaceFirst("(_bucket|_count|_sum)? exported", " declared")))
+                .toList();
     }
 }

@@ -29,6 +29,10 @@ class StableSurfaceTest {
             }
         }
         assertThat(tests).isNotEmpty();
+        tests.add(dynamicTest(
+                "every exported label is declared",
+                () -> assertThat(MetricSurface.undeclaredLabels(current.get("metrics")))
+                        .isEmpty()));
         return tests;
     }
 

@@ -187,7 +187,7 @@ public final class ConsensusMetrics {
         help.put(QUEUE, "Commands queued on the leader, by segment");
         help.put(IN_FLIGHT, "Batches in flight, by segment");
         help.put(BATCHES, "Batches proposed, by result: applied, refused or unknown");
-        help.put(COMMANDS, "Commands proposed, by batch result");
+        help.put(COMMANDS, "Commands in proposed batches, by result: applied, refused or unknown");
         help.put(OVERLOADED, "Commands rejected by a full queue");
         help.put(ROUTED_PENDING, "Client commands in flight");
         help.put(ROUTED, "Client commands, by result: decided or an error reason");
@@ -198,7 +198,9 @@ public final class ConsensusMetrics {
         help.put(GROUPS_MISSING, "Assigned Raft groups not running on this node");
         help.put(DISK_STALLED, "1 while a sync has been in progress for 5 s, and for 3 s afterwards");
         help.put(TRANSFERS, "Leadership transfers, by result");
-        help.put(FAILOVERS, "Lost leader connections, by outcome: election started, election refused or leader alive");
+        help.put(
+                FAILOVERS,
+                "Lost leader connections, by result: stood (election started), refused (election refused) or alive (leader alive)");
         help.put(SNAPSHOTS, "Scheduled snapshots, by result");
         help.put(INTERNAL_COMMANDS, "Internal commands proposed, by kind: expire or tick");
         help.put(FORWARD_PENDING, "Forwarded commands in flight, by peer");

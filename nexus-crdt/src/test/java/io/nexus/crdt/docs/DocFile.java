@@ -1,4 +1,4 @@
-package io.nexus.api.docs;
+package io.nexus.crdt.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Holds a file of the documentation to the code: a whole file, or the part between {@code <!-- generated -->} and {@code
+ * Compares documentation with generated text: a whole file, or the part between {@code <!-- generated -->} and {@code
  * <!-- end -->}. With {@code -Dnexus.docs.write=true} the file is written instead of compared.
  */
 public final class DocFile {
@@ -17,12 +17,12 @@ public final class DocFile {
 
     private DocFile() {}
 
-    /** @param path from the top of the repository */
+    /** Compares a whole file, whose path is relative to the repository. */
     public static void holdsWhole(String path, String expected) {
         check(path, expected);
     }
 
-    /** @param path from the top of the repository */
+    /** Compares the generated part of a page, whose path is relative to the repository. */
     public static void holdsPart(String path, String expected) {
         String text = read(path);
         int begin = text.indexOf(BEGIN) + BEGIN.length();
@@ -36,7 +36,7 @@ public final class DocFile {
             write(path, expected);
         }
         assertThat(read(path))
-                .as("%s differs from the code; write it with -Dnexus.docs.write=true", path)
+                .as("%s differs from the code; run scripts/generate-docs", path)
                 .isEqualTo(expected);
     }
 
