@@ -1,0 +1,27 @@
+package io.nexus.api.docs;
+
+import io.nexus.api.access.AccessRule;
+import io.nexus.api.access.AccessRules;
+import io.nexus.api.access.Permission;
+import io.nexus.crdt.docs.Markdown;
+import java.util.stream.Collectors;
+
+/** Describes who may call a route or RPC. */
+final class RequiredRoles {
+    private RequiredRoles() {}
+
+    static String of(String operation) {
+        if (operation.contains("PeerService/")) {
+            return "only nodes, on the peer port";
+        }
+        AccessRule rule = AccessRules.of(operation);
+        if (rule.permission() == Permission.PUBLIC) {
+            return "no credential needed";
+        }
+        String roles = rule.permission().roles().stream()
+                .map(role -> Markdown.code(role.text()))
+                .collect(Collectors.joining(", "));
+        // An admin never has a scope.
+        return rule.appliesScope() || rule.permission() == Permission.ADMINISTER ? roles : roles + " (without a scope)";
+    }
+}
