@@ -5,10 +5,9 @@ import io.nexus.cli.bench.load.LoadResult;
 import io.nexus.cli.common.Version;
 import io.nexus.cli.output.JsonOutput;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 
-/** Renders a report as JSON. {@code docs/development/benchmarking.md} lists the fields, and a test checks that list. */
+/** Renders a report as JSON. {@code docs/bench-report.schema.json} describes the fields. */
 public final class ReportJson {
     public static final String SCHEMA = "nexus-bench/1";
     private static final double[] PERCENTILES = {0, 10, 25, 50, 75, 90, 95, 99, 99.5, 99.9, 99.95, 99.99, 100};
@@ -19,7 +18,7 @@ public final class ReportJson {
         return JsonOutput.write(tree(report));
     }
 
-    static Map<String, Object> tree(BenchReport report) {
+    private static Map<String, Object> tree(BenchReport report) {
         Map<String, Object> root = new LinkedHashMap<>();
         root.put("schema", SCHEMA);
         root.put("version", Version.number());
@@ -115,10 +114,5 @@ public final class ReportJson {
 
     private static Map<String, Object> figure(BenchReport.Figure figure) {
         return Map.of("name", figure.name(), "value", figure.value(), "unit", figure.unit());
-    }
-
-    /** Returns the fields that hold maps with arbitrary keys, such as option names or failure reasons. */
-    static List<String> mapFields() {
-        return List.of("options", "failures", "cpu_seconds", "latency_ms");
     }
 }

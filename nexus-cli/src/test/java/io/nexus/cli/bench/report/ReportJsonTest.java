@@ -10,46 +10,32 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 class ReportJsonTest {
-    private static final Pattern DOCUMENTED = Pattern.compile("^\\| `([a-z0-9_.\\[\\]]+)` \\|.*");
-
     private final BenchReport report = SampleReport.full();
 
     @Test
-    void documentation_listsEveryField() throws IOException {
-        TreeSet<String> written = new TreeSet<>();
-        collect(ReportJson.tree(report), "", written);
-        TreeSet<String> documented = new TreeSet<>();
-        boolean inSchema = false;
-        for (String line : Files.readAllLines(Path.of("../docs/development/benchmarking.md"))) {
-            inSchema = line.equals("<!-- schema -->") || (inSchema && !line.equals("<!-- end -->"));
-            Matcher row = DOCUMENTED.matcher(line);
-            if (inSchema && row.matches()) {
-                documented.add(row.group(1));
-            }
-        }
-        assertThat(documented).isEqualTo(written);
+    void schema_describesEveryField() throws IOException {
+        ObjectMapper json = new ObjectMapper();
+        JsonNode schema = json.readTree(Files.readString(Path.of("../docs/bench-report.schema.json")));
+        assertDescribes(schema, json.readTree(ReportJson.write(report)), "report");
     }
 
-    private static void collect(Object tree, String path, TreeSet<String> into) {
-        if (tree instanceof Map<?, ?> fields) {
-            fields.forEach((name, value) -> {
-                String field = path.isEmpty() ? name.toString() : path + "." + name;
-                if (value instanceof Map<?, ?> && !ReportJson.mapFields().contains(name.toString())) {
-                    collect(value, field, into);
-                } else if (value instanceof List<?> list && !list.isEmpty() && list.get(0) instanceof Map<?, ?>) {
-                    collect(list.get(0), field + "[]", into);
-                } else {
-                    into.add(field);
-                }
-            });
+    private static void assertDescribes(JsonNode schema, JsonNode value, String path) {
+        String type = value.getNodeType().name().toLowerCase(Locale.ROOT);
+        assertThat(schema.get("type").asText()).as(path).isIn(type, value.isIntegralNumber() ? "integer" : type);
+        if (value.isArray()) {
+            assertDescribes(schema.get("items"), value.get(0), path + "[]");
+        } else if (schema.has("properties")) {
+            JsonNode properties = schema.get("properties");
+            assertThat(value.propertyStream().map(Map.Entry::getKey))
+                    .as(path)
+                    .hasSameElementsAs(
+                            properties.propertyStream().map(Map.Entry::getKey).toList());
+            value.forEachEntry((name, field) -> assertDescribes(properties.get(name), field, path + "." + name));
         }
     }
 
