@@ -1,0 +1,27 @@
+package io.nexus.api.service.radius.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+
+/** A situation that the simulation excludes may cause a duplicate, so operators must hear of it. */
+class GuaranteesPageTest {
+    @Test
+    void page_hasANumberedRowForEachExclusion() throws IOException {
+        String source = Files.readString(
+                Path.of("src/test/java", RadiusSimulation.class.getName().replace('.', '/') + ".java"));
+        int start = source.indexOf("The runs exclude these situations");
+        long exclusions = source.substring(start, source.indexOf("</ul>", start))
+                .lines()
+                .filter(line -> line.contains("<li>"))
+                .count();
+
+        assertThat(Files.readAllLines(Path.of("../docs/concepts/guarantees.md")))
+                .filteredOn(line -> line.matches("\\| \\d+ \\|.*"))
+                .isNotEmpty()
+                .hasSize((int) exclusions);
+    }
+}
