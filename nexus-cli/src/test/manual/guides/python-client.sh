@@ -1,9 +1,9 @@
 # shellcheck shell=bash
 # Only the last of the client's three nodes runs, so the client must fail over.
-# The virtual environment .nexus/python must have grpcio-tools and googleapis-common-protos.
+# The stage tours of .ci/release installs grpcio-tools and googleapis-common-protos.
 # shellcheck source=/dev/null
 source "$ROOT/nexus-cli/src/test/manual/lib/hosts.sh"
-export PATH=$ROOT/.nexus/python/bin:$PATH PROTO=$ROOT/nexus-api/src/main/protobuf
+export PATH=$ROOT/.nexus/tools/bin:$PATH PROTO=$ROOT/nexus-api/src/main/protobuf
 python -c 'import google.rpc, grpc_tools'
 cp "$BLOCKS/keep_address.py" .
 start_node --san n1.example.net
