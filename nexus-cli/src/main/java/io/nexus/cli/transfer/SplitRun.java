@@ -14,6 +14,8 @@ import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.api.v1.Reservation;
+import io.nexus.cli.common.CommandException;
+import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.Responses;
 import io.nexus.cli.transfer.validation.ImportMark;
 import io.nexus.statemachine.allocator.session.ReportMatcher;
@@ -40,6 +42,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 record SplitRun(NexusClient client, PoolSplit split, ImportReceipts receipts) {
     private static final int IN_FLIGHT_MAX = 64;
+    private static final String SPLIT_KEY = "split";
 
     /** A closed pool has no exclusions, because an exclusion may cover an allocation. */
     static PoolSpec closed(PoolSpec pool) {
@@ -71,7 +74,7 @@ record SplitRun(NexusClient client, PoolSplit split, ImportReceipts receipts) {
                 .setCidr("192.0.2.0/30") // A pool needs addresses; RFC 5737 reserves these.
                 .setDraining(true)
                 .setReplicas(source.getReplicas())
-                .putMetadata("split", split.id())
+                .putMetadata(SPLIT_KEY, split.id())
                 .putMetadata(SplitMarks.POOL_KEY, source.getId())
                 .putMetadata(SplitMarks.SPACE_KEY, TargetPool.validate(source).space())
                 .putMetadata(SplitMarks.RANGE_KEY, source.getRange())
@@ -194,6 +197,11 @@ record SplitRun(NexusClient client, PoolSplit split, ImportReceipts receipts) {
 
     /** Completes the split and returns true, or undoes it. An interrupted call can be repeated. */
     boolean finish() {
+        PoolSpec marker = reader().specs().get(SplitMarks.MARKER);
+        if (marker != null && !isOwn(marker)) {
+            throw new CommandException(
+                    ExitCode.UNAVAILABLE, "Another import is splitting a pool. Try again when it has ended.");
+        }
         String id = split.source().getId();
         if (reader().specs().containsKey(id) && reader().pool(id).getState().equals("SEALED")) {
             deleteSource();
@@ -223,9 +231,13 @@ record SplitRun(NexusClient client, PoolSplit split, ImportReceipts receipts) {
         return isCommitted;
     }
 
+    private boolean isOwn(PoolSpec marker) {
+        return split.id().equals(marker.getMetadataMap().get(SPLIT_KEY));
+    }
+
     private void deleteMarker() {
         PoolSpec marker = reader().specs().get(SplitMarks.MARKER);
-        if (marker != null && marker.getMetadataMap().equals(marker().getMetadataMap())) {
+        if (marker != null && isOwn(marker)) {
             Responses.await(client.deletePool(
                     DeletePoolRequest.newBuilder().setId(SplitMarks.MARKER).build()));
         }

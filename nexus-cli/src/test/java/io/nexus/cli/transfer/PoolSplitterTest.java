@@ -284,6 +284,7 @@ class PoolSplitterTest {
             SplitRun second = new SplitRun(client, plan(id, bounds), written);
             assertThat(first.start() && first.emptySource()).isTrue();
             assertThat(second.start()).isFalse();
+            assertThatThrownBy(second::finish).hasMessageContaining("Another import");
             first.deleteSourceIfUnchanged();
             assertAddressIsFenced(id, "10.30.0.2");
             assertThat(first.finish()).isTrue();
