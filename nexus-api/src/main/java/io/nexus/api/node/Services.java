@@ -316,7 +316,8 @@ final class Services implements AutoCloseable {
                 allocations.lineLeases(),
                 base.contexts(),
                 clock,
-                () -> self.equals(gate.groups().leader(META_SEGMENT)));
+                () -> self.equals(gate.groups().leader(META_SEGMENT)),
+                base.searchIndex()::isCpuBusy);
     }
 
     private ShrinkMonitor newShrinkMonitor() {

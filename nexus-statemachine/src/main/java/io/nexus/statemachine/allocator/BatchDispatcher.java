@@ -103,6 +103,7 @@ final class BatchDispatcher {
                 new AddressReclaimer(transaction, allocateHandler),
                 recovery,
                 learning,
+                state.restarts,
                 listener);
         restarts = new BngRestartHandler(state, transaction, bngReleases, usages);
     }
@@ -199,8 +200,8 @@ final class BatchDispatcher {
         } else if (command instanceof ExpiryCommand.QueueRestart queue) {
             Rejected recovering = recovery.rejectionForPool(queue.part().instance());
             return recovering != null ? recovering : restarts.queue(queue.part());
-        } else if (command instanceof ExpiryCommand.ContinueRestarts) {
-            return restarts.continueQueued();
+        } else if (command instanceof ExpiryCommand.ContinueRestarts next) {
+            return restarts.continueQueued(next.leasesMax());
         } else if (command instanceof ExpiryCommand.DoubtRestart doubt) {
             restarts.doubtQueued(doubt);
             PoolState pool = pools.get(doubt.instance());

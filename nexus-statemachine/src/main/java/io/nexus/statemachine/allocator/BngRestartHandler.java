@@ -101,9 +101,10 @@ final class BngRestartHandler {
                 isDoubtful);
     }
 
-    Outcome continueQueued() {
+    Outcome continueQueued(int leasesMax) {
+        int visitedMax = visited + Math.min(leasesMax, UNITS_PER_BATCH - visited);
         int before = visited;
-        state.restarts.replaceAll(part -> continuePart(part, UNITS_PER_BATCH));
+        state.restarts.replaceAll(part -> continuePart(part, visitedMax));
         return visited > before ? Outcome.Accepted.CHANGED : Outcome.Accepted.UNCHANGED;
     }
 
@@ -115,12 +116,11 @@ final class BngRestartHandler {
         if (visited >= visitedMax || state.recovery.rejectionForPool(part.instance()) != null) {
             return part;
         }
-        boolean isDoubtful = isDoubtful(part, pool);
+        boolean isDoubtful = part.isDoubtful() || isDisproved(part, pool);
         if (isDoubtful && !part.isDoubtful() && transaction.suspects().doubtRestart(pool, part.bng())) {
             return part; // the addresses that the part has freed so far come first
         }
-        long next = endNext(remainder(part, part.fromUnit(), isDoubtful), pool, visitedMax - visited)
-                .nextUnit();
+        long next = endQueued(part, part.fromUnit(), pool, visitedMax - visited);
         return next == 0 ? null : remainder(part, next, isDoubtful);
     }
 
@@ -169,16 +169,25 @@ final class BngRestartHandler {
             for (long unit : units) {
                 if (unit >= part.fromUnit()
                         && pool.bngs().unitsFrom(part.bng(), unit, 1).contains(unit)) {
-                    endNext(remainder(part, unit, isDoubtful(part, pool)), pool, 1);
+                    endQueued(part, unit, pool, 1);
                 }
             }
         }
     }
 
-    /** True also if a report has disproved the restart since. */
-    private static boolean isDoubtful(EndBngSessions part, PoolState pool) {
+    /** Returns the next unit. A disproof protects only the leases that ended before it, so its time moves on with the queue. */
+    private long endQueued(EndBngSessions part, long fromUnit, PoolState pool, int budget) {
+        boolean isDisproved = isDisproved(part, pool);
+        if (isDisproved) {
+            transaction.guard().bngs(pool).disproved(part.bng(), transaction.clockMillis() + 1);
+        }
+        return endNext(remainder(part, fromUnit, part.isDoubtful() || isDisproved), pool, budget)
+                .nextUnit();
+    }
+
+    private static boolean isDisproved(EndBngSessions part, PoolState pool) {
         BngRow row = pool.bngTable().get(part.bng());
-        return part.isDoubtful() || (row != null && row.paths().disprovedAtMillis() >= part.restartedAtMillis());
+        return row != null && row.paths().disprovedAtMillis() >= part.restartedAtMillis();
     }
 
     private Outcome.ReleasedPart endNext(EndBngSessions command, PoolState pool, int budget) {

@@ -159,7 +159,11 @@ final class BngTable {
         BngRow row = rows.get(bng);
         if (row != null) {
             BngPaths paths = row.paths();
-            put(row.withPaths(new BngPaths(paths.all(), paths.unmeasured(), paths.isCopied(), nowMillis)));
+            put(row.withPaths(new BngPaths(
+                    paths.all(),
+                    paths.unmeasured(),
+                    paths.isCopied(),
+                    Math.max(nowMillis, paths.disprovedAtMillis()))));
         }
     }
 

@@ -116,6 +116,7 @@ final class ReportHandler {
             AddressReclaimer reclaimer,
             RecoveryHandler recovery,
             LearningHandler learning,
+            RestartQueue restarts,
             RuleListener listener) {}
 
     private ReportHandler(Context context, Report command, PoolState pool) {
@@ -551,7 +552,9 @@ final class ReportHandler {
         if (lease != null) {
             transaction.suspects().resume(lease, ended);
             trackReclaimed(lease, ended, true, reference);
-            if (suspicion.isDisprovedBy(timer.sentAtMillis(), ended.endedAtMillis())) {
+            // A queued restart ends a lease later than the session.
+            long inferredMillis = Math.min(ended.endedAtMillis(), context.restarts.restartedAtMillis(suspicion.bng()));
+            if (suspicion.isDisprovedBy(timer.sentAtMillis(), inferredMillis)) {
                 transaction.suspects().disproved(lease, suspicion);
             }
         }

@@ -2,6 +2,7 @@ package io.nexus.statemachine.allocator;
 
 import io.nexus.statemachine.codec.RestartCodec;
 import io.nexus.statemachine.command.SessionCommand.EndBngSessions;
+import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.storage.RowUpdate;
 import java.util.ArrayList;
@@ -34,6 +35,15 @@ final class RestartQueue {
 
     List<EndBngSessions> parts() {
         return parts;
+    }
+
+    /** Returns the time of the BNG's earliest queued restart, or {@code Long.MAX_VALUE}. */
+    long restartedAtMillis(Bng bng) {
+        return parts.stream()
+                .filter(part -> part.bng().equals(bng))
+                .mapToLong(EndBngSessions::restartedAtMillis)
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 
     void add(EndBngSessions part) {

@@ -162,7 +162,7 @@ public final class SegmentEngine implements Engine {
         due.addAll(staticSweeper.due(rows, trustedMillis));
         state.poolsWithCutoffs.forEach(instance -> due.add(new Command.FinishRelease(instance)));
         if (!state.restarts.isEmpty()) {
-            due.add(new ExpiryCommand.ContinueRestarts());
+            due.add(new ExpiryCommand.ContinueRestarts(limit));
         }
         return due;
     }

@@ -66,7 +66,7 @@ public sealed interface ExpiryCommand extends Command.Further {
     }
 
     /** Ends the next sessions of the {@linkplain QueueRestart queued restarts}. Only the leader proposes it. */
-    record ContinueRestarts() implements ExpiryCommand {
+    record ContinueRestarts(int leasesMax) implements ExpiryCommand {
         @Override
         public int requiredFeatureLevel() {
             return FeatureLevel.LEVEL_3;

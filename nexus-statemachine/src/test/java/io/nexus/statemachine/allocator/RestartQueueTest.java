@@ -50,14 +50,16 @@ final class RestartQueueTest {
     }
 
     private void finish() {
-        segment.engine.due(segment.clock, 10).forEach(segment::accepted);
+        segment.engine.due(segment.clock, 100).forEach(segment::accepted);
         segment.restart();
         assertThat(segment.engine.due(segment.clock, 10)).isEmpty();
         segment.audit();
     }
 
     @Test
-    void restartedReplica_endsTheRemainingSessions() {
+    void restartedReplica_endsTheRemainingSessions_atTheLeadersPace() {
+        segment.engine.due(segment.clock, 5).forEach(segment::accepted);
+        assertThat(segment.engine.pool(1).allocated()).isEqualTo(7);
         finish();
         assertThat(segment.engine.pool(1).holds().suspects().toArray()).hasSize(16);
     }

@@ -204,7 +204,7 @@ final class SessionCodecTest {
         assertBytes(
                 new ExpiryCommand.QueueRestart(new SessionCommand.EndBngSessions(1, BNG, false, 2, 3, 4, true)),
                 "9001" + BNG_BYTES + "0002030401");
-        assertBytes(new ExpiryCommand.ContinueRestarts(), "91");
+        assertBytes(new ExpiryCommand.ContinueRestarts(5), "9105");
         assertBytes(new RecordBackup(1, RecordBackup.UNCHANGED), "860000000000000001ffffffffffffffff");
         assertBytes(new DismissCollisions(1, 2), "850102");
     }

@@ -11,6 +11,7 @@ import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Command.Expire;
 import io.nexus.statemachine.command.Command.Tick;
 import io.nexus.statemachine.command.Envelope;
+import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.model.ExpiryLimits;
 import java.time.Duration;
 import java.util.HashMap;
@@ -191,6 +192,9 @@ public final class ExpiryScheduler {
     }
 
     private static int leaseCount(Command command) {
+        if (command instanceof ExpiryCommand.ContinueRestarts restarts) {
+            return restarts.leasesMax();
+        }
         return command instanceof Expire expire ? expire.units().length : 0;
     }
 

@@ -49,9 +49,13 @@ final class RefreshThrottle {
         };
     }
 
+    boolean isCpuBusy() {
+        return cpuPressure.getAsDouble() > BUSY_PRESSURE;
+    }
+
     private int filtersPerRound() {
         long now = nanos.getAsLong();
-        if (cpuPressure.getAsDouble() <= BUSY_PRESSURE || now - lastSearchNanos < RECENT_SEARCH_NANOS) {
+        if (!isCpuBusy() || now - lastSearchNanos < RECENT_SEARCH_NANOS) {
             return Integer.MAX_VALUE;
         }
         return now - lastWriteNanos < RECENT_WRITE_NANOS ? 0 : FILTERS_PER_BUSY_ROUND;

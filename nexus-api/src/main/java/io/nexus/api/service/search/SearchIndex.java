@@ -98,6 +98,11 @@ public final class SearchIndex implements CommitListener, FeedListener, RecordLi
         cpuPressure = pressure;
     }
 
+    /** Returns true while background work should yield to requests. */
+    public boolean isCpuBusy() {
+        return throttle.isCpuBusy();
+    }
+
     /** Does nothing, because {@link #onCommit} has received the same rows with their previous values. */
     @Override
     public void onStep(Step changeSet) {}

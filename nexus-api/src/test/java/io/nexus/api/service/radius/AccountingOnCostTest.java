@@ -71,7 +71,8 @@ class AccountingOnCostTest {
             node.cluster.passSeconds(30);
             assertThat(node.held("user4094")).hasSize(1);
 
-            report(node, "Interim-Update", "user4094", "10.1.15.254");
+            report(node, 10, "Interim-Update", "user4094", "10.1.15.254");
+            node.cluster.passSeconds(1);
             for (int scan = 0; scan < 5; scan++) {
                 node.cluster.router.expire();
             }
@@ -85,10 +86,14 @@ class AccountingOnCostTest {
     }
 
     private static void report(RadiusNode node, String type, String user, String... addresses) {
+        report(node, 0, type, user, addresses);
+    }
+
+    private static void report(RadiusNode node, int delaySeconds, String type, String user, String... addresses) {
         Map<String, List<String>> attributes = Map.of(
                 "Acct-Status-Type", List.of(type),
                 "Acct-Session-Id", List.of("session-" + user),
-                "Acct-Delay-Time", List.of("0"),
+                "Acct-Delay-Time", List.of(Integer.toString(delaySeconds)),
                 "Framed-IP-Address", List.of(addresses));
         node.accounting()
                 .report(new RadiusPacket(attributes, user, "bng", 0), "", LocalCluster.deadline())

@@ -25,6 +25,7 @@ class SessionRecordCloserTest {
             cluster.allocations.lineLeases(),
             cluster.contexts,
             () -> Instant.ofEpochMilli(cluster.clockMillis.get()),
+            () -> true,
             () -> true);
 
     @BeforeEach
@@ -70,6 +71,27 @@ class SessionRecordCloserTest {
         report("Start", "2", "192.0.2.9");
 
         assertThat(state()).contains("active");
+    }
+
+    @Test
+    void cpuPressure_postponesMostRecordsOfARestart() {
+        node.createPool("large", "10.3.0.0/22", 3_600);
+        for (int i = 2; i < 300; i++) {
+            Map<String, List<String>> start = Map.of(
+                    "Acct-Status-Type",
+                    List.of("Start"),
+                    "Acct-Session-Id",
+                    List.of("s" + i),
+                    "Framed-IP-Address",
+                    List.of("10.3." + i / 256 + "." + i % 256));
+            node.accounting()
+                    .report(new RadiusPacket(start, "user" + i, "bng", 0), "", LocalCluster.deadline())
+                    .join();
+        }
+        release("large");
+        release("");
+        assertThat(state()).contains("active");
+        assertThat(state()).contains("stopped");
     }
 
     @Test

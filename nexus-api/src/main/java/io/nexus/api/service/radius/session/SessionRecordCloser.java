@@ -52,6 +52,9 @@ public final class SessionRecordCloser implements CommitListener, AutoCloseable 
     private static final int QUEUED_LEASES_MAX = 131_072;
     private static final int BATCH_SIZE = 64;
 
+    /** Under CPU pressure, as while a restarted BNG's subscribers redial, a round leaves further leases for later. */
+    private static final int LEASES_PER_BUSY_ROUND = 256;
+
     /** Fills one commit, which then starts without a delay. */
     private static final int DELETION_BATCH_SIZE = 256;
 
@@ -60,6 +63,7 @@ public final class SessionRecordCloser implements CommitListener, AutoCloseable 
     private final CallContextFactory contexts;
     private final InstantSource clock;
     private final BooleanSupplier isResponsible;
+    private final BooleanSupplier isCpuBusy;
     private final Queue<byte[]> endedRows = new LinkedBlockingQueue<>(QUEUED_LEASES_MAX);
     private final StoppedSessions stopped = new StoppedSessions();
     private final ScheduledExecutorService scheduler =
@@ -72,7 +76,9 @@ public final class SessionRecordCloser implements CommitListener, AutoCloseable 
             LineLeaseService leases,
             CallContextFactory contexts,
             InstantSource clock,
-            BooleanSupplier isResponsible) {
+            BooleanSupplier isResponsible,
+            BooleanSupplier isCpuBusy) {
+        this.isCpuBusy = isCpuBusy;
         this.records = records;
         this.leases = leases;
         this.contexts = contexts;
@@ -112,6 +118,9 @@ public final class SessionRecordCloser implements CommitListener, AutoCloseable 
     /** Handles the leases that had ended by the previous round, and deletes the records that are due. */
     public void runRound() {
         boolean isActive = isResponsible.getAsBoolean() && leases.featureLevel() >= FeatureLevel.LEVEL_3;
+        if (isActive && isCpuBusy.getAsBoolean()) {
+            dueRows = Math.min(dueRows, Math.max(LEASES_PER_BUSY_ROUND, dueRows - QUEUED_LEASES_MAX / 2));
+        }
         while (dueRows > 0 && !scheduler.isShutdown()) {
             List<CompletableFuture<Void>> batch = new ArrayList<>();
             while (dueRows > 0 && batch.size() < BATCH_SIZE) {
