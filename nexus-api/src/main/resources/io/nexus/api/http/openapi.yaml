@@ -2396,6 +2396,9 @@ components:
         circuit_id: {type: string, description: Circuit id.}
         mac: {type: string, description: MAC address in any common notation.}
         prefix_length: {type: integer, description: 'In a pool group, prefer pools with this prefix length.'}
+        running_session: {type: boolean}
+        imported: {type: boolean}
+        retry_age_ms: {type: integer, description: 'Like the header `X-Nexus-Retry-Age-Ms`. With both, the greater age applies.'}
 
     AllocateBodyV1:
       type: object
@@ -2578,6 +2581,7 @@ components:
         request_id: {type: string, description: Idempotency key of up to 64 bytes.}
         gateway_id: {type: string, description: BNG id.}
         circuit_id: {type: string, description: Circuit id.}
+        retry_age_ms: {type: integer, description: 'Like the header `X-Nexus-Retry-Age-Ms`. With both, the greater age applies.'}
 
     ConfirmBodyV1:
       type: object
@@ -2670,6 +2674,8 @@ components:
         generation: {type: integer, description: Apply only if the allocation still has this generation.}
         gateway_id: {type: string, description: Do not apply if the allocation has moved to another BNG.}
         request_id: {type: string}
+        unused_since: {type: integer}
+        retry_age_ms: {type: integer, description: 'Like the header `X-Nexus-Retry-Age-Ms`. With both, the greater age applies.'}
 
     EndBodyV1:
       type: object
@@ -3591,6 +3597,12 @@ components:
         request_id: {type: string}
         gateway_id: {type: string, description: BNG id. Unchanged if absent.}
         circuit_id: {type: string, description: Circuit id. Unchanged if absent.}
+        in_use:
+          $ref: '#/components/schemas/Allocation'
+          description: >-
+            The `allocation` of the latest response. If a restore or recovery has lost it, the cluster creates it again.
+            `pool_id` must then name a pool. Ignored below feature level 3.
+        retry_age_ms: {type: integer, description: 'Like the header `X-Nexus-Retry-Age-Ms`. With both, the greater age applies.'}
 
     RenewBodyV1:
       type: object

@@ -201,6 +201,13 @@ public final class JsonFields {
         return texts;
     }
 
+    /** Returns the fields of a nested object, or null if it is missing. */
+    public @Nullable JsonFields objectOrNull(String field) {
+        JsonNode node = lookUp(field);
+        require(isAbsent(node) || node.isObject(), field, "an object", node);
+        return isAbsent(node) ? null : new JsonFields(node);
+    }
+
     /** Returns an integer field. Falls back to the field's aliases, and then to 0. */
     public long integer(String field) {
         JsonNode node = lookUp(field);

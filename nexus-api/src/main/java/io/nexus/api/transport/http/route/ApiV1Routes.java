@@ -170,7 +170,7 @@ public final class ApiV1Routes {
     /* --------------- allocations --------------- */
 
     private void allocate(Exchange exchange) {
-        AllocateRequest request = RequestParser.allocate(exchange, exchange.body(), "ttl", "prefix");
+        AllocateRequest request = RequestParser.allocate(exchange, exchange.body());
         CallContext context = exchange.context();
         CompletableFuture<Runnable> response = allocations
                 .allocate(request, context)
@@ -190,12 +190,12 @@ public final class ApiV1Routes {
     }
 
     private void offer(Exchange exchange) {
-        AllocateRequest request = RequestParser.allocate(exchange, exchange.body(), "ttl", "prefix");
+        AllocateRequest request = RequestParser.allocate(exchange, exchange.body());
         exchange.respond(allocations.offer(request, exchange.context()), granted -> sendAllocation(exchange, granted));
     }
 
     private void confirm(Exchange exchange) {
-        ConfirmRequest request = RequestParser.confirm(exchange, exchange.path("subscriber"), exchange.body(), "ttl");
+        ConfirmRequest request = RequestParser.confirm(exchange, exchange.path("subscriber"), exchange.body());
         exchange.respond(allocations.confirm(request, exchange.context()), confirmed -> {
             exchange.token(confirmed.token());
             exchange.json(200, ApiV1Json.allocation(confirmed.view(), leaders));

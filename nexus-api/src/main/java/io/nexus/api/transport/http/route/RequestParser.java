@@ -17,10 +17,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Builds service requests from JSON bodies and query parameters, for both the {@code /api/v1} routes and the short
- * routes.
- */
+/** Builds service requests from the JSON bodies and query parameters of the {@code /api/v1} routes. */
 final class RequestParser {
     private static final String TYPE_PREFIX = "ALLOC_TYPE_";
     private static final long IAID_MAX = 0xffff_ffffL;
@@ -30,13 +27,8 @@ final class RequestParser {
 
     private RequestParser() {}
 
-    /**
-     * Builds an allocate or offer request.
-     *
-     * @param ttlField the route's name for the lease time field
-     * @param lengthField the route's name for the prefix length field
-     */
-    static AllocateRequest allocate(Exchange exchange, JsonFields body, String ttlField, String lengthField) {
+    /** Builds an allocate or offer request. */
+    static AllocateRequest allocate(Exchange exchange, JsonFields body) {
         return AllocateRequest.newBuilder()
                 .setSubscriberId(body.text("subscriber_id"))
                 .setPoolId(body.text("pool_id"))
@@ -44,29 +36,24 @@ final class RequestParser {
                 .setDuid(body.text("duid"))
                 .setIaid(iaid(body))
                 .setIp(body.text("ip"))
-                .setTtlSeconds(body.integer(ttlField))
+                .setTtlSeconds(body.integer("ttl"))
                 .setAllocType(type(body.text("alloc_type")))
                 .setRequestId(body.text("request_id"))
                 .setGatewayId(body.text("gateway_id"))
                 .setCircuitId(body.text("circuit_id"))
-                .setPrefixLength(prefixLength(body.integer(lengthField)))
+                .setPrefixLength(prefixLength(body.integer("prefix")))
                 .setRetryAgeMs(exchange.retryAgeMillis())
                 .build();
     }
 
-    /**
-     * Builds a confirm request.
-     *
-     * @param ttlField the route's name for the lease time field
-     */
-    static ConfirmRequest confirm(Exchange exchange, String subscriber, JsonFields body, String ttlField) {
+    static ConfirmRequest confirm(Exchange exchange, String subscriber, JsonFields body) {
         return ConfirmRequest.newBuilder()
                 .setSubscriberId(subscriber)
                 .setPoolId(body.text("pool_id"))
                 .setIp(body.text("ip"))
                 .setDuid(body.text("duid"))
                 .setIaid(iaid(body))
-                .setTtlSeconds(body.integer(ttlField))
+                .setTtlSeconds(body.integer("ttl"))
                 .setAllocType(type(body.text("alloc_type")))
                 .setRequestId(body.text("request_id"))
                 .setGatewayId(body.text("gateway_id"))
@@ -226,7 +213,7 @@ final class RequestParser {
                 .exception();
     }
 
-    static int iaid(JsonFields body) {
+    private static int iaid(JsonFields body) {
         return (int) body.integer("iaid", 0, IAID_MAX);
     }
 
@@ -234,7 +221,7 @@ final class RequestParser {
      * Accepts the {@code /api/v1} form, such as {@code session}, and the protobuf form, such as
      * {@code ALLOC_TYPE_SESSION}.
      */
-    private static AllocType type(String text) {
+    static AllocType type(String text) {
         String upper = text.toUpperCase(Locale.ROOT);
         String name = upper.startsWith(TYPE_PREFIX) ? upper.substring(TYPE_PREFIX.length()) : upper;
         return switch (name) {

@@ -12,14 +12,12 @@ import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.lookup.LookupService.LookupView;
 import io.nexus.api.transport.AllocationOperations;
 import io.nexus.api.transport.AllocationOperations.Operation;
-import io.nexus.api.transport.http.json.JsonFields;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.ConfirmRequest;
 import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.api.v1.RenewRequest;
 import io.nexus.crdt.Token;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -38,51 +36,24 @@ public final class ShortRoutes {
     }
 
     public void register(Routes routes) {
-        routes.post("/allocate", write(operations.allocate, ShortRoutes::allocateRequest, Granted::token));
-        routes.post("/offer", write(operations.offer, ShortRoutes::allocateRequest, Granted::token));
-        routes.post("/confirm", write(operations.confirm, ShortRoutes::confirmRequest, Renewed::token));
-        routes.post("/decline", write(operations.decline, ShortRoutes::releaseRequest, Released::token));
-        routes.post("/release", write(operations.release, ShortRoutes::releaseRequest, Released::token));
-        routes.post("/renew", write(operations.renew, ShortRoutes::renewRequest, Renewed::token));
+        routes.post("/allocate", write(operations.allocate, AllocateRequest.getDefaultInstance(), Granted::token));
+        routes.post("/offer", write(operations.offer, AllocateRequest.getDefaultInstance(), Granted::token));
+        routes.post("/confirm", write(operations.confirm, ConfirmRequest.getDefaultInstance(), Renewed::token));
+        routes.post("/decline", write(operations.decline, ReleaseRequest.getDefaultInstance(), Released::token));
+        routes.post("/release", write(operations.release, ReleaseRequest.getDefaultInstance(), Released::token));
+        routes.post("/renew", write(operations.renew, RenewRequest.getDefaultInstance(), Renewed::token));
         routes.get("/lookup", this::lookup);
     }
 
-    private static <Q, T, R extends Message> Consumer<Exchange> write(
-            Operation<Q, T, R> operation,
-            BiFunction<Exchange, JsonFields, Q> parser,
-            Function<T, @Nullable Token> token) {
-        return exchange -> exchange.respond(
-                operation.call().apply(parser.apply(exchange, exchange.body()), exchange.context()), result -> {
-                    exchange.token(token.apply(result));
-                    exchange.json(200, ProtoJson.of(operation.response().apply(result)));
-                });
-    }
-
-    private static AllocateRequest allocateRequest(Exchange exchange, JsonFields body) {
-        return RequestParser.allocate(exchange, body, "ttl_seconds", "prefix_length");
-    }
-
-    private static ConfirmRequest confirmRequest(Exchange exchange, JsonFields body) {
-        return RequestParser.confirm(exchange, body.text("subscriber_id"), body, "ttl_seconds");
-    }
-
-    private static ReleaseRequest releaseRequest(Exchange exchange, JsonFields body) {
-        return RequestParser.release(exchange, body.text("subscriber_id"), body);
-    }
-
-    private static RenewRequest renewRequest(Exchange exchange, JsonFields body) {
-        return RenewRequest.newBuilder()
-                .setSubscriberId(body.text("subscriber_id"))
-                .setPoolId(body.text("pool_id"))
-                .setDuid(body.text("duid"))
-                .setIaid(RequestParser.iaid(body))
-                .setTtlSeconds(body.integer("ttl_seconds"))
-                .setRequestId(body.text("request_id"))
-                .setGeneration(body.integer("generation"))
-                .setGatewayId(body.text("gateway_id"))
-                .setCircuitId(body.text("circuit_id"))
-                .setRetryAgeMs(exchange.retryAgeMillis())
-                .build();
+    private static <Q extends Message, T, R extends Message> Consumer<Exchange> write(
+            Operation<Q, T, R> operation, Q prototype, Function<T, @Nullable Token> token) {
+        return exchange -> {
+            Q request = MessageParser.parse(prototype, exchange.body(), exchange.retryAgeMillis());
+            exchange.respond(operation.call().apply(request, exchange.context()), result -> {
+                exchange.token(token.apply(result));
+                exchange.json(200, ProtoJson.of(operation.response().apply(result)));
+            });
+        };
     }
 
     /** Takes query parameters instead of a request message, so it calls the service itself. */
