@@ -269,6 +269,7 @@ paths:
       operationId: renew
       tags: [allocations]
       summary: Renew a subscriber's leases
+      description: The route covers every DUID and generation. `POST /renew` renews a single lease.
       parameters:
         - $ref: '#/components/parameters/Subscriber'
         - $ref: '#/components/parameters/PoolFilter'
@@ -3609,6 +3610,10 @@ components:
       properties:
         ttl: {type: integer, description: Lease time in seconds. 0 or absent selects the pool's default.}
         request_id: {type: string, description: Idempotency key of up to 64 bytes.}
+        pool_id:
+          type: string
+          description: >-
+            Renew only in this pool or pool group. The query parameter takes precedence. Empty or absent selects all pools.
 
     RenewResponse:
       type: object
