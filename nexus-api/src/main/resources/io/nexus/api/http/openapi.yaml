@@ -543,7 +543,14 @@ paths:
         - $ref: '#/components/parameters/TokenHeader'
       responses:
         '200':
-          description: Allocations and reservations in separate lists, each ordered by start time. CSV has a header row.
+          description: >-
+            Allocations and reservations in separate lists, each ordered by start time. CSV has a header row, and
+            response headers state its limits; see docs/reference/queries.md.
+          headers:
+            X-Nexus-Known-From: {schema: {type: string, format: date-time}, description: CSV only. As `known_from`.}
+            X-Nexus-Time-Warnings: {schema: {type: string}, description: CSV only. The sentences of `time_warnings`.}
+            X-Nexus-Reported-Entries: {schema: {type: integer}, description: CSV only. The number of `reported` entries.}
+            X-Nexus-Truncated: {schema: {type: boolean}, description: CSV only. As `truncated`.}
           content:
             application/json: {schema: {$ref: '#/components/schemas/WhoHad'}}
             text/csv: {schema: {type: string}}
@@ -4010,7 +4017,7 @@ components:
         ip: {type: string, description: The requested address without its port or brackets.}
         zone: {type: string, description: 'The parameter `zone` as a region, `UTC` or an offset.'}
         at: {type: string, format: date-time, description: The parameter `at` in UTC.}
-        time_warnings: {type: array, items: {type: string}, description: 'Doubts about `at`, such as an assumed year.'}
+        time_warnings: {type: array, items: {type: string}, description: 'Doubts about `at`, `from` or `to`, such as an assumed year.'}
         tenures: {type: array, items: {$ref: '#/components/schemas/TenureV1'}}
         reservations: {type: array, items: {$ref: '#/components/schemas/ReservedTimeV1'}}
         count: {type: integer}

@@ -158,4 +158,22 @@ final class HistoryHttpTest {
         assertThat(answer.text("field")).isEqualTo("to");
         assertThat(answer.text("error")).startsWith("to:");
     }
+
+    @Test
+    void csv_statesTheRetentionAndTimeWarningsOfJson_inHeaders() {
+        nexus.pool("p", "10.0.0.0/30", "\"history_seconds\":60");
+        String path = "/api/v1/history/" + nexus.allocate("a", "p").text("ip") + "?zone=UTC";
+        for (String parameter : new String[] {"at", "from", "to"}) {
+            String query = path + "&" + parameter + "=Mar+1+10:00:00";
+            Answer json = nexus.get(query);
+            Answer csv = nexus.get(query + "&format=csv");
+
+            assertThat(csv.header("X-Nexus-Known-From")).isNotEmpty().isEqualTo(json.text("known_from"));
+            assertThat(csv.header("X-Nexus-Time-Warnings"))
+                    .contains("names no year")
+                    .isEqualTo(json.json().at("/time_warnings/0").asText());
+            assertThat(csv.body()).contains(",from,to,reason\r\n");
+        }
+        assertThat(nexus.get(path + "&format=csv").header("X-Nexus-Time-Warnings")).isEmpty();
+    }
 }

@@ -249,4 +249,14 @@ class HistoryWarningsHttpTest extends RadiusHttpTestBase {
         assertThat(valuesAt(65, "mac")).containsExactly("02:aa:00:00:00:01");
         assertThat(valuesAt(65, "circuit_id")).containsExactly("eth 1/1/1");
     }
+
+    @Test
+    void csv_countsTheEntriesWithoutALease_inAHeader() {
+        ann.up();
+        advanceTo(50);
+        bob.accounting(UPDATE, AGE, "30");
+
+        assertThat(http.get(path(10) + "&format=csv").header("X-Nexus-Reported-Entries")).isEqualTo("0");
+        assertThat(http.get(path(30) + "&format=csv").header("X-Nexus-Reported-Entries")).isEqualTo("1");
+    }
 }

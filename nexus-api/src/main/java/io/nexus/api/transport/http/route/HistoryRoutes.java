@@ -15,6 +15,7 @@ import io.nexus.api.service.Requests;
 import io.nexus.api.service.allocation.DryRunService;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.v1.ExplainRequest;
+import io.nexus.api.v1.Tenure;
 import io.nexus.api.v1.WhoHadResponse;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -22,6 +23,7 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,6 +108,10 @@ public final class HistoryRoutes {
         boolean reservations = exchange.flag("reservations");
         long fromMillis = at != null ? at.millis() : from != null ? from.millis() : 0;
         long toMillis = at != null ? fromMillis + 1 : to != null ? to.millis() : Long.MAX_VALUE;
+        List<String> timeWarnings = Stream.of(at, from, to)
+                .flatMap(time -> time == null ? Stream.<String>empty() : time.warnings().stream())
+                .distinct()
+                .toList();
         String ip = ReportedAddress.normalize(exchange.path("ip"));
         Requests.HistoryRequest query = new Requests.HistoryRequest(ip, space, fromMillis, toMillis);
         exchange.respond(lookups.history(query, exchange.freshness(), exchange.context()), found -> {
@@ -113,13 +119,26 @@ public final class HistoryRoutes {
             exchange.asOf(found.asOf());
             if (csv) {
                 HistoryTable table = HistoryTable.csv(history, reservations);
-                exchange.header("X-Nexus-Truncated", Boolean.toString(history.getTruncated()));
+                setCaveatHeaders(exchange, history, timeWarnings);
                 exchange.text(
                         200, AllocationCsv.CONTENT_TYPE, table.lines().collect(Collectors.joining("\r\n", "", "\r\n")));
             } else {
-                exchange.json(200, withInterpretation(json(history), ip, zone, at));
+                exchange.json(200, withInterpretation(json(history), ip, zone, at, timeWarnings));
             }
         });
+    }
+
+    /** States the limits of a CSV result for which its columns have no place. */
+    private static void setCaveatHeaders(Exchange exchange, WhoHadResponse history, List<String> timeWarnings) {
+        exchange.header("X-Nexus-Truncated", Boolean.toString(history.getTruncated()));
+        long reported = history.getTenuresList().stream().filter(Tenure::getReported).count();
+        exchange.header("X-Nexus-Reported-Entries", Long.toString(reported));
+        if (history.getKnownFromMs() > 0) {
+            exchange.header("X-Nexus-Known-From", Instant.ofEpochMilli(history.getKnownFromMs()).toString());
+        }
+        if (!timeWarnings.isEmpty()) {
+            exchange.header("X-Nexus-Time-Warnings", String.join(" ", timeWarnings));
+        }
     }
 
     private static @Nullable ZoneId zone(Exchange exchange) {
@@ -162,15 +181,15 @@ public final class HistoryRoutes {
 
     /** Adds how the node understood the request, so that a person can check it. */
     private static ObjectNode withInterpretation(
-            ObjectNode json, String ip, @Nullable ZoneId zone, @Nullable ReportedTime at) {
+            ObjectNode json, String ip, @Nullable ZoneId zone, @Nullable ReportedTime at, List<String> timeWarnings) {
         json.put("ip", ip);
         if (zone != null) {
             json.put("zone", zone.getId());
         }
         if (at != null) {
             json.put("at", at.instant().toString());
-            at.warnings().forEach(json.putArray("time_warnings")::add);
         }
+        timeWarnings.forEach(json.putArray("time_warnings")::add);
         return json;
     }
 
