@@ -295,4 +295,11 @@ final class AnswersToPeopleTest {
                 .contains("silver")
                 .doesNotContain("Jane");
     }
+
+    @Test
+    void csvHistoryWithoutAStartTime_statesTheRetention() {
+        assertThat(run(ExitCode.NOT_FOUND, "whohad", "10.0.0.9", "--csv")).contains("is not retained");
+        assertThat(run(ExitCode.OK, "whohad", "10.0.0.9", "--to", "2001-01-01T00:00Z", "--csv"))
+                .contains("is not retained");
+    }
 }

@@ -103,14 +103,14 @@ public final class WhoHadCommand implements Callable<Integer> {
                 .setToMs(end)
                 .setConsistency(freshness.consistency())
                 .build()));
-        boolean predatesHistory = (at != null || from != null) && first < response.getKnownFromMs();
+        boolean predatesHistory = (at != null || from != null ? first : end - 1) < response.getKnownFromMs();
         if (at != null && response.getTenuresList().stream().anyMatch(entry -> beginsOrEndsNear(entry, first))) {
             server.warn("The allocation began or ended within " + CLOSE_MINUTES + " minutes of " + time(first)
                     + ". Check the sender's clock.");
         }
         if (reservationsCsv || csv) {
             HistoryTable.csv(response, reservationsCsv).lines().forEach(server::printExact);
-            notes(response, predatesHistory).forEach(server.err()::println);
+            notes(response, first < response.getKnownFromMs()).forEach(server.err()::println);
             server.err().flush();
         } else if (server.json()) {
             server.show(response);
