@@ -1893,11 +1893,11 @@ paths:
                 type: object
                 required: [slot_seconds, begun_per_second, answered_per_second, answer_p50_ms, answer_p99_ms, pools]
                 properties:
-                  slot_seconds: {type: integer}
-                  begun_per_second: {type: array, items: {type: number}}
-                  answered_per_second: {type: array, items: {type: number}}
-                  answer_p50_ms: {type: array, items: {type: number}}
-                  answer_p99_ms: {type: array, items: {type: number}}
+                  slot_seconds: {type: integer, description: The time that each value of a series covers.}
+                  begun_per_second: {type: array, items: {type: number}, description: New allocations in the cluster.}
+                  answered_per_second: {type: array, items: {type: number}, description: Allocate responses of this node.}
+                  answer_p50_ms: {type: array, items: {type: number}, description: Median allocate latency.}
+                  answer_p99_ms: {type: array, items: {type: number}, description: 99th percentile of that latency.}
                   pools:
                     type: array
                     items:
@@ -2392,33 +2392,55 @@ components:
       type: object
       required: [subscriber_id, pool_id]
       properties:
-        subscriber_id: {type: string}
-        pool_id: {type: string}
+        subscriber_id:
+          type: string
+          description: >-
+            1 to 256 bytes of UTF-8 without control characters. A MAC address with colons is stored and returned in
+            lower case, and all notations of a MAC address reach the same allocation: see docs/reference/identifiers.md.
+        pool_id: {type: string, description: A pool or pool group.}
         ip: {type: string, description: Request exactly this address.}
         duid: {type: string, description: DHCPv6 DUID in hexadecimal.}
-        iaid: {type: integer}
+        iaid: {type: integer, description: DHCPv6 identity association; part of the holder's identity.}
         ttl_seconds: {type: integer, description: Lease time in seconds. 0 or absent selects the pool's default.}
-        alloc_type: {type: string, enum: [session, sticky, permanent]}
+        alloc_type:
+          type: string
+          enum: [session, sticky, permanent]
+          description: 'Default: session if a lease time applies, otherwise permanent.'
         request_id: {type: string, description: Idempotency key of up to 64 bytes.}
         gateway_id: {type: string, description: BNG id.}
         circuit_id: {type: string, description: Circuit id.}
         mac: {type: string, description: MAC address in any common notation.}
         prefix_length: {type: integer, description: 'In a pool group, prefer pools with this prefix length.'}
-        running_session: {type: boolean}
-        imported: {type: boolean}
+        running_session:
+          type: boolean
+          description: >-
+            For imports: a RADIUS session already uses ip. If the lease expires without a login or report, its address
+            becomes suspect. Ignored without ip, in an offer, for a pool group and below feature level 3.
+        imported:
+          type: boolean
+          description: >-
+            The request comes from an import, so it is no use by the holder; see `unused_since` of a release.
+            `running_session` implies it, and it is ignored in the same cases.
         retry_age_ms: {type: integer, description: 'Like the header `X-Nexus-Retry-Age-Ms`. With both, the greater age applies.'}
 
     AllocateBodyV1:
       type: object
       required: [subscriber_id, pool_id]
       properties:
-        subscriber_id: {type: string}
-        pool_id: {type: string}
+        subscriber_id:
+          type: string
+          description: >-
+            1 to 256 bytes of UTF-8 without control characters. A MAC address with colons is stored and returned in
+            lower case, and all notations of a MAC address reach the same allocation: see docs/reference/identifiers.md.
+        pool_id: {type: string, description: A pool or pool group.}
         ip: {type: string, description: Request exactly this address.}
         duid: {type: string, description: DHCPv6 DUID in hexadecimal.}
-        iaid: {type: integer}
+        iaid: {type: integer, description: DHCPv6 identity association; part of the holder's identity.}
         ttl: {type: integer, description: Lease time in seconds. 0 or absent selects the pool's default.}
-        alloc_type: {type: string, enum: [session, sticky, permanent]}
+        alloc_type:
+          type: string
+          enum: [session, sticky, permanent]
+          description: 'Default: session if a lease time applies, otherwise permanent.'
         request_id: {type: string, description: Idempotency key of up to 64 bytes.}
         gateway_id: {type: string, description: BNG id.}
         circuit_id: {type: string, description: Circuit id.}
@@ -2429,94 +2451,128 @@ components:
       type: object
       required: [ip, prefix_length, expires_at, allocation, created, token]
       properties:
-        ip: {type: string}
-        prefix_length: {type: integer}
-        expires_at: {type: integer}
-        allocation: {$ref: '#/components/schemas/Allocation'}
-        created: {type: boolean}
-        token: {type: string}
+        ip: {type: string, description: 'The address, or the base address of the prefix.'}
+        prefix_length: {type: integer, description: '32 for an IPv4 address, the delegated length for IPv6.'}
+        expires_at: {type: integer, description: 'Unix seconds; 0: permanent.'}
+        allocation:
+          $ref: '#/components/schemas/Allocation'
+          description: 'The allocation after this write; store it, to send it as in_use after a restore.'
+        created: {type: boolean, description: False if the subscriber already held the address.}
+        token: {type: string, description: 'Consistency token: a read that passes it reflects this write.'}
 
     Allocation:
       type: object
       required: [pool_id, subscriber_id, ip, prefix_length, alloc_type, mac, duid, iaid, allocated_at, expires_at,
         last_renewed, gateway, dns, space, generation, state, gateway_id, circuit_id, stored_subscriber_id]
       properties:
-        pool_id: {type: string}
-        subscriber_id: {type: string}
-        ip: {type: string}
-        prefix_length: {type: integer}
+        pool_id: {type: string, description: The pool that contains the address; never a pool group.}
+        subscriber_id: {type: string, description: The holder.}
+        ip: {type: string, description: 'The address, or the base address of the prefix, without a length.'}
+        prefix_length: {type: integer, description: '32 for an IPv4 address, the delegated length for IPv6.'}
         alloc_type:
           type: string
+          description: Whether the allocation is a lease (session or sticky) or permanent.
           enum: [ALLOC_TYPE_UNSPECIFIED, ALLOC_TYPE_SESSION, ALLOC_TYPE_STICKY, ALLOC_TYPE_PERMANENT]
-        mac: {type: string}
-        duid: {type: string}
-        iaid: {type: integer}
-        allocated_at: {type: integer}
-        expires_at: {type: integer}
-        last_renewed: {type: integer}
-        gateway: {type: string}
-        dns: {type: array, items: {type: string}}
-        space: {type: string}
-        generation: {type: integer}
-        state: {type: string}
-        gateway_id: {type: string}
-        circuit_id: {type: string}
-        stored_subscriber_id: {type: string}
+        mac: {type: string, description: 'The holder''s MAC address in lower case with colons, if known.'}
+        duid: {type: string, description: 'The holder''s DHCPv6 client identifier in hex, if it has one.'}
+        iaid: {type: integer, description: 'The holder''s DHCPv6 identity association, if it has one.'}
+        allocated_at: {type: integer, description: Unix seconds.}
+        expires_at: {type: integer, description: 'Unix seconds; 0: permanent.'}
+        last_renewed: {type: integer, description: Unix seconds.}
+        gateway: {type: string, description: The pool's default gateway.}
+        dns: {type: array, items: {type: string}, description: The pool's DNS servers.}
+        space: {type: string, description: Address space (VRF) of the pool.}
+        generation: {type: integer, description: Changes whenever the address gets a new holder.}
+        state: {type: string, description: ACTIVE or OFFERED.}
+        gateway_id: {type: string, description: 'The BNG, if known.'}
+        circuit_id: {type: string, description: 'The access circuit, if known.'}
+        stored_subscriber_id:
+          type: string
+          description: >-
+            Set only if the request used another spelling of the subscriber id, which subscriber_id echoes. Lists,
+            watches and the key space show the stored id.
 
     AllocationList:
       type: object
       required: [allocations, count]
       properties:
-        allocations: {type: array, items: {$ref: '#/components/schemas/AllocationV1'}}
-        count: {type: integer}
-        as_of: {$ref: '#/components/schemas/Freshness'}
+        allocations:
+          type: array
+          items: {$ref: '#/components/schemas/AllocationV1'}
+          description: >-
+            IPv4 before IPv6, newest first, but IAID 0 before a pool's imported IAIDs; pools of other ISPs than the
+            realm's last.
+        count: {type: integer, description: Number of entries in this response.}
+        as_of: {$ref: '#/components/schemas/Freshness', description: Position and staleness of the data that the node read.}
 
     AllocationPage:
       type: object
       required: [allocations, count, as_of, answered_by]
       properties:
-        allocations: {type: array, items: {$ref: '#/components/schemas/AllocationV1'}}
-        count: {type: integer}
+        allocations:
+          type: array
+          items: {$ref: '#/components/schemas/AllocationV1'}
+          description: May be short or empty even if more pages follow.
+        count: {type: integer, description: Number of entries in this response.}
         next_page_token: {type: string, description: Absent on the last page.}
-        as_of: {type: array, items: {$ref: '#/components/schemas/AsOf'}}
+        as_of:
+          type: array
+          items: {$ref: '#/components/schemas/AsOf'}
+          description: Position and staleness of the data that the node read.
         answered_by: {type: string, description: Id of the responding node.}
 
     AllocationV1:
       type: object
       required: [pool_id, subscriber_id, ip, prefix, timestamp, alloc_type, epoch, space]
       properties:
-        pool_id: {type: string}
+        pool_id: {type: string, description: The pool that contains the address; never a pool group.}
         subscriber_id: {type: string, description: 'Spelled as in the request, if the request named a subscriber.'}
         stored_subscriber_id: {type: string, description: 'The stored spelling, if it differs from the request.'}
         ip: {type: string, description: Address without a prefix length.}
         prefix: {type: integer, description: 'Prefix length, 32 for an IPv4 address.'}
-        timestamp: {type: string, format: date-time}
-        alloc_type: {type: string, enum: [session, sticky, permanent]}
+        timestamp: {type: string, format: date-time, description: When the allocation was created.}
+        alloc_type:
+          type: string
+          enum: [session, sticky, permanent]
+          description: Whether the allocation is a lease (session or sticky) or permanent.
         epoch: {type: integer, description: Allocation generation.}
         node_id: {type: string, description: Current leader of the pool's segment.}
-        state: {type: string, enum: [offered]}
+        state: {type: string, enum: [offered], description: Present only for an offer that is not confirmed yet.}
         ttl: {type: integer, description: Lease time in seconds.}
-        expires_at: {type: string, format: date-time}
-        last_renewed: {type: string, format: date-time}
-        mac: {type: string}
+        expires_at:
+          type: string
+          format: date-time
+          description: When the lease ends unless it is renewed. Absent for a permanent allocation.
+        last_renewed:
+          type: string
+          format: date-time
+          description: When the lease was last granted or renewed. Absent for a permanent allocation.
+        mac: {type: string, description: 'The holder''s MAC address in lower case with colons, if known.'}
         duid: {type: string, description: DHCPv6 DUID in hexadecimal.}
-        iaid: {type: integer}
-        gateway_id: {type: string}
-        circuit_id: {type: string}
-        space: {type: string}
-        gateway: {type: string}
-        dns: {type: array, items: {type: string}}
+        iaid: {type: integer, description: 'The holder''s DHCPv6 identity association, if it has one.'}
+        gateway_id: {type: string, description: 'The BNG, if known.'}
+        circuit_id: {type: string, description: 'The access circuit, if known.'}
+        space: {type: string, description: Address space (VRF) of the pool.}
+        gateway: {type: string, description: The pool's default gateway.}
+        dns: {type: array, items: {type: string}, description: The pool's DNS servers.}
 
     AsOf:
       type: object
       required: [segment, incarnation, seq, staleness_ms, role, records]
       properties:
-        segment: {type: integer}
-        incarnation: {type: integer}
-        seq: {type: integer}
-        staleness_ms: {type: integer}
-        role: {type: string}
-        records: {type: string}
+        segment: {type: integer, description: 'The segment that was read; 0 is the meta group, which holds the catalogue.'}
+        incarnation: {type: integer, description: 'The segment''s epoch, which a disaster recovery raises.'}
+        seq: {type: integer, description: Sequence number of the last change set that the replica has applied.}
+        staleness_ms: {type: integer, description: 'Upper bound at the time the response leaves the node; -1: unknown.'}
+        role:
+          type: string
+          description: >-
+            "owner" (Raft leader), "member" (Raft follower), "follower" (read replica), or "replica" for records.
+        records:
+          type: string
+          description: >-
+            Position of the records. Records belong to no segment, so segment, incarnation and seq do not apply when
+            this is set.
 
     BngIdentity:
       type: object
@@ -2533,11 +2589,11 @@ components:
       required: [pool_id, leases, conflicts, last_report_ms, requested_interval_seconds, observed_interval_seconds]
       properties:
         pool_id: {type: string}
-        leases: {type: integer}
-        conflicts: {type: integer}
-        last_report_ms: {type: integer}
-        requested_interval_seconds: {type: integer}
-        observed_interval_seconds: {type: integer}
+        leases: {type: integer, description: 'As in BngStatus, for this pool.'}
+        conflicts: {type: integer, description: 'As in BngStatus, for this pool.'}
+        last_report_ms: {type: integer, description: 'As in BngStatus, for this pool.'}
+        requested_interval_seconds: {type: integer, description: 'As in BngStatus, for this pool.'}
+        observed_interval_seconds: {type: integer, description: 'As in BngStatus, for this pool.'}
 
     BngStatus:
       type: object
@@ -2548,7 +2604,7 @@ components:
         identities: {type: array, items: {$ref: '#/components/schemas/BngIdentity'}, description: At most 8.}
         state: {type: string, description: 'REPORTING, SILENT or NO_INTERIM_UPDATES.'}
         last_report_ms: {type: integer, description: Unix milliseconds. 0 if no report has arrived.}
-        requested_interval_seconds: {type: integer}
+        requested_interval_seconds: {type: integer, description: The Acct-Interim-Interval that fits the pool's lease time.}
         observed_interval_seconds: {type: integer, description: 0 if unknown.}
         interval_too_long: {type: boolean, description: The observed interval is more than 1.5 times the requested one.}
         sessions: {type: integer, description: An estimate from the leases.}
@@ -2579,13 +2635,18 @@ components:
       type: object
       required: [subscriber_id, pool_id]
       properties:
-        subscriber_id: {type: string}
-        pool_id: {type: string}
+        subscriber_id: {type: string, description: The holder. See docs/reference/identifiers.md for equivalent spellings.}
+        pool_id: {type: string, description: A pool or pool group.}
         ip: {type: string, description: Request exactly this address.}
         duid: {type: string, description: DHCPv6 DUID in hexadecimal.}
-        iaid: {type: integer}
+        iaid:
+          type: integer
+          description: 'The DHCPv6 identity association, if the allocation has one; part of the holder''s identity.'
         ttl_seconds: {type: integer, description: Lease time in seconds. 0 or absent selects the pool's default.}
-        alloc_type: {type: string, enum: [session, sticky, permanent]}
+        alloc_type:
+          type: string
+          enum: [session, sticky, permanent]
+          description: 'Default: session if a lease time applies, otherwise permanent.'
         request_id: {type: string, description: Idempotency key of up to 64 bytes.}
         gateway_id: {type: string, description: BNG id.}
         circuit_id: {type: string, description: Circuit id.}
@@ -2595,12 +2656,17 @@ components:
       type: object
       required: [pool_id]
       properties:
-        pool_id: {type: string}
+        pool_id: {type: string, description: A pool or pool group.}
         ip: {type: string, description: Request exactly this address.}
         duid: {type: string, description: DHCPv6 DUID in hexadecimal.}
-        iaid: {type: integer}
+        iaid:
+          type: integer
+          description: 'The DHCPv6 identity association, if the allocation has one; part of the holder''s identity.'
         ttl: {type: integer, description: Lease time in seconds. 0 or absent selects the pool's default.}
-        alloc_type: {type: string, enum: [session, sticky, permanent]}
+        alloc_type:
+          type: string
+          enum: [session, sticky, permanent]
+          description: 'Default: session if a lease time applies, otherwise permanent.'
         request_id: {type: string, description: Idempotency key of up to 64 bytes.}
         gateway_id: {type: string, description: BNG id.}
         circuit_id: {type: string, description: Circuit id.}
@@ -2610,15 +2676,15 @@ components:
       required: [conflicts, count]
       properties:
         conflicts: {type: array, items: {$ref: '#/components/schemas/RecordConflict'}}
-        count: {type: integer}
+        count: {type: integer, description: Number of entries in this response.}
 
     CopyComparison:
       type: object
       required: [segment, incarnation, seq, equal, copies]
       properties:
         segment: {type: integer}
-        incarnation: {type: integer}
-        seq: {type: integer}
+        incarnation: {type: integer, description: 'The segment''s epoch, which a disaster recovery raises.'}
+        seq: {type: integer, description: Position at which the replicas were compared.}
         equal: {type: boolean}
         copies: {type: array, items: {$ref: '#/components/schemas/CopyDigest'}}
 
@@ -2627,9 +2693,11 @@ components:
       required: [node_id, incarnation, seq, digest]
       properties:
         node_id: {type: string}
-        incarnation: {type: integer}
-        seq: {type: integer}
-        digest: {type: string}
+        incarnation: {type: integer, description: 'The segment''s epoch, which a disaster recovery raises.'}
+        seq: {type: integer, description: Sequence number of a change set in the segment.}
+        digest:
+          type: string
+          description: 'Empty if the node has no digest for that position, because it is too old or not yet reached.'
 
     DeviceRecord:
       type: object
@@ -2641,13 +2709,13 @@ components:
         model: {type: string}
         site: {type: string}
         firmware: {type: string}
-        state: {type: string}
+        state: {type: string, description: 'For example pending, provisioned.'}
         subscriber_id: {type: string}
         metadata: {type: object, additionalProperties: {type: string}}
         version: {type: string, description: Value for the If-Match header.}
         node_id: {type: string, description: The node that accepted the write.}
         updated_at: {type: string, format: date-time}
-        as_of: {$ref: '#/components/schemas/Freshness'}
+        as_of: {$ref: '#/components/schemas/Freshness', description: Position and staleness of the data that the node read.}
 
     DeviceRecordBody:
       type: object
@@ -2657,7 +2725,7 @@ components:
         model: {type: string}
         site: {type: string}
         firmware: {type: string}
-        state: {type: string}
+        state: {type: string, description: 'For example pending, provisioned.'}
         subscriber_id: {type: string}
         metadata: {type: object, additionalProperties: {type: string}}
 
@@ -2666,36 +2734,51 @@ components:
       required: [devices, count, more, as_of]
       properties:
         devices: {type: array, items: {$ref: '#/components/schemas/DeviceRecord'}}
-        count: {type: integer}
-        more: {type: boolean}
-        as_of: {$ref: '#/components/schemas/Freshness'}
+        count: {type: integer, description: Number of entries in this response.}
+        more: {type: boolean, description: Another page follows; pass the last id as "after".}
+        as_of: {$ref: '#/components/schemas/Freshness', description: Position and staleness of the data that the node read.}
 
     EndBody:
       type: object
       required: [subscriber_id, pool_id]
       properties:
-        subscriber_id: {type: string}
-        pool_id: {type: string}
+        subscriber_id: {type: string, description: The holder. See docs/reference/identifiers.md for equivalent spellings.}
+        pool_id: {type: string, description: A pool or pool group.}
         ip: {type: string, description: Apply only to this address.}
-        duid: {type: string}
-        iaid: {type: integer}
+        duid:
+          type: string
+          description: >-
+            The DHCPv6 client identifier in hex, if the allocation has one; part of the holder's identity.
+        iaid:
+          type: integer
+          description: 'The DHCPv6 identity association, if the allocation has one; part of the holder''s identity.'
         generation: {type: integer, description: Apply only if the allocation still has this generation.}
         gateway_id: {type: string, description: Do not apply if the allocation has moved to another BNG.}
-        request_id: {type: string}
-        unused_since: {type: integer}
+        request_id: {type: string, description: 'Optional, up to 64 bytes; a retry with the same id has no second effect.'}
+        unused_since:
+          type: integer
+          description: >-
+            For imports: release only if last_renewed still has this value and no RADIUS session or request of the
+            holder has used the imported allocation, otherwise GENERATION_CHANGED. Ignored if 0, in a decline and below
+            feature level 3.
         retry_age_ms: {type: integer, description: 'Like the header `X-Nexus-Retry-Age-Ms`. With both, the greater age applies.'}
 
     EndBodyV1:
       type: object
       required: [pool_id]
       properties:
-        pool_id: {type: string}
+        pool_id: {type: string, description: A pool or pool group.}
         ip: {type: string, description: Apply only to this address.}
-        duid: {type: string}
-        iaid: {type: integer}
+        duid:
+          type: string
+          description: >-
+            The DHCPv6 client identifier in hex, if the allocation has one; part of the holder's identity.
+        iaid:
+          type: integer
+          description: 'The DHCPv6 identity association, if the allocation has one; part of the holder''s identity.'
         generation: {type: integer, description: Apply only if the allocation still has this generation.}
         gateway_id: {type: string, description: Do not apply if the allocation has moved to another BNG.}
-        request_id: {type: string}
+        request_id: {type: string, description: 'Optional, up to 64 bytes; a retry with the same id has no second effect.'}
 
     Error:
       type: object
@@ -2713,43 +2796,61 @@ components:
             METHOD_NOT_ALLOWED, BAD_REQUEST, UNAUTHENTICATED, PERMISSION_DENIED, RATE_LIMITED, CREDENTIAL_EXISTS,
             CREDENTIAL_REFUSED]
         field: {type: string, description: The invalid request field.}
-        as_of: {$ref: '#/components/schemas/Freshness'}
+        as_of: {$ref: '#/components/schemas/Freshness', description: Position and staleness of the data that the node read.}
 
     ExplainResponse:
       type: object
       required: [units, answered_by, outlooks, as_of]
       properties:
-        units: {type: array, items: {$ref: '#/components/schemas/UnitView'}}
-        answered_by: {type: string}
-        outlooks: {type: array, items: {$ref: '#/components/schemas/Outlook'}}
-        as_of: {type: array, items: {$ref: '#/components/schemas/AsOf'}}
+        units:
+          type: array
+          items: {$ref: '#/components/schemas/UnitView'}
+          description: 'Empty if no pool contains the address, or the subscriber has no allocation or claim.'
+        answered_by: {type: string, description: Id of the responding node.}
+        outlooks:
+          type: array
+          items: {$ref: '#/components/schemas/Outlook'}
+          description: 'With pool_id: one dry-run result per pool, in the order the pools are tried.'
+        as_of:
+          type: array
+          items: {$ref: '#/components/schemas/AsOf'}
+          description: Position and staleness of the data that the node read.
 
     FoundAllocation:
       type: object
       required: [pool_id, subscriber_id, ip, prefix, timestamp, alloc_type, epoch, space]
       properties:
-        pool_id: {type: string}
+        pool_id: {type: string, description: The pool that contains the address; never a pool group.}
         subscriber_id: {type: string, description: 'Spelled as in the request, if the request named a subscriber.'}
         stored_subscriber_id: {type: string, description: 'The stored spelling, if it differs from the request.'}
         ip: {type: string, description: Address without a prefix length.}
         prefix: {type: integer, description: 'Prefix length, 32 for an IPv4 address.'}
-        timestamp: {type: string, format: date-time}
-        alloc_type: {type: string, enum: [session, sticky, permanent]}
+        timestamp: {type: string, format: date-time, description: When the allocation was created.}
+        alloc_type:
+          type: string
+          enum: [session, sticky, permanent]
+          description: Whether the allocation is a lease (session or sticky) or permanent.
         epoch: {type: integer, description: Allocation generation.}
         node_id: {type: string, description: Current leader of the pool's segment.}
-        state: {type: string, enum: [offered]}
+        state: {type: string, enum: [offered], description: Present only for an offer that is not confirmed yet.}
         ttl: {type: integer, description: Lease time in seconds.}
-        expires_at: {type: string, format: date-time}
-        last_renewed: {type: string, format: date-time}
-        mac: {type: string}
+        expires_at:
+          type: string
+          format: date-time
+          description: When the lease ends unless it is renewed. Absent for a permanent allocation.
+        last_renewed:
+          type: string
+          format: date-time
+          description: When the lease was last granted or renewed. Absent for a permanent allocation.
+        mac: {type: string, description: 'The holder''s MAC address in lower case with colons, if known.'}
         duid: {type: string, description: DHCPv6 DUID in hexadecimal.}
-        iaid: {type: integer}
-        gateway_id: {type: string}
-        circuit_id: {type: string}
-        space: {type: string}
-        gateway: {type: string}
-        dns: {type: array, items: {type: string}}
-        as_of: {$ref: '#/components/schemas/Freshness'}
+        iaid: {type: integer, description: 'The holder''s DHCPv6 identity association, if it has one.'}
+        gateway_id: {type: string, description: 'The BNG, if known.'}
+        circuit_id: {type: string, description: 'The access circuit, if known.'}
+        space: {type: string, description: Address space (VRF) of the pool.}
+        gateway: {type: string, description: The pool's default gateway.}
+        dns: {type: array, items: {type: string}, description: The pool's DNS servers.}
+        as_of: {$ref: '#/components/schemas/Freshness', description: Position and staleness of the data that the node read.}
 
     FoundIsp:
       type: object
@@ -2758,8 +2859,11 @@ components:
         id: {type: string}
         name: {type: string, description: Display name.}
         realm: {type: string, description: The part of a user name after `@`. Unique among ISPs.}
-        pools: {type: array, items: {type: string, description: Id of a pool or pool group.}}
-        dns: {type: array, items: {type: string}}
+        pools:
+          type: array
+          items: {type: string, description: Id of a pool or pool group.}
+          description: 'Ids of pools and pool groups, in order of preference.'
+        dns: {type: array, items: {type: string}, description: Name servers for the ISP's subscribers.}
         radius_attributes:
           type: object
           additionalProperties: {type: string}
@@ -2774,7 +2878,7 @@ components:
           description: >-
             Policy for a login that gets only some address families. A write without it keeps the stored value.
         revision: {type: integer, description: Value for the If-Match header.}
-        as_of: {$ref: '#/components/schemas/Freshness'}
+        as_of: {$ref: '#/components/schemas/Freshness', description: Position and staleness of the data that the node read.}
 
     Freshness:
       type: object
@@ -2787,7 +2891,10 @@ components:
       type: object
       required: [id, pools]
       properties:
-        id: {type: string}
+        id:
+          type: string
+          description: >-
+            1 to 256 characters from a-z, A-Z, 0-9 and - _ . : @ /; pools and pool groups share one namespace.
         pools:
           type: array
           items: {type: string}
@@ -2809,8 +2916,8 @@ components:
       required: [groups, count, as_of]
       properties:
         groups: {type: array, items: {$ref: '#/components/schemas/GroupV1'}}
-        count: {type: integer}
-        as_of: {$ref: '#/components/schemas/Freshness'}
+        count: {type: integer, description: Number of entries in this response.}
+        as_of: {$ref: '#/components/schemas/Freshness', description: Position and staleness of the data that the node read.}
 
     GroupV1:
       type: object
@@ -2824,11 +2931,11 @@ components:
         revision: {type: integer, description: 'Change counter, and the value for the If-Match header.'}
         instance: {type: integer, description: Distinguishes this group from earlier groups with the same id.}
         home: {type: integer, description: The segment that stores the bindings of subscribers to pools.}
-        space: {type: string}
+        space: {type: string, description: Address space (VRF) of the pools.}
         size: {type: integer, description: "Total size of the pools, according to this node's replicas."}
-        allocated: {type: integer}
-        utilization: {type: number}
-        as_of: {$ref: '#/components/schemas/Freshness'}
+        allocated: {type: integer, description: 'Total over the pools, including offers.'}
+        utilization: {type: number, description: 0 to 1.}
+        as_of: {$ref: '#/components/schemas/Freshness', description: Position and staleness of the data that the node read.}
 
     HashringResponse:
       type: object
@@ -2837,15 +2944,21 @@ components:
         version: {type: integer}
         virtual_nodes: {type: integer}
         segment_count: {type: integer}
-        segments: {type: array, items: {$ref: '#/components/schemas/RingSegment'}}
+        segments:
+          type: array
+          items: {$ref: '#/components/schemas/RingSegment'}
+          description: 'Ring segments first, then single-replica segments; see RingSegment.'
 
     IspBody:
       type: object
       properties:
         name: {type: string, description: Display name.}
         realm: {type: string, description: The part of a user name after `@`. Unique among ISPs.}
-        pools: {type: array, items: {type: string, description: Id of a pool or pool group.}}
-        dns: {type: array, items: {type: string}}
+        pools:
+          type: array
+          items: {type: string, description: Id of a pool or pool group.}
+          description: 'Ids of pools and pool groups, in order of preference.'
+        dns: {type: array, items: {type: string}, description: Name servers for the ISP's subscribers.}
         radius_attributes:
           type: object
           additionalProperties: {type: string}
@@ -2866,8 +2979,8 @@ components:
       required: [isps, count, as_of]
       properties:
         isps: {type: array, items: {$ref: '#/components/schemas/IspV1'}}
-        count: {type: integer}
-        as_of: {$ref: '#/components/schemas/Freshness'}
+        count: {type: integer, description: Number of entries in this response.}
+        as_of: {$ref: '#/components/schemas/Freshness', description: Position and staleness of the data that the node read.}
 
     IspV1:
       type: object
@@ -2876,8 +2989,11 @@ components:
         id: {type: string}
         name: {type: string, description: Display name.}
         realm: {type: string, description: The part of a user name after `@`. Unique among ISPs.}
-        pools: {type: array, items: {type: string, description: Id of a pool or pool group.}}
-        dns: {type: array, items: {type: string}}
+        pools:
+          type: array
+          items: {type: string, description: Id of a pool or pool group.}
+          description: 'Ids of pools and pool groups, in order of preference.'
+        dns: {type: array, items: {type: string}, description: Name servers for the ISP's subscribers.}
         radius_attributes:
           type: object
           additionalProperties: {type: string}
@@ -2910,8 +3026,11 @@ components:
               directory: {type: boolean}
               value: {}
         next_page_token: {type: string}
-        as_of: {type: array, items: {$ref: '#/components/schemas/AsOf'}}
-        answered_by: {type: string}
+        as_of:
+          type: array
+          items: {$ref: '#/components/schemas/AsOf'}
+          description: Position and staleness of the data that the node read.
+        answered_by: {type: string, description: Id of the responding node.}
 
     ListAlertsResponse:
       type: object
@@ -2941,8 +3060,11 @@ components:
         matches: {type: array, items: {$ref: '#/components/schemas/SearchMatch'}, description: 'Exact ones first; at most 50.'}
         truncated: {type: boolean, description: Further matches or leases may exist.}
         note: {type: string, description: 'Why the result is truncated, or what can be searched if it is empty.'}
-        as_of: {type: array, items: {$ref: '#/components/schemas/AsOf'}}
-        answered_by: {type: string}
+        as_of:
+          type: array
+          items: {$ref: '#/components/schemas/AsOf'}
+          description: Position and staleness of the data that the node read.
+        answered_by: {type: string, description: Id of the responding node.}
 
     SearchMatch:
       type: object
@@ -2963,17 +3085,17 @@ components:
       required: [address, pool_id, space, subscriber_id, state, mac, duid, iaid, gateway_id, circuit_id, allocated_at_ms, renewed_at_ms, expires_at_ms, sessions]
       properties:
         address: {type: string, description: With a prefix length unless it is a single address.}
-        pool_id: {type: string}
-        space: {type: string}
-        subscriber_id: {type: string}
+        pool_id: {type: string, description: The pool that contains the address; never a pool group.}
+        space: {type: string, description: Address space (VRF) of the pool.}
+        subscriber_id: {type: string, description: The holder.}
         state: {type: string, description: ACTIVE or OFFERED.}
-        mac: {type: string}
-        duid: {type: string}
-        iaid: {type: integer}
-        gateway_id: {type: string}
-        circuit_id: {type: string}
-        allocated_at_ms: {type: integer}
-        renewed_at_ms: {type: integer}
+        mac: {type: string, description: 'The holder''s MAC address in lower case with colons, if known.'}
+        duid: {type: string, description: 'The holder''s DHCPv6 client identifier in hex, if it has one.'}
+        iaid: {type: integer, description: 'The holder''s DHCPv6 identity association, if it has one.'}
+        gateway_id: {type: string, description: 'The BNG, if known.'}
+        circuit_id: {type: string, description: 'The access circuit, if known.'}
+        allocated_at_ms: {type: integer, description: Unix milliseconds.}
+        renewed_at_ms: {type: integer, description: Unix milliseconds.}
         expires_at_ms: {type: integer, description: 0 for a permanent allocation.}
         sessions: {type: array, items: {$ref: '#/components/schemas/SearchSession'}}
 
@@ -2985,17 +3107,25 @@ components:
         state:
           type: string
           description: OPEN, PENDING (a login that has not reported yet), CONFLICT (a session of another line) or UNLISTED (sessions whose ids are unknown).
-        bng: {type: string}
-        last_seen_ms: {type: integer}
+        bng: {type: string, description: A name or an address.}
+        last_seen_ms: {type: integer, description: Unix milliseconds.}
 
     ListBngsResponse:
       type: object
       required: [bngs, total, as_of, answered_by, expiry_suspended]
       properties:
-        bngs: {type: array, items: {$ref: '#/components/schemas/BngStatus'}}
+        bngs:
+          type: array
+          items: {$ref: '#/components/schemas/BngStatus'}
+          description: >-
+            Silent BNGs first, then those without interim updates, each by name. At most 1000, or 20 with
+            a name or address.
         total: {type: integer, description: 'The number of matching BNGs, including those beyond the limit.'}
-        as_of: {type: array, items: {$ref: '#/components/schemas/AsOf'}}
-        answered_by: {type: string}
+        as_of:
+          type: array
+          items: {$ref: '#/components/schemas/AsOf'}
+          description: Position and staleness of the data that the node read.
+        answered_by: {type: string, description: Id of the responding node.}
         expiry_suspended: {type: boolean, description: 'A node is down or drops reports, so silence ends no session.'}
 
     RadiusReport:
@@ -3018,9 +3148,12 @@ components:
       type: object
       required: [events, truncated, missing_nodes]
       properties:
-        events: {type: array, items: {$ref: '#/components/schemas/ClusterEvent'}}
+        events: {type: array, items: {$ref: '#/components/schemas/ClusterEvent'}, description: Newest first.}
         truncated: {type: boolean, description: Older entries match too.}
-        missing_nodes: {type: array, items: {$ref: '#/components/schemas/MissingNode'}}
+        missing_nodes:
+          type: array
+          items: {$ref: '#/components/schemas/MissingNode'}
+          description: The nodes whose entries the response lacks.
 
     ClusterEvent:
       type: object
@@ -3032,7 +3165,7 @@ components:
         node: {type: string, description: The name of the node that the event is about.}
         pool_id: {type: string}
         bng: {type: string}
-        address: {type: string}
+        address: {type: string, description: Of an ADDRESS_CONFLICT.}
         segments: {type: array, items: {type: integer}, description: Those with a new leader; 0 is the meta group.}
         seen_by: {type: array, items: {type: string}, description: Node names.}
 
@@ -3040,24 +3173,30 @@ components:
       type: object
       required: [refusals, truncated, missing_nodes]
       properties:
-        refusals: {type: array, items: {$ref: '#/components/schemas/Refusal'}}
+        refusals:
+          type: array
+          items: {$ref: '#/components/schemas/Refusal'}
+          description: 'By their latest repeat, newest first.'
         truncated: {type: boolean, description: Older entries match too.}
-        missing_nodes: {type: array, items: {$ref: '#/components/schemas/MissingNode'}}
+        missing_nodes:
+          type: array
+          items: {$ref: '#/components/schemas/MissingNode'}
+          description: The nodes whose entries the response lacks.
 
     Refusal:
       type: object
       required: [first_at_ms, last_at_ms, count, subscriber_id, bng, pool_id, is_group, reason, message, advice, remedy]
       properties:
-        first_at_ms: {type: integer}
-        last_at_ms: {type: integer}
+        first_at_ms: {type: integer, description: Unix milliseconds.}
+        last_at_ms: {type: integer, description: Unix milliseconds.}
         count: {type: integer, description: 'The refusals with this subscriber, BNG, pool and reason, including retries.'}
         subscriber_id: {type: string}
         bng: {type: string}
         pool_id: {type: string, description: A pool or pool group; empty if unknown or outside the caller's scope.}
-        is_group: {type: boolean}
+        is_group: {type: boolean, description: pool_id names a pool group.}
         reason: {type: string, description: 'An error reason, UPSTREAM_REJECT or UPSTREAM_TIMEOUT.'}
         message: {type: string, description: 'The latest error. Empty for a limited credential, unless the request had the same limits.'}
-        advice: {type: string}
+        advice: {type: string, description: What to do; may be empty.}
         remedy: {type: string, description: A POSIX shell command that shows or removes the cause; may be empty.}
 
     MissingNode:
@@ -3147,11 +3286,11 @@ components:
       properties:
         address: {type: string}
         pool_id: {type: string}
-        holder: {$ref: '#/components/schemas/RadiusConflictParty'}
+        holder: {$ref: '#/components/schemas/RadiusConflictParty', description: Has the lease.}
         reporter: {$ref: '#/components/schemas/RadiusConflictParty'}
         state: {type: string, description: 'LASTING: both sessions still report, or the holder has an allocation that RADIUS does not manage. HOLDER_SILENT: the holder has not reported since the conflict began, so its Stop was probably lost. ENDED: one of the sessions has stopped or expired.'}
-        first_ms: {type: integer}
-        last_ms: {type: integer}
+        first_ms: {type: integer, description: Unix milliseconds.}
+        last_ms: {type: integer, description: Unix milliseconds.}
 
     RadiusConflictParty:
       type: object
@@ -3165,8 +3304,14 @@ components:
       type: object
       required: [reservations, as_of, next_page_token]
       properties:
-        reservations: {type: array, items: {$ref: '#/components/schemas/Reservation'}}
-        as_of: {type: array, items: {$ref: '#/components/schemas/AsOf'}}
+        reservations:
+          type: array
+          items: {$ref: '#/components/schemas/Reservation'}
+          description: The matching reservations of this page.
+        as_of:
+          type: array
+          items: {$ref: '#/components/schemas/AsOf'}
+          description: Position and staleness of the data that the node read.
         next_page_token: {type: string, description: Empty on the last page.}
 
     Usage:
@@ -3174,8 +3319,8 @@ components:
       description: The figures of a pool group are the sums over its present pools.
       required: [size, allocated, held, available, forecast, trend, samples, as_of, answered_by]
       properties:
-        size: {type: integer}
-        allocated: {type: integer}
+        size: {type: integer, description: Allocatable units.}
+        allocated: {type: integer, description: 'Allocated addresses or prefixes, including offers.'}
         held: {type: integer, description: 'On hold, quarantined or declined.'}
         available: {type: integer, description: 'Unallocated, including held, in the pools that are not draining or sealed.'}
         forecast:
@@ -3183,23 +3328,30 @@ components:
           description: The rates are missing until the node has observed a pool for 300 seconds.
           required: [observed_seconds, full_in_seconds]
           properties:
-            net_per_hour_1h: {type: number}
-            net_per_hour_24h: {type: number}
-            observed_seconds: {type: integer}
+            net_per_hour_1h:
+              type: number
+              description: >-
+                Net allocations per hour, weighted towards the last hour; negative if the pool is emptying. Absent until
+                the node has observed the pool for 300 seconds.
+            net_per_hour_24h: {type: number, description: 'The same, weighted towards the last day.'}
+            observed_seconds: {type: integer, description: Time for which this node has observed the pool.}
             full_in_seconds: {type: integer, description: 'At the faster rate; -1 if not filling or not known.'}
-        trend: {$ref: '#/components/schemas/UsageTrend'}
+        trend: {$ref: '#/components/schemas/UsageTrend', description: From the daily peaks.}
         samples: {type: array, items: {$ref: '#/components/schemas/UsageSample'}, description: 'The peak of each observed hour of the last 60 days, oldest first.'}
-        as_of: {type: array, items: {$ref: '#/components/schemas/AsOf'}}
-        answered_by: {type: string}
+        as_of:
+          type: array
+          items: {$ref: '#/components/schemas/AsOf'}
+          description: Position and staleness of the data that the node read.
+        answered_by: {type: string, description: Id of the responding node.}
 
     UsageSample:
       type: object
       required: [time, allocated, held, size, demo]
       properties:
         time: {type: integer, description: 'The start of the hour, in Unix seconds.'}
-        allocated: {type: integer}
-        held: {type: integer}
-        size: {type: integer}
+        allocated: {type: integer, description: 'Allocated addresses or prefixes, including offers.'}
+        held: {type: integer, description: 'Addresses or prefixes that are on hold, quarantined or declined.'}
+        size: {type: integer, description: Allocatable addresses or prefixes.}
         demo: {type: boolean, description: 'Generated by `nexus demo`, not observed.'}
 
     UsageTrend:
@@ -3208,7 +3360,7 @@ components:
       required: [days, per_day, peak, full_in_seconds]
       properties:
         days: {type: integer, description: 'The number of peaks; below 7 there is no line.'}
-        per_day: {type: number}
+        per_day: {type: number, description: 'The growth of the peak, in units.'}
         peak: {type: integer, description: The value of the line now.}
         full_in_seconds: {type: integer, description: '-1 if there is no line, or the pool is not full within ten years.'}
 
@@ -3216,16 +3368,19 @@ components:
       type: object
       required: [pools, as_of, answered_by]
       properties:
-        pools: {type: array, items: {$ref: '#/components/schemas/PoolMap'}}
-        as_of: {type: array, items: {$ref: '#/components/schemas/AsOf'}}
-        answered_by: {type: string}
+        pools: {type: array, items: {$ref: '#/components/schemas/PoolMap'}, description: In the order of the pool group.}
+        as_of:
+          type: array
+          items: {$ref: '#/components/schemas/AsOf'}
+          description: Position and staleness of the data that the node read.
+        answered_by: {type: string, description: Id of the responding node.}
 
     PoolMap:
       type: object
       required: [pool_id, prefix, cells]
       properties:
         pool_id: {type: string}
-        prefix: {type: string}
+        prefix: {type: string, description: The mapped addresses.}
         cells: {type: array, items: {$ref: '#/components/schemas/MapCell'}, description: 'In address order; at most 256.'}
 
     MapCell:
@@ -3234,22 +3389,30 @@ components:
       required: [prefix, allocated, held, reserved, excluded, free, estimated]
       properties:
         prefix: {type: string}
-        allocated: {type: integer}
+        allocated: {type: integer, description: Including offers.}
         held: {type: integer, description: 'On hold, quarantined or declined.'}
         reserved: {type: integer, description: 'Reserved, and neither allocated nor held.'}
-        excluded: {type: integer}
-        free: {type: integer}
+        excluded: {type: integer, description: 'Never allocated, for example the default gateway.'}
+        free: {type: integer, description: Including the suspect units that another line may get.}
         estimated: {type: boolean, description: 'Extrapolated from a sample, because the map reached its limit of rows.'}
 
     LookupResponse:
       type: object
       required: [found, allocations, as_of, answered_by, staleness_ms]
       properties:
-        found: {type: boolean}
-        allocations: {type: array, items: {$ref: '#/components/schemas/Allocation'}}
-        as_of: {type: array, items: {$ref: '#/components/schemas/AsOf'}}
-        answered_by: {type: string}
-        staleness_ms: {type: integer}
+        found: {type: boolean, description: False only after every leader concerned has confirmed the miss.}
+        allocations:
+          type: array
+          items: {$ref: '#/components/schemas/Allocation'}
+          description: >-
+            IPv4 before IPv6, newest first, but IAID 0 before a pool's imported IAIDs; pools of other ISPs than the
+            realm's last.
+        as_of:
+          type: array
+          items: {$ref: '#/components/schemas/AsOf'}
+          description: Position and staleness of the data that the node read.
+        answered_by: {type: string, description: Id of the responding node.}
+        staleness_ms: {type: integer, description: 'Largest staleness in as_of; -1: unknown.'}
 
     MoveStatus:
       type: object
@@ -3257,17 +3420,17 @@ components:
       properties:
         id: {type: integer}
         segment: {type: integer}
-        from: {type: string}
-        to: {type: string}
-        phase: {type: string}
-        began_at_ms: {type: integer}
+        from: {type: string, description: Node id; empty if the Raft group grows.}
+        to: {type: string, description: Node id; empty if the Raft group shrinks.}
+        phase: {type: string, description: 'PREPARE, SWITCH or RETIRE.'}
+        began_at_ms: {type: integer, description: By the cluster's clock.}
 
     NodeList:
       type: object
       required: [nodes, count]
       properties:
         nodes: {type: array, items: {$ref: '#/components/schemas/NodeStatus'}}
-        count: {type: integer}
+        count: {type: integer, description: Number of entries in this response.}
 
     NodeStatus:
       type: object
@@ -3275,16 +3438,16 @@ components:
         segments_hosted, standing]
       properties:
         node_id: {type: string}
-        name: {type: string}
+        name: {type: string, description: The configured peer_id.}
         grpc_addr: {type: string}
         http_addr: {type: string}
         peer_addr: {type: string}
         raft_addr: {type: string}
-        state: {type: string}
-        last_seen_ms: {type: integer}
+        state: {type: string, description: 'UP, SUSPECT or DOWN, as seen by the responding node.'}
+        last_seen_ms: {type: integer, description: 'Time since the last heartbeat response; -1: never.'}
         segments_led: {type: integer}
         segments_hosted: {type: integer}
-        standing: {type: string}
+        standing: {type: string, description: 'Membership state: JOINING, ACTIVE, DRAINING, LEAVING or REMOVED.'}
 
     NotCompared:
       type: object
@@ -3292,27 +3455,32 @@ components:
       properties:
         node_id: {type: string}
         node_name: {type: string}
-        segment: {type: integer}
+        segment: {type: integer, description: 'Affected segment; 4294967295: all.'}
         reason: {type: string}
 
     Outlook:
       type: object
       required: [pool_id, granted, ip, prefix_length, prospect, reason, why, next]
       properties:
-        pool_id: {type: string}
-        granted: {type: boolean}
-        ip: {type: string}
-        prefix_length: {type: integer}
-        prospect: {type: string}
-        reason: {type: string}
-        why: {type: string}
-        next: {type: string}
+        pool_id: {type: string, description: The pool that was tried.}
+        granted: {type: boolean, description: True if the subscriber would receive ip.}
+        ip: {type: string, description: 'The address, or the base address of the prefix; empty if not granted.'}
+        prefix_length: {type: integer, description: Prefix length of ip; 0 if not granted.}
+        prospect:
+          type: string
+          description: 'HELD_ALREADY, RETURNED, RESERVED, REQUESTED, NEXT_FREE or YIELDED; empty if not granted.'
+        reason: {type: string, description: 'If not granted: a reason from docs/reference/errors.md.'}
+        why: {type: string, description: One-sentence explanation.}
+        next: {type: string, description: Suggested action; empty if none is needed.}
 
     PoolBody:
       type: object
       required: [id]
       properties:
-        id: {type: string}
+        id:
+          type: string
+          description: >-
+            1 to 256 characters from a-z, A-Z, 0-9 and - _ . : @ /; pools and pool groups share one namespace.
         cidr:
           type: string
           description: A CIDR or a `first-last` range. With `range`, the subnet. Required without `range`.
@@ -3326,21 +3494,47 @@ components:
           description: Name or id of the node for a single-replica pool. The cluster chooses if absent.
         request_id: {type: string, description: Idempotency key of up to 64 bytes.}
         prefix: {type: integer, description: Prefix length of each allocation. Required for IPv6.}
-        gateway: {type: string}
-        exclusions: {type: array, items: {type: string, description: 'An address, a prefix or a `first-last` range.'}}
-        dns: {type: array, items: {type: string}}
-        space: {type: string}
+        gateway:
+          type: string
+          description: >-
+            Default gateway, never allocated; must be inside the pool unless range or all_addresses is set.
+        exclusions:
+          type: array
+          items: {type: string, description: 'An address, a prefix or a `first-last` range.'}
+          description: 'CIDRs, addresses or "first-last" ranges inside the pool.'
+        dns:
+          type: array
+          items: {type: string}
+          description: 'Up to 16 addresses of DNS servers, which each allocation returns.'
+        space: {type: string, description: Address space (VRF); default "default".}
         ttl: {type: integer, description: 'Lease time in seconds. With 0, leases do not expire.'}
-        metadata: {type: object, additionalProperties: {type: string}}
-        policy: {type: string, enum: [rotate, lowest, lru, random]}
-        hold_policy: {type: string, enum: [soft, strict]}
-        hold_seconds: {type: integer}
-        quarantine_seconds: {type: integer}
-        decline_seconds: {type: integer}
-        offer_seconds: {type: integer}
-        subscriber_limit: {type: integer}
-        history_seconds: {type: integer}
-        draining: {type: boolean}
+        metadata:
+          type: object
+          additionalProperties: {type: string}
+          description: 'User-defined; up to 32 entries, with keys up to 64 and values up to 256 bytes.'
+        policy:
+          type: string
+          enum: [rotate, lowest, lru, random]
+          description: >-
+            How the pool chooses a free address: the next after the last one allocated (`rotate`, the default), the
+            lowest, the least recently used, or at random.
+        hold_policy:
+          type: string
+          enum: [soft, strict]
+          description: >-
+            With `soft`, the default, another subscriber gets a held address if no other is left. With `strict`, only
+            the previous holder can get it.
+        hold_seconds:
+          type: integer
+          description: Time an address is held for its previous holder after release or expiry; default 3600.
+        quarantine_seconds:
+          type: integer
+          description: Time after the hold in which no new subscriber gets the address; default 0.
+        decline_seconds: {type: integer, description: Time a declined address stays blocked; default 86400.}
+        offer_seconds: {type: integer, description: Lifetime of an offer without a TTL; default 60.}
+        subscriber_limit: {type: integer, description: 'Maximum concurrent allocations per subscriber; 0: unlimited.'}
+        history_seconds: {type: integer, description: 'History retention; default 15552000; 0: no history.'}
+        draining: {type: boolean, description: No new allocations; existing ones remain and can be renewed.}
         range:
           type: string
           description: A `first-last` range. The pool contains exactly these addresses, and `cidr` is their subnet.
@@ -3363,32 +3557,64 @@ components:
           description: >-
             Framed-IP-Address, Framed-IPv6-Address, Framed-IPv6-Prefix or Delegated-IPv6-Prefix. The default depends on
             the prefix length.
-        thresholds: {type: array, items: {type: integer, description: Utilization in percent.}}
+        thresholds:
+          type: array
+          items: {type: integer, description: Utilization in percent.}
+          description: Up to 8 utilization percentages that trigger a watch event when exceeded.
         threshold_hysteresis:
           type: integer
           description: Percentage points by which utilization must fall below a threshold to clear it.
 
     PoolChange:
       type: object
+      description: An absent field keeps its value.
       properties:
-        cidr: {type: string}
+        cidr:
+          type: string
+          description: A CIDR that contains the present one grows the pool. A part of the present one shrinks it.
         request_id: {type: string, description: Idempotency key of up to 64 bytes.}
         prefix: {type: integer, description: Prefix length of each allocation. Required for IPv6.}
-        gateway: {type: string}
-        exclusions: {type: array, items: {type: string, description: 'An address, a prefix or a `first-last` range.'}}
-        dns: {type: array, items: {type: string}}
-        space: {type: string}
+        gateway:
+          type: string
+          description: >-
+            Default gateway, never allocated; must be inside the pool unless range or all_addresses is set.
+        exclusions:
+          type: array
+          items: {type: string, description: 'An address, a prefix or a `first-last` range.'}
+          description: 'CIDRs, addresses or "first-last" ranges inside the pool.'
+        dns:
+          type: array
+          items: {type: string}
+          description: 'Up to 16 addresses of DNS servers, which each allocation returns.'
+        space: {type: string, description: Address space (VRF).}
         ttl: {type: integer, description: 'Lease time in seconds. With 0, leases do not expire.'}
-        metadata: {type: object, additionalProperties: {type: string}}
-        policy: {type: string, enum: [rotate, lowest, lru, random]}
-        hold_policy: {type: string, enum: [soft, strict]}
-        hold_seconds: {type: integer}
-        quarantine_seconds: {type: integer}
-        decline_seconds: {type: integer}
-        offer_seconds: {type: integer}
-        subscriber_limit: {type: integer}
-        history_seconds: {type: integer}
-        draining: {type: boolean}
+        metadata:
+          type: object
+          additionalProperties: {type: string}
+          description: 'User-defined; up to 32 entries, with keys up to 64 and values up to 256 bytes.'
+        policy:
+          type: string
+          enum: [rotate, lowest, lru, random]
+          description: >-
+            How the pool chooses a free address: the next after the last one allocated (`rotate`, the default), the
+            lowest, the least recently used, or at random.
+        hold_policy:
+          type: string
+          enum: [soft, strict]
+          description: >-
+            With `soft`, the default, another subscriber gets a held address if no other is left. With `strict`, only
+            the previous holder can get it.
+        hold_seconds:
+          type: integer
+          description: Time an address is held for its previous holder after release or expiry; default 3600.
+        quarantine_seconds:
+          type: integer
+          description: Time after the hold in which no new subscriber gets the address; default 0.
+        decline_seconds: {type: integer, description: Time a declined address stays blocked; default 86400.}
+        offer_seconds: {type: integer, description: Lifetime of an offer without a TTL; default 60.}
+        subscriber_limit: {type: integer, description: 'Maximum concurrent allocations per subscriber; 0: unlimited.'}
+        history_seconds: {type: integer, description: 'History retention; default 15552000; 0: no history.'}
+        draining: {type: boolean, description: No new allocations; existing ones remain and can be renewed.}
         range:
           type: string
           description: A `first-last` range. The pool contains exactly these addresses, and `cidr` is their subnet.
@@ -3414,7 +3640,10 @@ components:
           description: >-
             Framed-IP-Address, Framed-IPv6-Address, Framed-IPv6-Prefix or Delegated-IPv6-Prefix. The default depends on
             the prefix length.
-        thresholds: {type: array, items: {type: integer, description: Utilization in percent.}}
+        thresholds:
+          type: array
+          items: {type: integer, description: Utilization in percent.}
+          description: Up to 8 utilization percentages that trigger a watch event when exceeded.
         threshold_hysteresis:
           type: integer
           description: Percentage points by which utilization must fall below a threshold to clear it.
@@ -3424,16 +3653,16 @@ components:
       required: [pools, count, as_of]
       properties:
         pools: {type: array, items: {$ref: '#/components/schemas/PoolV1'}}
-        count: {type: integer}
-        as_of: {$ref: '#/components/schemas/Freshness'}
+        count: {type: integer, description: Number of entries in this response.}
+        as_of: {$ref: '#/components/schemas/Freshness', description: Position and staleness of the data that the node read.}
 
     PoolRelease:
       type: object
       required: [pool_id, released, token]
       properties:
-        pool_id: {type: string}
-        released: {type: integer}
-        token: {type: string}
+        pool_id: {type: string, description: A pool in which the BNG had allocations.}
+        released: {type: integer, description: Number of allocations and offers released in this pool.}
+        token: {type: string, description: 'Consistency token: a read that passes it reflects this release.'}
 
     PoolV1:
       type: object
@@ -3441,15 +3670,30 @@ components:
         offer_seconds, subscriber_limit, history_seconds, draining, instance, segment, size, allocated, resting,
         utilization, threshold_crossed, state, forecast]
       properties:
-        id: {type: string}
-        cidr: {type: string}
+        id:
+          type: string
+          description: >-
+            1 to 256 characters from a-z, A-Z, 0-9 and - _ . : @ /; pools and pool groups share one namespace.
+        cidr: {type: string, description: 'The pool''s network. For a range pool, its subnet.'}
         prefix: {type: integer, description: Prefix length of each allocation.}
-        gateway: {type: string}
-        dns: {type: array, items: {type: string}}
-        exclusions: {type: array, items: {type: string, description: 'An address, a prefix or a `first-last` range.'}}
-        space: {type: string}
+        gateway:
+          type: string
+          description: >-
+            Default gateway, never allocated; must be inside the pool unless range or all_addresses is set.
+        dns:
+          type: array
+          items: {type: string}
+          description: 'Up to 16 addresses of DNS servers, which each allocation returns.'
+        exclusions:
+          type: array
+          items: {type: string, description: 'An address, a prefix or a `first-last` range.'}
+          description: 'CIDRs, addresses or "first-last" ranges inside the pool.'
+        space: {type: string, description: Address space (VRF); default "default".}
         ttl: {type: integer, description: Lease time in seconds. Absent if leases do not expire.}
-        metadata: {type: object, additionalProperties: {type: string}}
+        metadata:
+          type: object
+          additionalProperties: {type: string}
+          description: 'User-defined; up to 32 entries, with keys up to 64 and values up to 256 bytes.'
         replicas:
           type: integer
           description: "1 for a single-replica pool. Absent if the pool uses the cluster's replica count."
@@ -3476,32 +3720,52 @@ components:
           description: >-
             Framed-IP-Address, Framed-IPv6-Address, Framed-IPv6-Prefix or Delegated-IPv6-Prefix. The default depends on
             the prefix length.
-        policy: {type: string, enum: [rotate, lowest, lru, random]}
-        hold_policy: {type: string, enum: [soft, strict]}
-        hold_seconds: {type: integer}
-        quarantine_seconds: {type: integer}
-        decline_seconds: {type: integer}
-        offer_seconds: {type: integer}
-        subscriber_limit: {type: integer}
-        history_seconds: {type: integer}
-        draining: {type: boolean}
-        thresholds: {type: array, items: {type: integer, description: Utilization in percent.}}
+        policy:
+          type: string
+          enum: [rotate, lowest, lru, random]
+          description: >-
+            How the pool chooses a free address: the next after the last one allocated (`rotate`, the default), the
+            lowest, the least recently used, or at random.
+        hold_policy:
+          type: string
+          enum: [soft, strict]
+          description: >-
+            With `soft`, the default, another subscriber gets a held address if no other is left. With `strict`, only
+            the previous holder can get it.
+        hold_seconds:
+          type: integer
+          description: Time an address is held for its previous holder after release or expiry; default 3600.
+        quarantine_seconds:
+          type: integer
+          description: Time after the hold in which no new subscriber gets the address; default 0.
+        decline_seconds: {type: integer, description: Time a declined address stays blocked; default 86400.}
+        offer_seconds: {type: integer, description: Lifetime of an offer without a TTL; default 60.}
+        subscriber_limit: {type: integer, description: 'Maximum concurrent allocations per subscriber; 0: unlimited.'}
+        history_seconds: {type: integer, description: 'History retention; default 15552000; 0: no history.'}
+        draining: {type: boolean, description: No new allocations; existing ones remain and can be renewed.}
+        thresholds:
+          type: array
+          items: {type: integer, description: Utilization in percent.}
+          description: Up to 8 utilization percentages that trigger a watch event when exceeded.
         threshold_hysteresis:
           type: integer
           description: Percentage points by which utilization must fall below a threshold to clear it.
-        instance: {type: integer}
-        segment: {type: integer}
+        instance: {type: integer, description: Distinguishes pools that reuse an id.}
+        segment: {type: integer, description: The segment (Raft group) that stores the pool's allocations.}
         node_id: {type: string, description: Current leader of the pool's segment.}
-        size: {type: integer}
-        allocated: {type: integer}
-        resting: {type: integer}
+        size: {type: integer, description: Allocatable addresses or prefixes.}
+        allocated: {type: integer, description: 'Allocated addresses or prefixes, including offers.'}
+        resting: {type: integer, description: 'Addresses or prefixes that are on hold, quarantined or declined.'}
         suspect: {type: integer, description: 'Available, but given out last, because a RADIUS session may still use them. Absent if 0.'}
-        bound_blocks: {type: integer}
+        bound_blocks: {type: integer, description: 'With a block_length: the blocks that are bound to BNGs.'}
         outside_blocks: {type: integer, description: "Allocations outside their BNG's blocks, which need host routes."}
         blocks_paused_until: {type: string, format: date-time, description: Until then the pool binds and publishes no block.}
-        utilization: {type: number}
+        utilization: {type: number, description: 0 to 1.}
         threshold_crossed: {type: integer, description: 'Highest crossed threshold in percent, or 0.'}
-        state: {type: string}
+        state:
+          type: string
+          description: >-
+            ACTIVE, DRAINING, SHRINKING, LEARNING, RETURNING (being restored; no new allocations yet) or SEALED.
         learning:
           type: object
           description: Present while the pool guards against the writes that a restore or recovery has lost.
@@ -3509,7 +3773,7 @@ components:
           properties:
             phase: {type: string, description: 'WATCHING (for RADIUS), LEARNING (new sessions wait) or AVOIDING (the lost choices).'}
             expected_end: {type: string, format: date-time, description: The end of the phase if all BNGs report from now on.}
-            bngs: {type: integer}
+            bngs: {type: integer, description: The BNGs with sessions in a learning pool.}
             loss_ended_ms: {type: integer, description: When the restore or recovery ended.}
             awaited_bngs: {type: integer, description: The BNGs that have not reported for long enough.}
             awaited:
@@ -3519,12 +3783,13 @@ components:
                 type: object
                 required: [name, silent, percent]
                 properties:
-                  name: {type: string}
-                  silent: {type: boolean}
-                  percent: {type: integer}
-            summary: {type: string}
+                  name: {type: string, description: 'The BNG, for display.'}
+                  silent: {type: boolean, description: 'Its Interim-Updates have not begun, or have stopped.'}
+                  percent: {type: integer, description: The part of the required period for which it has reported.}
+            summary: {type: string, description: 'The progress in words, which may change.'}
         shrinking:
           type: object
+          description: Present while the pool is shrinking.
           required: [cidr, allocated]
           properties:
             cidr: {type: string, description: 'The CIDR after shrinking. For a range pool, its subnet.'}
@@ -3532,17 +3797,26 @@ components:
             allocated:
               type: integer
               description: Allocations outside the new bounds. Shrinking completes when they end.
-            last_ends_at: {type: string, format: date-time}
-            permanent: {type: boolean}
+            last_ends_at:
+              type: string
+              format: date-time
+              description: >-
+                When the last allocation outside the new bounds expires unless renewed. Absent if unknown or never.
+            permanent: {type: boolean, description: Present if an allocation outside the new bounds is permanent.}
         forecast:
           type: object
+          description: Based on the responding node's observations.
           required: [observed_seconds]
           properties:
             observed_seconds: {type: integer, description: Time for which this node has sampled the pool.}
-            net_per_hour_1h: {type: number}
-            net_per_hour_24h: {type: number}
+            net_per_hour_1h:
+              type: number
+              description: >-
+                Net allocations per hour, weighted towards the last hour; negative if the pool is emptying. Absent until
+                the node has observed the pool for 300 seconds.
+            net_per_hour_24h: {type: number, description: 'The same, weighted towards the last day.'}
             full_in_seconds: {type: integer, description: Absent if usage is not growing or there are too few samples.}
-        as_of: {$ref: '#/components/schemas/Freshness'}
+        as_of: {$ref: '#/components/schemas/Freshness', description: Position and staleness of the data that the node read.}
 
     Readiness:
       type: object
@@ -3557,20 +3831,20 @@ components:
       type: object
       required: [kind, id, detected_at_ms, kept, lost, lost_value]
       properties:
-        kind: {type: string}
+        kind: {type: string, description: 'One of subscriber, session and device.'}
         id: {type: string}
-        detected_at_ms: {type: integer}
-        kept: {$ref: '#/components/schemas/RecordVersion'}
-        lost: {$ref: '#/components/schemas/RecordVersion'}
-        lost_value: {type: string}
+        detected_at_ms: {type: integer, description: By the responding node's clock.}
+        kept: {$ref: '#/components/schemas/RecordVersion', description: The write that won.}
+        lost: {$ref: '#/components/schemas/RecordVersion', description: The concurrent write that was discarded.}
+        lost_value: {type: string, description: JSON; empty if the losing write was a deletion.}
 
     RecordVersion:
       type: object
       required: [version, node_id, updated_at_ms]
       properties:
-        version: {type: string}
-        node_id: {type: string}
-        updated_at_ms: {type: integer}
+        version: {type: string, description: For if_match; later versions sort after earlier ones.}
+        node_id: {type: string, description: The node that accepted the write.}
+        updated_at_ms: {type: integer, description: 'Unix milliseconds, by that node''s clock.'}
 
     ReleaseGatewayBody:
       type: object
@@ -3582,29 +3856,40 @@ components:
       type: object
       required: [released, pools]
       properties:
-        released: {type: integer}
-        pools: {type: array, items: {$ref: '#/components/schemas/PoolRelease'}}
+        released: {type: integer, description: Total over all pools.}
+        pools:
+          type: array
+          items: {$ref: '#/components/schemas/PoolRelease'}
+          description: 'Pools with at least one release, ordered by id.'
 
     ReleaseResponse:
       type: object
       required: [released, token]
       properties:
-        released: {type: array, items: {$ref: '#/components/schemas/Allocation'}}
-        token: {type: string}
+        released:
+          type: array
+          items: {$ref: '#/components/schemas/Allocation'}
+          description: The allocations that the request ended.
+        token: {type: string, description: Consistency token; empty if the allocations span several segments.}
 
     RenewBody:
       type: object
       required: [subscriber_id, pool_id]
       properties:
-        subscriber_id: {type: string}
-        pool_id: {type: string}
-        duid: {type: string}
-        iaid: {type: integer}
+        subscriber_id: {type: string, description: The holder. See docs/reference/identifiers.md for equivalent spellings.}
+        pool_id: {type: string, description: A pool or pool group.}
+        duid:
+          type: string
+          description: >-
+            The DHCPv6 client identifier in hex, if the allocation has one; part of the holder's identity.
+        iaid:
+          type: integer
+          description: 'The DHCPv6 identity association, if the allocation has one; part of the holder''s identity.'
         ttl_seconds: {type: integer, description: Lease time in seconds. 0 or absent selects the pool's default.}
         generation: {type: integer, description: Apply only if the allocation still has this generation.}
-        request_id: {type: string}
-        gateway_id: {type: string, description: BNG id. Unchanged if absent.}
-        circuit_id: {type: string, description: Circuit id. Unchanged if absent.}
+        request_id: {type: string, description: 'Optional, up to 64 bytes; a retry with the same id has no second effect.'}
+        gateway_id: {type: string, description: 'BNG id. If absent, it is kept unless `circuit_id` changes.'}
+        circuit_id: {type: string, description: 'Circuit id. If absent, it is kept unless `gateway_id` changes.'}
         in_use:
           $ref: '#/components/schemas/Allocation'
           description: >-
@@ -3626,17 +3911,21 @@ components:
       type: object
       required: [allocation, token]
       properties:
-        allocation: {$ref: '#/components/schemas/Allocation'}
-        token: {type: string}
+        allocation:
+          $ref: '#/components/schemas/Allocation'
+          description: 'The allocation after this write; store it, to send it as in_use after a restore.'
+        token: {type: string, description: 'Consistency token: a read that passes it reflects this write.'}
 
     Reservation:
       type: object
       required: [ip, prefix_length, kind, name, static_origin]
       properties:
-        ip: {type: string}
-        prefix_length: {type: integer}
-        kind: {type: string}
-        name: {type: string}
+        ip: {type: string, description: 'The address, or the base address of the prefix, without a length.'}
+        prefix_length: {type: integer, description: '32 for an IPv4 address, the delegated length for IPv6.'}
+        kind: {type: string, description: 'SUBSCRIBER, DUID or MAC.'}
+        name:
+          type: string
+          description: 'The subscriber id, DUID/IAID with the DUID in hex, or the MAC address with colons.'
         static_origin: {type: string, description: 'For a static address: reply, file or file_allocation.'}
 
     Block:
@@ -3644,13 +3933,13 @@ components:
       required: [prefix, pool_id, space, gateway_id, state, own_leases, other_leases, until]
       properties:
         prefix: {type: string}
-        pool_id: {type: string}
-        space: {type: string}
+        pool_id: {type: string, description: The pool that contains the address; never a pool group.}
+        space: {type: string, description: Address space (VRF) of the pool.}
         gateway_id: {type: string, description: Empty after a release.}
         state:
           type: string
           description: 'BOUND: the BNG announces it. PAUSED: bound, but not to be announced yet. RESTING: released.'
-        own_leases: {type: integer}
+        own_leases: {type: integer, description: Allocations with the block's gateway id; 0 after a release.}
         other_leases: {type: integer, description: 'The leases of other BNGs, which need host routes.'}
         until: {type: integer, description: 'Unix seconds when the pause or rest ends, or 0.'}
 
@@ -3658,25 +3947,28 @@ components:
       type: object
       required: [blocks, next_page_token, as_of, answered_by]
       properties:
-        blocks: {type: array, items: {$ref: '#/components/schemas/Block'}}
-        next_page_token: {type: string}
-        as_of: {type: array, items: {$ref: '#/components/schemas/AsOf'}}
-        answered_by: {type: string}
+        blocks: {type: array, items: {$ref: '#/components/schemas/Block'}, description: Pool by pool.}
+        next_page_token: {type: string, description: Empty on the last page.}
+        as_of:
+          type: array
+          items: {$ref: '#/components/schemas/AsOf'}
+          description: Position and staleness of the data that the node read.
+        answered_by: {type: string, description: Id of the responding node.}
 
     BindBlockBody:
       type: object
       required: [prefix, gateway_id]
       properties:
-        prefix: {type: string}
-        gateway_id: {type: string}
+        prefix: {type: string, description: 'The block in CIDR notation, with the pool''s block_length.'}
+        gateway_id: {type: string, description: The BNG that is to announce the block.}
         request_id: {type: string, description: Idempotency key of up to 64 bytes.}
 
     BindBlockResponse:
       type: object
       required: [changed, token]
       properties:
-        changed: {type: boolean}
-        token: {type: string}
+        changed: {type: boolean, description: False if the block was bound to this BNG already.}
+        token: {type: string, description: Consistency token for ListBlocks.}
 
     RepairPoolBody:
       type: object
@@ -3696,16 +3988,16 @@ components:
       type: object
       required: [changed, released, token]
       properties:
-        changed: {type: boolean}
+        changed: {type: boolean, description: False if the request changed nothing.}
         released: {type: integer, description: 'For a release: repeat the call until this is 0.'}
-        token: {type: string}
+        token: {type: string, description: 'Consistency token: a read that passes it reflects this write.'}
 
     ReleaseBlocksBody:
       type: object
       description: Needs `prefix`, `gateway_id`, both, or `all` alone.
       properties:
-        prefix: {type: string}
-        gateway_id: {type: string}
+        prefix: {type: string, description: Only this block.}
+        gateway_id: {type: string, description: Only the blocks of this BNG.}
         all: {type: boolean, description: 'Release every block, and bind none for an hour.'}
         request_id: {type: string, description: Idempotency key of up to 64 bytes.}
 
@@ -3713,43 +4005,45 @@ components:
       type: object
       required: [released, more, token]
       properties:
-        released: {type: integer}
+        released: {type: integer, description: Number of blocks released.}
         more: {type: boolean, description: The call reached its limit; send another.}
-        token: {type: string}
+        token: {type: string, description: Consistency token for ListBlocks.}
 
     ReservationBody:
       type: object
       required: [ip]
       properties:
-        ip: {type: string}
+        ip: {type: string, description: One address or prefix of the length that the pool allocates.}
         request_id: {type: string, description: Idempotency key of up to 64 bytes.}
-        subscriber_id: {type: string}
-        mac: {type: string}
-        duid: {type: string}
-        iaid: {type: integer}
+        subscriber_id:
+          type: string
+          description: 'Reserve for this subscriber; set exactly one of subscriber_id, mac and duid.'
+        mac: {type: string, description: 'Reserve for this MAC address, in any usual notation.'}
+        duid: {type: string, description: 'Reserve for this DHCPv6 client identifier, in hex.'}
+        iaid: {type: integer, description: The DHCPv6 identity association; ignored without duid.}
         static_origin: {type: string, description: 'Makes it a static address: reply, file or file_allocation.'}
 
     ReservedTimeV1:
       type: object
       required: [ip, prefix, space, pool_id, reserved_for]
       properties:
-        ip: {type: string}
-        prefix: {type: integer}
-        space: {type: string}
-        pool_id: {type: string}
+        ip: {type: string, description: 'The address, or the base address of the prefix, without a length.'}
+        prefix: {type: integer, description: 'Prefix length, 32 for an IPv4 address.'}
+        space: {type: string, description: Address space (VRF) of the pool.}
+        pool_id: {type: string, description: The pool that contains the address; never a pool group.}
         reserved_for: {type: string, description: 'Kind (subscriber, DUID/IAID or MAC) and identifier of the client.'}
-        reserved_from: {type: string, format: date-time}
-        reserved_to: {type: string, format: date-time}
+        reserved_from: {type: string, format: date-time, description: Start of the reservation. Absent if unknown.}
+        reserved_to: {type: string, format: date-time, description: End of the reservation. Absent while it lasts.}
 
     RingSegment:
       type: object
       required: [segment, arc_start, arc_end, members, owner, pools]
       properties:
         segment: {type: integer}
-        arc_start: {type: integer}
-        arc_end: {type: integer}
-        members: {type: array, items: {type: string}}
-        owner: {type: string}
+        arc_start: {type: integer, description: 'Inclusive, on a circle of 2^64.'}
+        arc_end: {type: integer, description: Exclusive.}
+        members: {type: array, items: {type: string}, description: 'Node ids, preferred leader first.'}
+        owner: {type: string, description: Node id of the Raft leader.}
         pools: {type: array, items: {type: string}}
 
     SegmentAudit:
@@ -3759,20 +4053,20 @@ components:
       properties:
         node_id: {type: string}
         segment: {type: integer}
-        incarnation: {type: integer}
-        seq: {type: integer}
-        digest: {type: string}
+        incarnation: {type: integer, description: 'The segment''s epoch, which a disaster recovery raises.'}
+        seq: {type: integer, description: Position at which the rows were read.}
+        digest: {type: string, description: Digest of the rows read.}
         rows: {type: integer}
         bytes: {type: integer}
         allocations: {type: integer}
         pools: {type: integer}
         history: {type: integer}
         index_entries: {type: integer}
-        allocator: {type: boolean}
-        allocator_units: {type: integer}
+        allocator: {type: boolean, description: False for a read replica or a replica being replaced.}
+        allocator_units: {type: integer, description: Addresses or prefixes compared with the allocator's state.}
         violation_count: {type: integer}
-        violations: {type: array, items: {$ref: '#/components/schemas/Violation'}}
-        action: {type: string}
+        violations: {type: array, items: {$ref: '#/components/schemas/Violation'}, description: The first 100.}
+        action: {type: string, description: Action taken on the violations.}
 
     SegmentStatus:
       type: object
@@ -3780,32 +4074,39 @@ components:
         digest, upstream, lag]
       properties:
         segment: {type: integer}
-        owner: {type: string}
-        members: {type: array, items: {type: string}}
-        role: {type: string}
-        term: {type: integer}
-        incarnation: {type: integer}
-        seq: {type: integer}
-        staleness_ms: {type: integer}
+        owner: {type: string, description: Node id of the Raft leader; empty if unknown.}
+        members: {type: array, items: {type: string}, description: Node ids of the voting replicas.}
+        role:
+          type: string
+          description: >-
+            This node's role: "owner" (Raft leader), "member" (Raft follower) or "follower" (read replica).
+        term: {type: integer, description: Raft term.}
+        incarnation: {type: integer, description: 'The segment''s epoch, which a disaster recovery raises.'}
+        seq: {type: integer, description: Sequence number of a change set in the segment.}
+        staleness_ms: {type: integer, description: 'Upper bound for this node''s replica; -1: unknown.'}
         allocations: {type: integer}
         pools: {type: integer}
-        condition: {type: string}
-        digest: {type: string}
-        upstream: {type: string}
-        lag: {type: integer}
+        condition:
+          type: string
+          description: 'One of live, stale, catching-up, installing, suspect, superseded, stopped, unused.'
+        digest: {type: string, description: 'Digest of the live rows at seq, in hex.'}
+        upstream:
+          type: string
+          description: Id of the node this read replica streams from; empty if the local Raft log feeds the replica.
+        lag: {type: integer, description: Change sets that this node is known to be behind.}
 
     SessionRecord:
       type: object
       required: [id, version, node_id, updated_at]
       properties:
-        id: {type: string}
-        session_id: {type: string}
-        bng_id: {type: string}
+        id: {type: string, description: Subscriber id.}
+        session_id: {type: string, description: Acct-Session-Id.}
+        bng_id: {type: string, description: The BNG's NAS-Identifier.}
         nas_port: {type: string}
         circuit_id: {type: string}
         mac: {type: string}
         ip: {type: string}
-        state: {type: string}
+        state: {type: string, description: 'For example active, stopped.'}
         started_at: {type: string, format: date-time}
         last_seen_at: {type: string, format: date-time}
         input_octets: {type: integer}
@@ -3814,18 +4115,18 @@ components:
         version: {type: string, description: Value for the If-Match header.}
         node_id: {type: string, description: The node that accepted the write.}
         updated_at: {type: string, format: date-time}
-        as_of: {$ref: '#/components/schemas/Freshness'}
+        as_of: {$ref: '#/components/schemas/Freshness', description: Position and staleness of the data that the node read.}
 
     SessionRecordBody:
       type: object
       properties:
-        session_id: {type: string}
-        bng_id: {type: string}
+        session_id: {type: string, description: Acct-Session-Id.}
+        bng_id: {type: string, description: The BNG's NAS-Identifier.}
         nas_port: {type: string}
         circuit_id: {type: string}
         mac: {type: string}
         ip: {type: string}
-        state: {type: string}
+        state: {type: string, description: 'For example active, stopped.'}
         started_at: {type: string, format: date-time}
         last_seen_at: {type: string, format: date-time}
         input_octets: {type: integer}
@@ -3837,89 +4138,110 @@ components:
       required: [sessions, count, more, as_of]
       properties:
         sessions: {type: array, items: {$ref: '#/components/schemas/SessionRecord'}}
-        count: {type: integer}
-        more: {type: boolean}
-        as_of: {$ref: '#/components/schemas/Freshness'}
+        count: {type: integer, description: Number of entries in this response.}
+        more: {type: boolean, description: Another page follows; pass the last id as "after".}
+        as_of: {$ref: '#/components/schemas/Freshness', description: Position and staleness of the data that the node read.}
 
     StatusResponse:
       type: object
       required: [node_id, cluster_id, version, ready, not_ready_because, nodes, segments, uptime_seconds, warnings,
         moves, warning_details]
       properties:
-        node_id: {type: string}
+        node_id: {type: string, description: The responding node.}
         cluster_id: {type: string}
-        version: {type: string}
+        version: {type: string, description: Software version of the responding node.}
         ready: {type: boolean}
         not_ready_because: {type: array, items: {type: string}}
         nodes: {type: array, items: {$ref: '#/components/schemas/NodeStatus'}}
-        segments: {type: array, items: {$ref: '#/components/schemas/SegmentStatus'}}
+        segments: {type: array, items: {$ref: '#/components/schemas/SegmentStatus'}, description: 0 is the meta group.}
         uptime_seconds: {type: integer}
-        warnings: {type: array, items: {type: string}}
+        warnings: {type: array, items: {type: string}, description: Node or cluster problems that do not prevent serving.}
         moves: {type: array, items: {$ref: '#/components/schemas/MoveStatus'}}
-        warning_details: {type: array, items: {$ref: '#/components/schemas/WarningDetail'}}
+        warning_details:
+          type: array
+          items: {$ref: '#/components/schemas/WarningDetail'}
+          description: One for each of the warnings; an older node sends none.
 
     SubscriberRecord:
       type: object
       required: [id, version, node_id, updated_at]
       properties:
-        id: {type: string}
+        id: {type: string, description: Matches the subscriber_id of allocations.}
         name: {type: string}
-        contact: {type: string}
+        contact: {type: string, description: Reference into the customer database.}
         service_plan: {type: string}
-        realm: {type: string}
+        realm: {type: string, description: RADIUS realm.}
         isp_id: {type: string}
-        circuit_id: {type: string}
-        remote_id: {type: string}
-        mac: {type: string}
-        status: {type: string}
-        options: {type: object, additionalProperties: {type: string}}
-        metadata: {type: object, additionalProperties: {type: string}}
+        circuit_id: {type: string, description: 'DHCP option 82.1, Agent-Circuit-Id.'}
+        remote_id: {type: string, description: 'DHCP option 82.2, Agent-Remote-Id.'}
+        mac: {type: string, description: 'Six octets, aa:bb:cc:dd:ee:ff.'}
+        status: {type: string, description: 'For example active, suspended.'}
+        options:
+          type: object
+          additionalProperties: {type: string}
+          description: 'Passed to the subscriber unchanged, for example dns, mtu.'
+        metadata:
+          type: object
+          additionalProperties: {type: string}
+          description: 'User-defined; up to 64 entries, keys up to 64 and values up to 1024 characters.'
         version: {type: string, description: Value for the If-Match header.}
         node_id: {type: string, description: The node that accepted the write.}
         updated_at: {type: string, format: date-time}
-        as_of: {$ref: '#/components/schemas/Freshness'}
+        as_of: {$ref: '#/components/schemas/Freshness', description: Position and staleness of the data that the node read.}
 
     SubscriberRecordBody:
       type: object
       properties:
         name: {type: string}
-        contact: {type: string}
+        contact: {type: string, description: Reference into the customer database.}
         service_plan: {type: string}
-        realm: {type: string}
+        realm: {type: string, description: RADIUS realm.}
         isp_id: {type: string}
-        circuit_id: {type: string}
-        remote_id: {type: string}
-        mac: {type: string}
-        status: {type: string}
-        options: {type: object, additionalProperties: {type: string}}
-        metadata: {type: object, additionalProperties: {type: string}}
+        circuit_id: {type: string, description: 'DHCP option 82.1, Agent-Circuit-Id.'}
+        remote_id: {type: string, description: 'DHCP option 82.2, Agent-Remote-Id.'}
+        mac: {type: string, description: 'Six octets, aa:bb:cc:dd:ee:ff.'}
+        status: {type: string, description: 'For example active, suspended.'}
+        options:
+          type: object
+          additionalProperties: {type: string}
+          description: 'Passed to the subscriber unchanged, for example dns, mtu.'
+        metadata:
+          type: object
+          additionalProperties: {type: string}
+          description: 'User-defined; up to 64 entries, keys up to 64 and values up to 1024 characters.'
 
     SubscriberRecordList:
       type: object
       required: [subscribers, count, more, as_of]
       properties:
         subscribers: {type: array, items: {$ref: '#/components/schemas/SubscriberRecord'}}
-        count: {type: integer}
-        more: {type: boolean}
-        as_of: {$ref: '#/components/schemas/Freshness'}
+        count: {type: integer, description: Number of entries in this response.}
+        more: {type: boolean, description: Another page follows; pass the last id as "after".}
+        as_of: {$ref: '#/components/schemas/Freshness', description: Position and staleness of the data that the node read.}
 
     TenureV1:
       type: object
       required: [ip, prefix, space, pool_id, subscriber_id, alloc_type, from]
       properties:
-        ip: {type: string}
-        prefix: {type: integer}
-        space: {type: string}
-        pool_id: {type: string}
-        subscriber_id: {type: string}
-        mac: {type: string}
-        duid: {type: string}
-        iaid: {type: integer}
-        gateway_id: {type: string}
-        circuit_id: {type: string}
-        alloc_type: {type: string, enum: [session, sticky, permanent]}
-        from: {type: string, format: date-time}
-        to: {type: string, format: date-time}
+        ip: {type: string, description: 'The address, or the base address of the prefix, without a length.'}
+        prefix: {type: integer, description: 'Prefix length, 32 for an IPv4 address.'}
+        space: {type: string, description: Address space (VRF) of the pool.}
+        pool_id: {type: string, description: The pool that contains the address; never a pool group.}
+        subscriber_id: {type: string, description: The holder.}
+        mac: {type: string, description: 'The holder''s MAC address in lower case with colons, if known.'}
+        duid: {type: string, description: 'The holder''s DHCPv6 client identifier in hex, if it has one.'}
+        iaid: {type: integer, description: 'The holder''s DHCPv6 identity association, if it has one.'}
+        gateway_id: {type: string, description: 'The BNG, if known.'}
+        circuit_id: {type: string, description: 'The access circuit, if known.'}
+        alloc_type:
+          type: string
+          enum: [session, sticky, permanent]
+          description: Whether the allocation is a lease (session or sticky) or permanent.
+        from: {type: string, format: date-time, description: 'Start of the period, inclusive.'}
+        to:
+          type: string
+          format: date-time
+          description: 'End of the period, exclusive. Absent while the address is held.'
         reason: {type: string, description: Reason why the allocation ended.}
         reported: {type: boolean, description: Only accounting shows this use; the session had no lease.}
 
@@ -3928,16 +4250,20 @@ components:
       required: [pool_id, space, ip, prefix_length, state, subscriber_id, reserved_for, since_ms, until_ms, why,
         suspect_cause, suspect_bng, reserved_until_ms]
       properties:
-        pool_id: {type: string}
-        space: {type: string}
-        ip: {type: string}
-        prefix_length: {type: integer}
-        state: {type: string}
-        subscriber_id: {type: string}
-        reserved_for: {type: string}
-        since_ms: {type: integer}
-        until_ms: {type: integer}
-        why: {type: string}
+        pool_id: {type: string, description: The pool that contains the address; never a pool group.}
+        space: {type: string, description: Address space (VRF) of the pool.}
+        ip: {type: string, description: 'The address, or the base address of the prefix, without a length.'}
+        prefix_length: {type: integer, description: '32 for an IPv4 address, the delegated length for IPv6.'}
+        state:
+          type: string
+          description: 'FREE, OFFERED, ACTIVE, HELD, SUSPECT, QUARANTINED, DECLINED, RESERVED or EXCLUDED.'
+        subscriber_id: {type: string, description: Current or most recent holder.}
+        reserved_for:
+          type: string
+          description: '"subscriber x", "DUID/IAID x/y" or "MAC x"; empty without a reservation.'
+        since_ms: {type: integer, description: 'Unix milliseconds; 0: unknown.'}
+        until_ms: {type: integer, description: 'When the state expires; 0: never.'}
+        why: {type: string, description: One-sentence explanation.}
         suspect_cause: {type: string, description: 'For the state SUSPECT: MISSING_REPORTS, SILENCE_LIMIT, NO_START, PARTIAL_STOP, RESTART or LOST_WRITES.'}
         suspect_bng: {type: string, description: The BNG whose session may still use a suspect address.}
         reserved_until_ms: {type: integer, description: 'Until then, even a full pool gives a suspect address to no other line. 0 if it is not reserved.'}
@@ -3964,16 +4290,19 @@ components:
     VerifyBody:
       type: object
       properties:
-        segments: {type: array, items: {type: integer, description: Segment number. 0 is the meta group.}}
+        segments:
+          type: array
+          items: {type: integer, description: Segment number. 0 is the meta group.}
+          description: 'Empty: all; 0 is the meta group.'
 
     VerifyProgress:
       type: object
       required: [audits_done, audits, rows, node_id, segment]
       properties:
-        audits_done: {type: integer}
-        audits: {type: integer}
-        rows: {type: integer}
-        node_id: {type: string}
+        audits_done: {type: integer, description: Replicas audited so far.}
+        audits: {type: integer, description: Total replicas to audit.}
+        rows: {type: integer, description: Rows read so far.}
+        node_id: {type: string, description: Node whose replica was audited last.}
         segment: {type: integer}
 
     VerifyReport:
@@ -3981,25 +4310,25 @@ components:
       required: [clean, complete, audits, comparisons, not_compared, nodes, segments, rows, bytes, index_entries,
         allocator_units, violations, millis]
       properties:
-        clean: {type: boolean}
-        complete: {type: boolean}
-        audits: {type: array, items: {$ref: '#/components/schemas/SegmentAudit'}}
+        clean: {type: boolean, description: No violations and no diverging replicas.}
+        complete: {type: boolean, description: Every replica was reached.}
+        audits: {type: array, items: {$ref: '#/components/schemas/SegmentAudit'}, description: One per replica read.}
         comparisons: {type: array, items: {$ref: '#/components/schemas/CopyComparison'}}
         not_compared: {type: array, items: {$ref: '#/components/schemas/NotCompared'}}
-        nodes: {type: integer}
+        nodes: {type: integer, description: Nodes audited.}
         segments: {type: integer}
         rows: {type: integer}
         bytes: {type: integer}
         index_entries: {type: integer}
         allocator_units: {type: integer}
         violations: {type: integer}
-        millis: {type: integer}
+        millis: {type: integer, description: Duration of the verification in milliseconds.}
 
     Violation:
       type: object
       required: [kind, detail]
       properties:
-        kind: {type: string}
+        kind: {type: string, description: As in nexus_invariant_violations_total.}
         detail: {type: string}
 
     WarningDetail:
@@ -4008,7 +4337,7 @@ components:
       properties:
         kind: {type: string, description: 'The kind of problem, such as NO_MAJORITY. Releases may add kinds.'}
         node_id: {type: string, description: The node that has the problem; empty if it belongs to no single node.}
-        message: {type: string}
+        message: {type: string, description: The text in StatusResponse.warnings.}
 
     WhoHad:
       type: object
@@ -4018,10 +4347,16 @@ components:
         zone: {type: string, description: 'The parameter `zone` as a region, `UTC` or an offset.'}
         at: {type: string, format: date-time, description: The parameter `at` in UTC.}
         time_warnings: {type: array, items: {type: string}, description: 'Doubts about `at`, `from` or `to`, such as an assumed year.'}
-        tenures: {type: array, items: {$ref: '#/components/schemas/TenureV1'}}
-        reservations: {type: array, items: {$ref: '#/components/schemas/ReservedTimeV1'}}
-        count: {type: integer}
-        truncated: {type: boolean}
+        tenures:
+          type: array
+          items: {$ref: '#/components/schemas/TenureV1'}
+          description: History entries in chronological order.
+        reservations:
+          type: array
+          items: {$ref: '#/components/schemas/ReservedTimeV1'}
+          description: Reservations in chronological order; holders appear only in tenures.
+        count: {type: integer, description: Number of entries in `tenures`.}
+        truncated: {type: boolean, description: More than 10000 entries matched; query a shorter interval.}
         warnings:
           type: array
           description: The periods in the time range for which the history may be wrong or incomplete.
@@ -4030,12 +4365,18 @@ components:
             required: [kind, pool_id, message]
             properties:
               kind: {type: string, description: 'LOST_WRITES, MISDATED, SUSPECT or RESTORING. Releases may add kinds.'}
-              pool_id: {type: string}
+              pool_id: {type: string, description: The pool whose history is in doubt.}
               from: {type: string, format: date-time, description: Absent if unknown.}
               to: {type: string, format: date-time, description: Absent while the period lasts.}
-              message: {type: string}
-        known_from: {type: string, format: date-time}
-        as_of: {type: array, items: {$ref: '#/components/schemas/AsOf'}}
+              message: {type: string, description: 'The warning in words, which may change.'}
+        known_from:
+          type: string
+          format: date-time
+          description: Start of the retained history. An empty result is inconclusive for an earlier time.
+        as_of:
+          type: array
+          items: {$ref: '#/components/schemas/AsOf'}
+          description: Position and staleness of the data that the node read.
         answered_by: {type: string, description: Id of the responding node.}
 
     Writability:

@@ -57,6 +57,15 @@ final class RpcReferenceTest {
     }
 
     @Test
+    void allocationAndPoolFields_haveDescriptions() throws IOException, ReflectiveOperationException {
+        for (String file : List.of("allocation.proto", "pool.proto", "query.proto")) {
+            for (Descriptor message : read(Path.of("src/main/protobuf/nexus/v1", file)).getMessageTypes()) {
+                assertThat(message.getFields()).noneMatch(field -> comment(field).isBlank());
+            }
+        }
+    }
+
+    @Test
     void comment_belongsToTheDeclarationBelowOrBesideIt() {
         assertThat(ProtoComments.parse("""
                 // Above.
