@@ -59,8 +59,10 @@ final class RpcReferenceTest {
     @Test
     void allocationAndPoolFields_haveDescriptions() throws IOException, ReflectiveOperationException {
         for (String file : List.of("allocation.proto", "pool.proto", "query.proto")) {
-            for (Descriptor message : read(Path.of("src/main/protobuf/nexus/v1", file)).getMessageTypes()) {
-                assertThat(message.getFields()).noneMatch(field -> comment(field).isBlank());
+            for (Descriptor message :
+                    read(Path.of("src/main/protobuf/nexus/v1", file)).getMessageTypes()) {
+                assertThat(message.getFields())
+                        .noneMatch(field -> comment(field).isBlank());
             }
         }
     }

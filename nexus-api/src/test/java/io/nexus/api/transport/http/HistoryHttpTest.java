@@ -174,6 +174,7 @@ final class HistoryHttpTest {
                     .isEqualTo(json.json().at("/time_warnings/0").asText());
             assertThat(csv.body()).contains(",from,to,reason\r\n");
         }
-        assertThat(nexus.get(path + "&format=csv").header("X-Nexus-Time-Warnings")).isEmpty();
+        assertThat(nexus.get(path + "&format=csv").header("X-Nexus-Time-Warnings"))
+                .isEmpty();
     }
 }

@@ -256,7 +256,9 @@ class HistoryWarningsHttpTest extends RadiusHttpTestBase {
         advanceTo(50);
         bob.accounting(UPDATE, AGE, "30");
 
-        assertThat(http.get(path(10) + "&format=csv").header("X-Nexus-Reported-Entries")).isEqualTo("0");
-        assertThat(http.get(path(30) + "&format=csv").header("X-Nexus-Reported-Entries")).isEqualTo("1");
+        assertThat(http.get(path(10) + "&format=csv").header("X-Nexus-Reported-Entries"))
+                .isEqualTo("0");
+        assertThat(http.get(path(30) + "&format=csv").header("X-Nexus-Reported-Entries"))
+                .isEqualTo("1");
     }
 }

@@ -131,10 +131,13 @@ public final class HistoryRoutes {
     /** States the limits of a CSV result for which its columns have no place. */
     private static void setCaveatHeaders(Exchange exchange, WhoHadResponse history, List<String> timeWarnings) {
         exchange.header("X-Nexus-Truncated", Boolean.toString(history.getTruncated()));
-        long reported = history.getTenuresList().stream().filter(Tenure::getReported).count();
+        long reported =
+                history.getTenuresList().stream().filter(Tenure::getReported).count();
         exchange.header("X-Nexus-Reported-Entries", Long.toString(reported));
         if (history.getKnownFromMs() > 0) {
-            exchange.header("X-Nexus-Known-From", Instant.ofEpochMilli(history.getKnownFromMs()).toString());
+            exchange.header(
+                    "X-Nexus-Known-From",
+                    Instant.ofEpochMilli(history.getKnownFromMs()).toString());
         }
         if (!timeWarnings.isEmpty()) {
             exchange.header("X-Nexus-Time-Warnings", String.join(" ", timeWarnings));

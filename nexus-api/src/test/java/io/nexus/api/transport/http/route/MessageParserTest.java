@@ -40,7 +40,8 @@ final class MessageParserTest {
     @Test
     void everyField_isInTheOpenApiDocument() {
         JsonNode schemas = OpenApiDocument.load("test").requiredAt("/components/schemas");
-        REQUESTS_BY_SCHEMA.forEach((schema, prototype) -> assertThat(prototype.getDescriptorForType().getFields())
+        REQUESTS_BY_SCHEMA.forEach((schema, prototype) -> assertThat(
+                        prototype.getDescriptorForType().getFields())
                 .allMatch(field -> schemas.path(schema).path("properties").has(field.getName())));
     }
 
