@@ -22,4 +22,7 @@
   <!-- gRPC logs a stack trace for every failed lookup of a peer's name. Nexus logs the outage once. -->
   <logger name="io.grpc.internal.ManagedChannelImpl" level="ERROR"/>
   <logger name="org.apache.ratis.thirdparty.io.grpc.internal.ManagedChannelImpl" level="ERROR"/>
+  <!-- Netty warns on a host that has only a loopback interface. It needs a MAC address only for its channel ids. -->
+  <logger name="io.grpc.netty.shaded.io.netty.util.internal.MacAddressUtil" level="ERROR"/>
+  <logger name="org.apache.ratis.thirdparty.io.netty.util.internal.MacAddressUtil" level="ERROR"/>
 </configuration>
