@@ -265,7 +265,10 @@ public final class MetricNames {
             gauge(WATCH_LAG, "Change sets not yet delivered to the slowest watcher"),
             gauge(LAST_BACKUP, "End of the cluster's last complete backup, as Unix time; 0 before the first"),
             gauge(BACKUP_ALERT_AFTER, "Age at which the last backup raises an alert; 0 if it raises none"),
-            gauge(TLS_EXPIRY, "Earliest expiry in the file, as Unix time: node, api, ca or client_ca", "certificate"),
+            gauge(
+                    TLS_EXPIRY,
+                    "Earliest expiry as Unix time: node, api, ca, client_ca, or client while one in use expires soon",
+                    "certificate"),
             gauge(
                     CREDENTIAL_EXPIRY,
                     "Expiry as Unix time, until the credential is revoked or has been expired for 7 days",

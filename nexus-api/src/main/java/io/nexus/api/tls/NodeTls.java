@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -47,6 +48,7 @@ public final class NodeTls implements AutoCloseable {
     private final InstantSource clock;
     private final ReloadingKeyManager peerKeys;
     private final ReloadingKeyManager apiKeys;
+    private final ExpiringClientCertificates expiringClients = new ExpiringClientCertificates();
     private final ScheduledExecutorService poller =
             Threads.daemons("tls-reload").scheduler();
 
@@ -77,6 +79,13 @@ public final class NodeTls implements AutoCloseable {
         TlsWarnings.forKeyPermissions(settings).forEach(LOG::warn);
         tls.updateWarnings();
         tls.certificatesByUsage().keySet().forEach(usage -> tls.registerExpiry(meters, usage));
+        meters.family(
+                MetricNames.TLS_EXPIRY,
+                samples -> tls.expiringClients
+                        .earliestFirst()
+                        .findFirst()
+                        .ifPresent(first -> samples.add(
+                                (double) Certificates.expiry(first).getEpochSecond(), "certificate", "client")));
         var unused = tls.poller.scheduleWithFixedDelay(
                 tls::poll, POLL_INTERVAL_SECONDS, POLL_INTERVAL_SECONDS, TimeUnit.SECONDS);
         return tls;
@@ -138,13 +147,19 @@ public final class NodeTls implements AutoCloseable {
 
     /**
      * Returns whether the chain of an open connection would still pass a handshake. The result is cached until the
-     * files change or a certificate expires, so a call costs one hash lookup.
+     * files change or a certificate expires, so a call costs one hash lookup. A trusted client certificate that expires
+     * soon appears in the {@link #warnings}.
      *
      * @param asPeer true for the peer and Raft ports, false for the gRPC and HTTP ports
      */
     public boolean isStillTrusted(X509Certificate[] chain, boolean asPeer) {
         TlsMaterial current = material;
-        return (asPeer ? current.peers() : current.clients()).isTrusted(Arrays.asList(chain));
+        List<X509Certificate> certificates = Arrays.asList(chain);
+        boolean isTrusted = (asPeer ? current.peers() : current.clients()).isTrusted(certificates);
+        if (isTrusted && !asPeer) {
+            expiringClients.recordUse(certificates, clock.instant());
+        }
+        return isTrusted;
     }
 
     /** Returns the chain that the other end of the session presented, which is empty if it presented none. */
@@ -218,9 +233,13 @@ public final class NodeTls implements AutoCloseable {
     /** Recomputes the warnings, and logs each one when it first appears. */
     private synchronized void updateWarnings() {
         List<Warning> previous = warnings;
-        warnings = Stream.concat(
+        Instant now = clock.instant();
+        expiringClients.prune(material.clients(), now);
+        warnings = Stream.of(
                         Stream.ofNullable(reloadFailure).map(Kind.TLS_FILES::of),
-                        TlsWarnings.forStatus(settings, material, clock.instant()).stream())
+                        TlsWarnings.forStatus(settings, material, now).stream(),
+                        expiringClients.warnings(now))
+                .flatMap(part -> part)
                 .toList();
         warnings.stream()
                 .filter(warning -> !previous.contains(warning))

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.nexus.api.common.Warning;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
+import io.nexus.api.metrics.PrometheusText;
 import io.nexus.api.tls.CertificateAuthority.Validity;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -213,6 +214,44 @@ final class NodeTlsTest {
             var gauge = meters.registry().getGauges().get(MetricNames.TLS_EXPIRY + "{certificate=\"node\"}");
             assertThat(gauge.getValue())
                     .isEqualTo(Certificates.expiry(next.certificate()).getEpochSecond());
+        }
+    }
+
+    @Test
+    void warnsAboutAClientCertificateUntilItIsNoLongerUsed() {
+        NodeTls tls = load();
+        X509Certificate[] client = chain(files.ca.issueClient("alice", Duration.ofDays(8)));
+        tls.isStillTrusted(client, false);
+        tls.poll();
+        assertThat(tls.warnings()).isEmpty();
+
+        elapsed = Duration.ofDays(8).minusHours(6);
+        tls.isStillTrusted(client, false);
+        tls.isStillTrusted(chain(files.ca.issueClient("alice", LIFETIME)), false);
+        tls.poll();
+        assertThat(tls.warnings()).singleElement().asString().contains("CN=alice, which expires at");
+        elapsed = elapsed.plusHours(24);
+        tls.poll();
+        assertThat(tls.warnings()).singleElement().asString().contains("CN=alice, which expired at");
+        elapsed = elapsed.plusHours(2);
+        tls.poll();
+        assertThat(tls.warnings()).isEmpty();
+    }
+
+    @Test
+    void theExpiryMetricCoversAClientCertificateUntilItIsRevoked() throws IOException {
+        Meters meters = new Meters(MetricNames.base());
+        Instant now = Instant.now();
+        CertifiedKey client =
+                files.ca.issueNode("alice", List.of(), new Validity(now.minus(LIFETIME), now.plusSeconds(3600)));
+        try (NodeTls tls = NodeTls.open(settings, meters)) {
+            tls.isStillTrusted(chain(client), false);
+            assertThat(PrometheusText.write(meters)).contains("{certificate=\"client\"}", "{certificate=\"node\"}");
+
+            files.revoke(client);
+            tls.reload();
+            assertThat(PrometheusText.write(meters)).doesNotContain("{certificate=\"client\"}");
+            assertThat(tls.warnings()).isEmpty();
         }
     }
 

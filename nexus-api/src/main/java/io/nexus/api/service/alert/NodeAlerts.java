@@ -52,7 +52,7 @@ public record NodeAlerts(
 
     private static Alert certificate(String node, Warning warning) {
         return AlertKind.CERTIFICATE_EXPIRY
-                .alert(Severity.WARNING, node, "A certificate of node " + node + " needs renewal")
+                .alert(Severity.WARNING, node, "A certificate in use at node " + node + " needs renewal")
                 .setAdvice(warning.message() + " (CLUSTER_DIRECTORY is the directory that nexus init wrote.)")
                 .addCommands(Remedy.nexus("cert renew")
                         .option("--dir", "CLUSTER_DIRECTORY")

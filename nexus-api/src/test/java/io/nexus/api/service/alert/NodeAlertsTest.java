@@ -21,7 +21,7 @@ final class NodeAlertsTest {
                 .containsExactly(
                         "The disk of node n1 is stalled",
                         "The disk of node n2 is stalled",
-                        "A certificate of node n1 needs renewal");
+                        "A certificate in use at node n1 needs renewal");
         assertThat(new NodeAlerts("n1", List::of, List::of, () -> false).alerts())
                 .isEmpty();
     }
