@@ -6,6 +6,7 @@ import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.ShrinkPool;
 import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.rows.BlockSummaryRow;
@@ -137,6 +138,11 @@ public final class LocalDirectory implements PoolDirectory {
 
     void takeStaticsFrom(PoolDirectory real) {
         statics = real;
+    }
+
+    @Override
+    public List<PoolUnit> reservedFor(Claimant claimant) {
+        return statics == null ? List.of() : statics.reservedFor(claimant);
     }
 
     @Override

@@ -115,7 +115,7 @@ final class PoolGroupBindingHandler {
         if (claimed != null) {
             return Accepted.of(false, claimed);
         }
-        pool = take.requested() == null ? poolToReturnTo(localPools, take.holder()) : null;
+        pool = take.requested() == null && !targetsReservation(take) ? poolToReturnTo(localPools, take.holder()) : null;
         pool = pool == null ? pools.get(take.target()) : pool;
         if (take.target() == 0 && pool == null) {
             return Rejected.because(
@@ -124,6 +124,22 @@ final class PoolGroupBindingHandler {
                     take.holder().subscriber());
         }
         return pool == null ? Rejections.unknownPool(take.target()) : allocate(commandId, take, pool);
+    }
+
+    /**
+     * From feature level 3, a reservation in the target pool precedes a hold in another pool. A node names a target in
+     * another segment only if it has seen a reservation there.
+     */
+    private boolean targetsReservation(TakeSeat take) {
+        if (take.target() == 0 || !transaction.guard().tracksEvidence()) {
+            return false;
+        }
+        PoolState target = pools.get(take.target());
+        if (target == null) {
+            return !take.group().locals().contains(take.target());
+        }
+        long reserved = target.reservedFor(take.holder(), take.mac());
+        return reserved != UnitBitmap.NONE && !target.isAllocated(reserved);
     }
 
     private List<PoolState> localPools(GroupView group) {

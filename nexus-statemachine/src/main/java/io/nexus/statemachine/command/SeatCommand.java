@@ -36,7 +36,8 @@ public sealed interface SeatCommand extends Command.Further {
     /**
      * Returns the subscriber's binding, or allocates from the target pool if it has none. The home segment applies it.
      *
-     * @param target a pool instance of the home segment; 0 allocates only a unit that the subscriber may return to
+     * @param target a pool instance of the home segment; 0 allocates only a unit that the subscriber may return to.
+     *     From feature level 3, a pool of another segment allocates nothing, not even that unit.
      */
     @SuppressWarnings("ArrayRecordComponent")
     record TakeSeat(

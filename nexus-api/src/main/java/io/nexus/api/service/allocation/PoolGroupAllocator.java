@@ -16,7 +16,7 @@ import io.nexus.statemachine.command.LastResort;
 import io.nexus.statemachine.command.SeatCommand;
 import io.nexus.statemachine.command.SeatCommand.LeaveSeat;
 import io.nexus.statemachine.model.Allocation;
-import io.nexus.statemachine.model.Claimant;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
@@ -26,14 +26,13 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +58,7 @@ import org.jspecify.annotations.Nullable;
  * State               Response                          Next state
  * start               the replica shows a claim         confirmClaim
  *                     it shows an allocation elsewhere  claim
+ *                     it shows an unused reservation    tryPool, with that pool first
  *                     it shows a hold elsewhere         reclaimHeldAddress, then claim
  *                     anything else                     tryPool
  * tryPool, at home    a binding in the home segment     done
@@ -99,6 +99,9 @@ final class PoolGroupAllocator {
     private int firstPool;
 
     private @Nullable String firstPoolId;
+    private GroupReservations reservations = GroupReservations.NONE;
+    /** The pool whose reservation precedes the holder's holds in other pools, or null. */
+    private @Nullable PoolEntry reservedPool;
     /** The pools that have only suspect addresses left, with the time since which the first has been suspect. */
     private final Map<Integer, Long> suspectSince = new HashMap<>();
 
@@ -143,29 +146,14 @@ final class PoolGroupAllocator {
     }
 
     private void choosePools() {
-        pools = withReservedPoolsFirst(group.candidates(spec.ip(), spec.prefixLength()));
+        List<PoolEntry> candidates = group.candidates(spec.ip(), spec.prefixLength());
+        reservations = GroupReservations.find(spec, candidates, context);
+        pools = reservations.poolsFirst(candidates);
         if (spec.login() != null) {
             pools = withFullPoolsLast(pools);
         }
         firstPool = 0;
         isLastResort = false;
-    }
-
-    /** A pool knows only its own reservations, so an earlier pool with room would give the client another address. */
-    private List<PoolEntry> withReservedPoolsFirst(List<PoolEntry> candidates) {
-        Set<Integer> reserved = new HashSet<>();
-        for (Claimant claimant : spec.claimants()) {
-            context.directory().reservedFor(claimant).forEach(unit -> reserved.add(unit.instance()));
-        }
-        if (reserved.isEmpty()) {
-            return candidates;
-        }
-        Predicate<PoolEntry> isPreferred = pool -> reserved.contains(pool.instance())
-                && (spec.prefixLength() == 0
-                        || pool.spec().unitLength() == candidates.get(0).spec().unitLength());
-        return candidates.stream()
-                .sorted(Comparator.comparing(isPreferred.negate()::test))
-                .toList();
     }
 
     /** Asking a full pool costs a command and a round trip. The local replica may lag, so such pools are still tried last. */
@@ -211,7 +199,35 @@ final class PoolGroupAllocator {
         }
         return access.reader()
                 .holderState(group.entry(), spec.holder(), context)
-                .thenCompose(this::checkHints);
+                .thenCompose(this::checkReservations);
+    }
+
+    private CompletableFuture<Granted> checkReservations(PoolGroupReader.HolderState hints) {
+        reservedPool = null;
+        if (reservations.units().isEmpty()
+                || !hints.allocations().isEmpty()
+                || !spec.acceptsAnyAddress()
+                || access.router().featureLevel() < FeatureLevel.LEVEL_3) {
+            return checkHints(hints);
+        }
+        return access.reader()
+                .poolsWithUnallocated(reservations.units(), context)
+                .thenCompose(available -> {
+                    // Of several reservations, the holder keeps the one that it has used.
+                    reservedPool = Stream.concat(hints.reclaimablePools().stream(), pools.stream())
+                            .filter(pool -> available.contains(pool.instance()))
+                            .findFirst()
+                            .map(pool -> group.pool(pool.instance()))
+                            .orElse(null);
+                    pools = pools.stream()
+                            .sorted(Comparator.comparing(pool -> !pool.equals(reservedPool)))
+                            .toList();
+                    return checkHints(hints);
+                });
+    }
+
+    private boolean mayReturnTo(PoolEntry pool) {
+        return spec.acceptsAnyAddress() && (reservedPool == null || reservedPool.instance() == pool.instance());
     }
 
     /** A pinning request first asks the home segment if the local hints point to another segment. */
@@ -228,7 +244,7 @@ final class PoolGroupAllocator {
                         context.withDeadline(TargetPins.deadline(spec.idempotency(), context.deadlineNanos()))),
                 this::onBinding,
                 problem -> {
-                    if (problem.reason() == Reason.NO_SUCH_ALLOCATION) {
+                    if (isUnbound(problem)) {
                         return followHints(
                                 new PoolGroupReader.HolderState(null, hints.allocations(), hints.reclaimablePools()));
                     }
@@ -249,7 +265,8 @@ final class PoolGroupAllocator {
     }
 
     /**
-     * Tries the local hints in order: a claim, an allocation in the home segment, one elsewhere, an address on hold.
+     * Tries the local hints in order: a claim, an allocation in the home segment, one elsewhere, and an address on hold
+     * unless a reservation precedes it.
      */
     private CompletableFuture<Granted> followHints(PoolGroupReader.HolderState hints) {
         Allocation claimed = hints.bound();
@@ -267,10 +284,10 @@ final class PoolGroupAllocator {
                 return claim(claimed == null ? null : SeatCommand.Holding.of(claimed), held);
             }
         }
-        if (!triedHolds && spec.acceptsAnyAddress()) {
+        if (!triedHolds) {
             triedHolds = true;
             for (PoolEntry pool : hints.reclaimablePools()) {
-                if (group.pool(pool.instance()) != null && !group.isHome(pool)) {
+                if (group.pool(pool.instance()) != null && !group.isHome(pool) && mayReturnTo(pool)) {
                     return reclaimHeldAddress(pool);
                 }
             }
@@ -321,7 +338,7 @@ final class PoolGroupAllocator {
                                         spec.confirmClaim(
                                                 found,
                                                 binding.generation(),
-                                                spec.acceptsAnyAddress(),
+                                                mayReturnTo(pool),
                                                 context.ids().next()),
                                         TargetPins.key(binding)),
                                 context),
@@ -464,15 +481,25 @@ final class PoolGroupAllocator {
         return Futures.either(
                 readBinding(pool, context),
                 this::onBinding,
-                problem -> problem.reason() == Reason.NO_SUCH_ALLOCATION
-                        ? ifUnbound.get()
-                        : restartIfGroupChanged(problem));
+                problem -> isUnbound(problem) ? ifUnbound.get() : restartIfGroupChanged(problem));
     }
 
-    /** Fails with NO_SUCH_ALLOCATION if the home segment has no binding for the holder. */
+    /**
+     * Fails with a problem that {@link #isUnbound} accepts if the home segment has no binding for the holder. The
+     * command targets the reserved pool, because the home segment would otherwise allocate an address on hold.
+     */
     private CompletableFuture<PoolGroupAccess.BindingResult> readBinding(PoolEntry pool, CallContext step) {
         homeAsked = true;
-        return access.submitToHome(group, commandId, deduplicated(spec.findBinding(group.view(), pool)), step);
+        Command read = reservedPool == null
+                ? spec.findBinding(group.view(), pool)
+                : spec.allocateInHome(group.view(), reservedPool);
+        return access.submitToHome(group, commandId, deduplicated(read), step);
+    }
+
+    /** The home segment rejects a target pool only after it has found no binding. */
+    private boolean isUnbound(Problem problem) {
+        return problem.reason() == Reason.NO_SUCH_ALLOCATION
+                || (reservedPool != null && TRY_NEXT_POOL.contains(problem.reason()));
     }
 
     /** Continues with the home segment's response to a {@code TakeSeat}. */
@@ -565,8 +592,7 @@ final class PoolGroupAllocator {
                         .exception()
                 : Problem.of(
                                 Reason.POOL_EXHAUSTED,
-                                "All pools of pool group %s are full (%d tried). Add or enlarge a pool, or release"
-                                        + " addresses.",
+                                "All pools of pool group %s are full (%d tried). Add or enlarge a pool.",
                                 group.entry().id(),
                                 pools.size())
                         .exception();

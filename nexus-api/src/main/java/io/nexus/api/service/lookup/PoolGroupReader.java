@@ -1,6 +1,7 @@
 package io.nexus.api.service.lookup;
 
 import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.directory.PoolDirectory.PoolUnit;
 import io.nexus.api.service.read.StoredUnit;
 import io.nexus.api.service.read.StoredUnits;
 import io.nexus.statemachine.model.Allocation;
@@ -19,8 +20,10 @@ import io.nexus.statemachine.storage.NodeRows;
 import io.nexus.statemachine.storage.NodeStore;
 import io.nexus.statemachine.storage.NotCached;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -86,6 +89,25 @@ public final class PoolGroupReader {
         return read(rows -> Optional.ofNullable(
                         rows.segment(pool.segment()).get(RowKeys.allocation(pool.instance(), unit)))
                 .map(value -> new StoredUnit(pool, unit, UnitRow.decode(value))));
+    }
+
+    /**
+     * Returns the instances of the pools in which one of these units is not allocated and that are not draining.
+     */
+    public CompletableFuture<Set<Integer>> poolsWithUnallocated(List<PoolUnit> units, CallContext context) {
+        return read(rows -> {
+            Set<Integer> instances = new HashSet<>();
+            for (PoolUnit unit : units) {
+                PoolEntry pool = context.directory().byInstance(unit.instance());
+                if (pool != null && !pool.spec().terms().draining()) {
+                    byte[] row = rows.segment(pool.segment()).get(RowKeys.allocation(unit.instance(), unit.unit()));
+                    if (row == null || !UnitRow.isAllocation(row)) {
+                        instances.add(unit.instance());
+                    }
+                }
+            }
+            return instances;
+        });
     }
 
     /** Reads on the calling thread if the rows are in memory, and otherwise on the executor. */
