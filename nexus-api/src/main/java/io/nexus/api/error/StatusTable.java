@@ -34,7 +34,7 @@ public final class StatusTable {
                         reason,
                         Status.Code.RESOURCE_EXHAUSTED,
                         409,
-                        "use another pool, or release addresses; other nodes give the same result");
+                        "use another pool, or enlarge this one; other nodes give the same result");
             case ADDRESS_TAKEN -> nonRetryable(reason, Status.Code.ALREADY_EXISTS, 409, "request another address");
             case NOT_ALLOCATABLE ->
                 nonRetryable(
@@ -48,7 +48,11 @@ public final class StatusTable {
             case POOL_OVERLAPS ->
                 nonRetryable(reason, Status.Code.ALREADY_EXISTS, 409, "use another CIDR or address space");
             case POOL_IN_USE ->
-                nonRetryable(reason, Status.Code.FAILED_PRECONDITION, 409, "release the pool's allocations first");
+                nonRetryable(
+                        reason,
+                        Status.Code.FAILED_PRECONDITION,
+                        409,
+                        "drain the pool, end its sessions, and release its unused allocations");
             case POOL_SEALED ->
                 nonRetryable(
                         reason, Status.Code.FAILED_PRECONDITION, 409, "use another pool; this one is being deleted");

@@ -38,7 +38,7 @@ public record DryRunResult(
             return "";
         }
         return refusal.reason() == Reason.POOL_EXHAUSTED
-                ? "enlarge the pool, add a pool to its pool group, release addresses, or shorten the hold time"
+                ? "enlarge the pool, add a pool to its pool group, or shorten the hold time"
                 : StatusTable.row(refusal.reason()).advice();
     }
 }

@@ -261,6 +261,8 @@ final class AnswersToPeopleTest {
                         "still has 1 allocation.",
                         "POOL_IN_USE",
                         "nexus pool update homes --drain",
+                        "nexus disconnect --pool homes --apply",
+                        "Never release an address that is in use",
                         "nexus allocations --pool homes",
                         "nexus pool delete homes");
         run(ExitCode.OK, "pool", "update", "homes", "--drain");

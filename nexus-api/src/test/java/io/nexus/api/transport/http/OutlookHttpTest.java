@@ -28,7 +28,7 @@ final class OutlookHttpTest {
         assertThat(outlook.path("reason").asText()).as(outlook.toString()).isEqualTo(reason);
         assertThat(outlook.path("granted").asBoolean()).isFalse();
         assertThat(outlook.path("why").asText()).isNotEmpty();
-        assertThat(outlook.path("next").asText()).isNotEmpty();
+        assertThat(outlook.path("next").asText()).isNotEmpty().doesNotContain("release addresses");
     }
 
     private void assertGranted(JsonNode outlook, String prospect, String ip) {

@@ -1,5 +1,6 @@
 package io.nexus.cli.command.allocation;
 
+import io.nexus.api.client.NexusClient;
 import io.nexus.api.v1.ListBngsRequest;
 import io.nexus.api.v1.ListBngsResponse;
 import io.nexus.api.v1.ReleaseAllRequest;
@@ -16,8 +17,12 @@ import io.nexus.cli.command.option.Texts;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.Plurals;
+import io.nexus.cli.common.Responses;
 import io.nexus.cli.output.Table;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -201,17 +206,30 @@ public final class ReleaseCommand implements Callable<Integer> {
                 .setRequestId(requestId.id)
                 .setGeneration(generation)
                 .build();
-        ReleaseResponse response = server.call(client -> {
-            if (all) {
-                return client.bulk()
-                        .releaseSubscriber(ReleaseAllRequest.newBuilder()
-                                .setSubscriberId(subscriber)
-                                .setPoolId(pool)
-                                .setRequestId(requestId.id)
-                                .build());
-            }
-            return decline ? client.decline(request) : client.release(request);
-        });
+        try (NexusClient client = server.client(server.servers(), Duration.ZERO)) {
+            // A declined address is blocked, so no other subscriber gets it.
+            ReleaseWarnings warnings =
+                    decline ? new ReleaseWarnings(List.of()) : ReleaseWarnings.read(client, subscriber);
+            ReleaseResponse response = Responses.await(send(client, request));
+            show(response);
+            warnings.about(response.getReleasedList()).forEach(server::warn);
+        }
+        return 0;
+    }
+
+    private CompletableFuture<ReleaseResponse> send(NexusClient client, ReleaseRequest request) {
+        if (all) {
+            return client.bulk()
+                    .releaseSubscriber(ReleaseAllRequest.newBuilder()
+                            .setSubscriberId(subscriber)
+                            .setPoolId(pool)
+                            .setRequestId(requestId.id)
+                            .build());
+        }
+        return decline ? client.decline(request) : client.release(request);
+    }
+
+    private void show(ReleaseResponse response) {
         if (server.json()) {
             server.show(response);
         } else {
@@ -219,6 +237,5 @@ public final class ReleaseCommand implements Callable<Integer> {
             String token = response.getToken().isEmpty() ? "" : ", token " + response.getToken();
             server.print((decline ? "declined" : "released") + token);
         }
-        return 0;
     }
 }

@@ -67,8 +67,10 @@ final class PoolDeleteCommand implements Callable<Integer> {
                 System.lineSeparator(),
                 "",
                 drain,
-                "List the allocations:    nexus allocations --pool " + id,
-                "Release each of them:    nexus release SUBSCRIBER --all --pool " + id,
-                "Delete the empty pool:   nexus pool delete " + id);
+                "End its RADIUS sessions: nexus disconnect --pool " + id + " --apply",
+                "List what remains:       nexus allocations --pool " + id,
+                "Release unused ones:     nexus release SUBSCRIBER --all --pool " + id,
+                "Delete the empty pool:   nexus pool delete " + id,
+                "Never release an address that is in use, because a release ends no session.");
     }
 }

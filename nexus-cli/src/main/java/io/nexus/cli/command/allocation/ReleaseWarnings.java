@@ -1,0 +1,60 @@
+package io.nexus.cli.command.allocation;
+
+import io.nexus.api.client.NexusClient;
+import io.nexus.api.client.NexusClientException;
+import io.nexus.api.v1.Allocation;
+import io.nexus.api.v1.SearchLease;
+import io.nexus.api.v1.SearchRequest;
+import io.nexus.api.v1.SearchResponse;
+import io.nexus.cli.common.Responses;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/**
+ * Warns about released leases that had a RADIUS session. The response to a release lists no sessions, so a search reads
+ * them beforehand. Every role that may release may also search.
+ */
+record ReleaseWarnings(List<SearchLease> leasesInUse) {
+    private static final long SEARCH_SECONDS_MAX = 3;
+
+    /** Reads the subscriber's leases. A failed search, as on a node of an earlier release, must not prevent the release. */
+    static ReleaseWarnings read(NexusClient client, String subscriber) {
+        try {
+            SearchResponse found = Responses.await(client.search(
+                            SearchRequest.newBuilder().setQ(subscriber).build())
+                    .completeOnTimeout(SearchResponse.getDefaultInstance(), SEARCH_SECONDS_MAX, TimeUnit.SECONDS));
+            return new ReleaseWarnings(found.getMatchesList().stream()
+                    .flatMap(match -> match.getLeasesList().stream())
+                    .filter(lease -> lease.getSessionsCount() > 0)
+                    .distinct()
+                    .toList());
+        } catch (NexusClientException e) {
+            return new ReleaseWarnings(List.of());
+        }
+    }
+
+    List<String> about(List<Allocation> released) {
+        return leasesInUse.stream()
+                .filter(lease -> released.stream().anyMatch(allocation -> isSame(lease, allocation)))
+                .map(ReleaseWarnings::describe)
+                .toList();
+    }
+
+    private static boolean isSame(SearchLease lease, Allocation allocation) {
+        return lease.getPoolId().equals(allocation.getPoolId())
+                && lease.getAddress().split("/", 2)[0].equals(allocation.getIp());
+    }
+
+    private static String describe(SearchLease lease) {
+        String sessions = lease.getSessionsList().stream()
+                .map(session ->
+                        session.getBng().isEmpty() ? "unknown" : (session.getId() + " at " + session.getBng()).strip())
+                .distinct()
+                .collect(Collectors.joining(", "));
+        return lease.getAddress() + " had a RADIUS session (" + sessions
+                + "). If it is still up, end it on the BNG now,"
+                + " because Nexus may give the address to another subscriber. Use `nexus disconnect` instead of a"
+                + " release while a subscriber is online.";
+    }
+}
