@@ -139,11 +139,13 @@ public final class PoolSplitter {
                     journal.delete();
                     return false;
                 }
+                journal.markStarted();
                 if (run.emptySource()) {
                     run.deleteSourceIfUnchanged();
                 }
             }
-            boolean isCommitted = run.finish();
+            // A split that never started has nothing to finish, and another import may have outdated its rows.
+            boolean isCommitted = (journal.isStarted() || run.ownsMarker()) && run.finish();
             journal.delete();
             return isCommitted;
         } catch (NexusClientException failure) {

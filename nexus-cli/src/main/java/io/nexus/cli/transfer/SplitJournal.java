@@ -11,6 +11,7 @@ import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -22,7 +23,8 @@ import java.util.List;
 
 /**
  * Keeps a running {@link PoolSplit} on disk, because the cluster lacks its rows between their release and their allocation. The
- * file is {@link #MAGIC}, six lists and the split's id. A list is a count and that many length-delimited protobuf messages.
+ * file is {@link #MAGIC}, six lists, the split's id, and a byte that is 1 once the split has started.
+ * A list is a count and that many length-delimited protobuf messages.
  */
 record SplitJournal(Path file) {
     private static final long MAGIC = 0x4e58_5350_4c54_3031L; // NXSPLT01
@@ -52,11 +54,27 @@ record SplitJournal(Path file) {
                 }
             }
             out.writeUTF(split.id());
+            out.writeBoolean(false);
             out.flush();
             channel.force(true);
         }
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
         syncDirectory();
+    }
+
+    void markStarted() throws IOException {
+        try (RandomAccessFile journal = new RandomAccessFile(file.toFile(), "rwd")) {
+            journal.seek(journal.length() - 1);
+            journal.writeBoolean(true);
+        }
+    }
+
+    /** Returns false if the split has released no row. */
+    boolean isStarted() throws IOException {
+        try (RandomAccessFile journal = new RandomAccessFile(file.toFile(), "r")) {
+            journal.seek(journal.length() - 1);
+            return journal.readBoolean();
+        }
     }
 
     PoolSplit read() throws IOException {

@@ -235,9 +235,13 @@ record SplitRun(NexusClient client, PoolSplit split, ImportReceipts receipts) {
         return split.id().equals(marker.getMetadataMap().get(SPLIT_KEY));
     }
 
-    private void deleteMarker() {
+    boolean ownsMarker() {
         PoolSpec marker = reader().specs().get(SplitMarks.MARKER);
-        if (marker != null && isOwn(marker)) {
+        return marker != null && isOwn(marker);
+    }
+
+    private void deleteMarker() {
+        if (ownsMarker()) {
             Responses.await(client.deletePool(
                     DeletePoolRequest.newBuilder().setId(SplitMarks.MARKER).build()));
         }

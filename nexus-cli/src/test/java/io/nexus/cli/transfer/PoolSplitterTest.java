@@ -250,6 +250,28 @@ class PoolSplitterTest {
     }
 
     @Test
+    void journalOfASplitThatNeverStarted_writesNoRows() throws IOException {
+        String id = "pool-10-41-0-0";
+        PoolSplit split = plan(id, importGuess(41));
+        PoolSplitter splitter = new PoolSplitter(client, receipts);
+        assertThat(splitter.split(split)).isTrue();
+        client.catalogue().deleteGroup("all41").join();
+        client.catalogue().deleteGroup(id).join();
+        nexus.ok("release ann --all --pool " + id + "-2");
+        nexus.ok("pool delete " + id + "-2");
+
+        splitter.journal().write(split);
+        splitter.resume();
+        assertThat(splitter.isInterrupted()).isFalse();
+        assertThat(new ImportPoolReader(client, List.of()).specs()).doesNotContainKey(id + "-2");
+
+        splitter.journal().write(split);
+        splitter.journal().markStarted();
+        splitter.resume();
+        assertThat(PoolRows.read(client, id + "-2").allocations()).hasSize(1);
+    }
+
+    @Test
     void importWithoutTheJournal_opensNoClosedPool() throws IOException {
         String id = "pool-10-18-0-0";
         String user = "%s Cleartext-Password := \"made-up\"\n\tFramed-IP-Address = 10.18.0.%d\n";
