@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -136,6 +137,26 @@ final class SessionRulesTest {
             run(step.split(" ", -1));
         }
         assertThat(decided).endsWith(LineRule.SAME_MAC, LoginRule.REDIAL);
+    }
+
+    /** Level 2 has the rules of release 85b8ff37, which gives the clone the address again. */
+    @ParameterizedTest
+    @CsvSource({"3, NO_PROOF", "2, SAME_MAC"})
+    void clone_losesItsClaimOnceTheSilentBngReportsAgain(int level, LineRule expected) {
+        List<Enum<?>> decided = new ArrayList<>();
+        segment.engine.withListener((each, subscriber, session, address) -> decided.add(each));
+        for (String step : List.of(
+                "up mac=1 id=s",
+                "wait seconds=170",
+                "login mac=1 bng=b",
+                "wait seconds=9",
+                "update mac=1 id=s",
+                "login mac=1 bng=b")) {
+            run((step + " level=" + level).split(" ", -1));
+        }
+        assertThat(decided)
+                .filteredOn(LineRule.class::isInstance)
+                .containsExactly(LineRule.MAC_LEFT_SILENT_BNG, expected);
     }
 
     private void run(String[] words) {

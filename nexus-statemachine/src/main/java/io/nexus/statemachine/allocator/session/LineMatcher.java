@@ -315,13 +315,21 @@ public class LineMatcher {
 
     /**
      * True if the lease's gateway id means the login's BNG. If several BNGs have that id, such as the factory name
-     * "MikroTik", it means the one with the latest login.
+     * "MikroTik", it means the one with the latest login. The line has not moved there if its session at the former BNG has
+     * reported since: the login that moved the lease came from a clone.
+     *
      */
     protected boolean isAttachedToLoginBng(AllocationRow lease, List<AccountingSession> users) {
         String gateway = lease.attachment().gateway();
         List<AccountingSession> rivals =
                 filter(users, session -> !isAtLoginBng(session) && session.bng().hasLabel(gateway));
-        return login.bng().hasLabel(gateway)
+        boolean hasStayed = any(
+                users,
+                session -> !session.isAt(login.bng())
+                        && session.loginAtMillis() != 0
+                        && hasReportedSinceAllLogins(session, users));
+        return !hasStayed
+                && login.bng().hasLabel(gateway)
                 && any(
                         users,
                         own -> isAtLoginBng(own) && all(rivals, rival -> rival.loginAtMillis() < own.loginAtMillis()));
