@@ -12,6 +12,7 @@ import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.Outcome.Accepted;
 import io.nexus.statemachine.command.Outcome.Rejected;
+import io.nexus.statemachine.command.QueuedRestart;
 import io.nexus.statemachine.command.Reclaim;
 import io.nexus.statemachine.command.ReleaseUnused;
 import io.nexus.statemachine.command.RestoreCommand;
@@ -199,11 +200,11 @@ final class BatchDispatcher {
             return new BlockHandler(transaction).apply(block, pools.get(block.instance()));
         } else if (command instanceof ExpiryCommand.QueueRestart queue) {
             Rejected recovering = recovery.rejectionForPool(queue.part().instance());
-            return recovering != null ? recovering : restarts.queue(queue.part());
+            return recovering != null ? recovering : restarts.queue(queue.part(), Math.max(1, queue.sampleLeases()));
         } else if (command instanceof ExpiryCommand.ContinueRestarts next) {
             return restarts.continueQueued(next.leasesMax());
         } else if (command instanceof ExpiryCommand.DoubtRestart doubt) {
-            restarts.doubtQueued(doubt);
+            state.restarts.update(doubt.instance(), doubt.bng(), QueuedRestart::doubted);
             PoolState pool = pools.get(doubt.instance());
             return pool != null && transaction.suspects().doubtRestart(pool, doubt.bng())
                     ? Accepted.CHANGED

@@ -6,8 +6,8 @@ import static io.nexus.statemachine.allocator.session.Loops.filter;
 import io.nexus.statemachine.allocator.session.SessionList;
 import io.nexus.statemachine.allocator.session.SessionTracker;
 import io.nexus.statemachine.command.Command;
-import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.command.QueuedRestart;
 import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.command.SessionCommand.EndBngSessions;
 import io.nexus.statemachine.command.SessionCommand.FindBngs;
@@ -20,7 +20,6 @@ import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.ReportTiming;
 import io.nexus.statemachine.model.SessionTiming;
 import io.nexus.statemachine.rows.AllocationRow;
-import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.LineKeys;
 import io.nexus.statemachine.rows.Suspicion;
 import java.util.List;
@@ -35,11 +34,11 @@ final class BngRestartHandler {
     /** Bounds the size of a batch's change set, and how long other requests wait behind it. */
     private static final int UNITS_PER_BATCH = 1_024;
 
-    /** A queued restart first ends this many leases, which show whether the BNG's sessions are older than the restart. */
-    private static final int SAMPLE_UNITS = 4;
+    /** Each login ends this many queued leases, so that it finds an address in a full pool. */
+    private static final int ENDS_PER_LOGIN = 2;
 
-    /** Each login advances the queue, so that it finds an address in a full pool. */
-    private static final int UNITS_PER_LOGIN = 2;
+    /** Bounds that search, because the queue also passes the leases of sessions that began after the restart. */
+    private static final int UNITS_PER_LOGIN = 64;
 
     private static final int BNGS_MAX = 256;
 
@@ -51,6 +50,7 @@ final class BngRestartHandler {
     private final BngReleaseHandler bngReleases;
     private final LeaseUsageWriter writer;
     private int visited;
+    private int endedLeases;
 
     BngRestartHandler(
             SegmentState state, BatchTransaction transaction, BngReleaseHandler bngReleases, LeaseUsageWriter writer) {
@@ -70,10 +70,10 @@ final class BngRestartHandler {
         if (pool == null) {
             return Rejections.unknownPool(command.instance());
         }
-        return endNext(command, pool, Math.max(1, UNITS_PER_BATCH - visited));
+        return endNext(command, pool, Math.max(1, UNITS_PER_BATCH - visited), 0);
     }
 
-    Outcome queue(EndBngSessions part) {
+    Outcome queue(EndBngSessions part, int sampleLeases) {
         PoolState pool = state.pools.get(part.instance());
         if (pool == null || state.restarts.isFull()) {
             return end(part, pool);
@@ -81,24 +81,12 @@ final class BngRestartHandler {
         long leases = part.isUnbound()
                 ? pool.gatewayIds().count(part.bng().name())
                 : pool.bngs().unitsOf(part.bng()).getLongCardinality();
-        Outcome.ReleasedPart sample = endNext(part, pool, SAMPLE_UNITS);
+        Outcome.ReleasedPart sample = endNext(part, pool, sampleLeases, 0);
         if (sample.nextUnit() == 0) {
             return sample;
         }
-        state.restarts.add(remainder(part, sample.nextUnit(), part.isDoubtful()));
-        return new Outcome.ReleasedPart(leases * sample.count() / SAMPLE_UNITS, 0);
-    }
-
-    /** A restart time that is ahead of the log would also end the sessions that start while the part is queued. */
-    private EndBngSessions remainder(EndBngSessions part, long fromUnit, boolean isDoubtful) {
-        return new EndBngSessions(
-                part.instance(),
-                part.bng(),
-                part.isUnbound(),
-                Math.min(part.restartedAtMillis(), transaction.clockMillis()),
-                fromUnit,
-                part.eventMillis(),
-                isDoubtful);
+        state.restarts.add(new QueuedRestart(part, transaction.clockMillis(), false).from(sample.nextUnit(), false));
+        return new Outcome.ReleasedPart(leases * sample.count() / sampleLeases, 0);
     }
 
     Outcome continueQueued(int leasesMax) {
@@ -108,28 +96,20 @@ final class BngRestartHandler {
         return visited > before ? Outcome.Accepted.CHANGED : Outcome.Accepted.UNCHANGED;
     }
 
-    private @Nullable EndBngSessions continuePart(EndBngSessions part, int visitedMax) {
-        PoolState pool = state.pools.get(part.instance());
+    private @Nullable QueuedRestart continuePart(QueuedRestart part, int visitedMax) {
+        EndBngSessions rest = part.rest();
+        PoolState pool = state.pools.get(rest.instance());
         if (pool == null) {
             return null;
         }
-        if (visited >= visitedMax || state.recovery.rejectionForPool(part.instance()) != null) {
+        if (visited >= visitedMax || state.recovery.rejectionForPool(rest.instance()) != null) {
             return part;
         }
-        boolean isDoubtful = part.isDoubtful() || isDisproved(part, pool);
-        if (isDoubtful && !part.isDoubtful() && transaction.suspects().doubtRestart(pool, part.bng())) {
-            return part; // the addresses that the part has freed so far come first
+        if (part.isDisproved() && !rest.isDoubtful() && transaction.suspects().doubtRestart(pool, rest.bng())) {
+            return part; // Reserve the freed addresses before ending more leases.
         }
-        long next = endQueued(part, part.fromUnit(), pool, visitedMax - visited);
-        return next == 0 ? null : remainder(part, next, isDoubtful);
-    }
-
-    /** Makes a queued restart reserve its remaining addresses too. */
-    void doubtQueued(ExpiryCommand.DoubtRestart doubt) {
-        state.restarts.replaceAll(
-                part -> part.instance() == doubt.instance() && part.bng().sharesAttributeWith(doubt.bng())
-                        ? remainder(part, part.fromUnit(), true)
-                        : part);
+        long next = endQueued(part, rest.fromUnit(), pool, visitedMax - visited);
+        return next == 0 ? null : part.from(next, part.isDisproved());
     }
 
     /** Ends the queued sessions of a command's subscriber and addresses. The many lines of a crowded name wait for their turn. */
@@ -145,30 +125,49 @@ final class BngRestartHandler {
                     Stream.ofNullable(scope.prefix()).toList(),
                     pool -> holder == null ? UnitBitmap.NONE : pool.reservedFor(holder, scope.mac()));
             if (command instanceof SessionCommand.Login) {
-                int visitedMax = visited + UNITS_PER_LOGIN;
-                state.restarts.replaceAll(
-                        part -> part.instance() == scope.instance() ? continuePart(part, visitedMax) : part);
+                makeRoom(scope.instance());
             }
         }
+    }
+
+    /** Unbound parts come last, because most of the leases that they pass belong to new sessions. */
+    private void makeRoom(int instance) {
+        int visitedMax = visited + UNITS_PER_LOGIN;
+        int endedMax = endedLeases + ENDS_PER_LOGIN;
+        for (boolean isUnbound : List.of(false, true)) {
+            state.restarts.replaceAll(
+                    part -> part.rest().instance() == instance && part.rest().isUnbound() == isUnbound
+                            ? continueUntil(part, endedMax, visitedMax)
+                            : part);
+        }
+    }
+
+    private @Nullable QueuedRestart continueUntil(QueuedRestart part, int endedMax, int visitedMax) {
+        QueuedRestart left = part;
+        for (int steps = visitedMax - visited; steps > 0 && left != null && endedLeases < endedMax; steps--) {
+            left = continuePart(left, visited + 1);
+        }
+        return left;
     }
 
     private void applyQueued(
             int instance, String subscriber, List<Prefix> addresses, ToLongFunction<PoolState> furtherUnit) {
         PoolState pool = state.pools.get(instance);
-        List<EndBngSessions> parts =
-                filter(state.restarts.parts(), part -> part.instance() == instance && !part.isUnbound());
+        List<QueuedRestart> parts = filter(
+                state.restarts.parts(),
+                part -> part.rest().instance() == instance && !part.rest().isUnbound());
         if (pool == null || parts.isEmpty() || state.recovery.rejectionForPool(instance) != null) {
             return;
         }
         Set<Long> units = new TreeSet<>(Set.of(furtherUnit.applyAsLong(pool)));
-        addresses.forEach(address -> pool.plan().unit(address).ifPresent(units::add));
+        addresses.forEach(address -> pool.plan().unitContaining(address).ifPresent(units::add));
         if (!subscriber.isEmpty()) {
             transaction.subscribers().rowsLike(pool, subscriber, LineKeys::new).forEach(row -> units.add(row.unit()));
         }
-        for (EndBngSessions part : parts) {
+        for (QueuedRestart part : parts) {
             for (long unit : units) {
-                if (unit >= part.fromUnit()
-                        && pool.bngs().unitsFrom(part.bng(), unit, 1).contains(unit)) {
+                if (unit >= part.rest().fromUnit()
+                        && pool.bngs().unitsFrom(part.rest().bng(), unit, 1).contains(unit)) {
                     endQueued(part, unit, pool, 1);
                 }
             }
@@ -176,48 +175,50 @@ final class BngRestartHandler {
     }
 
     /** Returns the next unit. A disproof protects only the leases that ended before it, so its time moves on with the queue. */
-    private long endQueued(EndBngSessions part, long fromUnit, PoolState pool, int budget) {
-        boolean isDisproved = isDisproved(part, pool);
-        if (isDisproved) {
-            transaction.guard().bngs(pool).disproved(part.bng(), transaction.clockMillis() + 1);
+    private long endQueued(QueuedRestart part, long fromUnit, PoolState pool, int budget) {
+        long now = transaction.clockMillis();
+        if (part.isDisproved()) {
+            transaction.guard().bngs(pool).disproved(part.rest().bng(), now + 1);
         }
-        return endNext(remainder(part, fromUnit, part.isDoubtful() || isDisproved), pool, budget)
+        return endNext(
+                        part.from(fromUnit, part.isDisproved()).rest(),
+                        pool,
+                        budget,
+                        Math.max(0, now - part.queuedAtMillis()))
                 .nextUnit();
     }
 
-    private static boolean isDisproved(EndBngSessions part, PoolState pool) {
-        BngRow row = pool.bngTable().get(part.bng());
-        return row != null && row.paths().disprovedAtMillis() >= part.restartedAtMillis();
-    }
-
-    private Outcome.ReleasedPart endNext(EndBngSessions command, PoolState pool, int budget) {
+    private Outcome.ReleasedPart endNext(EndBngSessions command, PoolState pool, int budget, long queuedMillis) {
         List<Long> units = command.isUnbound()
                 ? pool.gatewayIds().unitsFrom(command.bng().name(), command.fromUnit(), budget)
                 : pool.bngs().unitsFrom(command.bng(), command.fromUnit(), budget);
         visited += units.size();
-        long ended = 0;
+        int before = endedLeases;
         for (long unit : units) {
             UnitState lease = transaction.unit(pool, unit);
             if (!bngReleases.applyCutoff(lease)) {
-                ended += (command.isUnbound() ? endUnbound(lease, command) : endSessions(lease, command)) ? 1 : 0;
+                Suspicion suspicion = infer(lease, command, queuedMillis);
+                boolean hasEnded = command.isUnbound()
+                        ? endUnbound(lease, command, suspicion)
+                        : endSessions(lease, command, suspicion);
+                endedLeases += hasEnded ? 1 : 0;
             }
         }
-        return new Outcome.ReleasedPart(ended, units.size() < budget ? 0 : units.get(budget - 1) + 1);
+        return new Outcome.ReleasedPart(endedLeases - before, units.size() < budget ? 0 : units.get(budget - 1) + 1);
     }
 
-    private boolean endUnbound(UnitState lease, EndBngSessions command) {
+    private boolean endUnbound(UnitState lease, EndBngSessions command, @Nullable Suspicion suspicion) {
         AllocationRow row = lease.row();
         boolean ends = row.usage().binding() == null
                 && row.type() != AllocType.PERMANENT
                 && isBeforeRestart(row.renewedAtMillis(), 0, command);
         if (ends) {
-            writer.end(lease, EndReason.GATEWAY_RELEASED, infer(lease, command));
+            writer.end(lease, EndReason.GATEWAY_RELEASED, suspicion);
         }
         return ends;
     }
 
-    private boolean endSessions(UnitState lease, EndBngSessions command) {
-        Suspicion suspicion = infer(lease, command);
+    private boolean endSessions(UnitState lease, EndBngSessions command, @Nullable Suspicion suspicion) {
         SessionList sessions = transaction.sessions(lease);
         List<AccountingSession> ended = filter(
                 sessions.takeByInference(session -> BngIndex.isIndexed(session)
@@ -264,9 +265,12 @@ final class BngRestartHandler {
                 && (!isOld || millis < byTimestamp - SessionTracker.CLOCK_SLACK_MILLIS);
     }
 
-    private @Nullable Suspicion infer(UnitState lease, EndBngSessions command) {
+    private @Nullable Suspicion infer(UnitState lease, EndBngSessions command, long queuedMillis) {
         Suspicion suspicion =
                 transaction.suspects().infer(Suspicion.Cause.RESTART, command.bng(), lease.pool(), lease.row());
-        return suspicion != null && command.isDoubtful() ? suspicion.reserved() : suspicion;
+        if (suspicion == null) {
+            return null;
+        }
+        return (command.isDoubtful() ? suspicion.reserved() : suspicion).queuedFor(queuedMillis);
     }
 }

@@ -43,7 +43,8 @@ final class FutureRows {
                                 redateLease(suspicion.lease(), nowMillis),
                                 suspicion.millis(),
                                 suspicion.reservedMillis(),
-                                suspicion.hasStrictHold()));
+                                suspicion.hasStrictHold(),
+                                suspicion.queuedMillis()));
     }
 
     private static AllocationRow redateLease(AllocationRow lease, long now) {

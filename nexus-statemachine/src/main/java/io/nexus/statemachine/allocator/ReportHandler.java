@@ -18,6 +18,7 @@ import io.nexus.statemachine.allocator.session.SessionTracker;
 import io.nexus.statemachine.allocator.session.UnboundLeases;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.Outcome.Rejected;
+import io.nexus.statemachine.command.QueuedRestart;
 import io.nexus.statemachine.command.SessionCommand.Report;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AccountingSession.State;
@@ -552,9 +553,10 @@ final class ReportHandler {
         if (lease != null) {
             transaction.suspects().resume(lease, ended);
             trackReclaimed(lease, ended, true, reference);
-            // A queued restart ends a lease later than the session.
-            long inferredMillis = Math.min(ended.endedAtMillis(), context.restarts.restartedAtMillis(suspicion.bng()));
-            if (suspicion.isDisprovedBy(timer.sentAtMillis(), inferredMillis)) {
+            if (suspicion.isDisprovedBy(timer.sentAtMillis(), ended.endedAtMillis())) {
+                if (suspicion.cause() == Suspicion.Cause.RESTART) {
+                    context.restarts.update(pool.entry().instance(), suspicion.bng(), QueuedRestart::disproved);
+                }
                 transaction.suspects().disproved(lease, suspicion);
             }
         }

@@ -1,13 +1,14 @@
 package io.nexus.statemachine.allocator;
 
 import io.nexus.statemachine.codec.RestartCodec;
-import io.nexus.statemachine.command.SessionCommand.EndBngSessions;
+import io.nexus.statemachine.command.QueuedRestart;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.storage.RowUpdate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 final class RestartQueue {
     static final int PARTS_MAX = 1_024;
 
-    private volatile List<EndBngSessions> parts = List.of();
-    private List<EndBngSessions> stored = List.of();
+    private volatile List<QueuedRestart> parts = List.of();
+    private List<QueuedRestart> stored = List.of();
 
     void load(byte @Nullable [] row) {
         stored = row == null ? List.of() : RestartCodec.decodeRow(row);
@@ -33,30 +34,29 @@ final class RestartQueue {
         return parts.size() >= PARTS_MAX;
     }
 
-    List<EndBngSessions> parts() {
+    List<QueuedRestart> parts() {
         return parts;
     }
 
-    /** Returns the time of the BNG's earliest queued restart, or {@code Long.MAX_VALUE}. */
-    long restartedAtMillis(Bng bng) {
-        return parts.stream()
-                .filter(part -> part.bng().equals(bng))
-                .mapToLong(EndBngSessions::restartedAtMillis)
-                .min()
-                .orElse(Long.MAX_VALUE);
+    /** Changes the parts of a BNG in one pool. */
+    void update(int instance, Bng bng, UnaryOperator<QueuedRestart> change) {
+        replaceAll(
+                part -> part.rest().instance() == instance && part.rest().bng().sharesAttributeWith(bng)
+                        ? change.apply(part)
+                        : part);
     }
 
-    void add(EndBngSessions part) {
-        List<EndBngSessions> next = new ArrayList<>(parts);
+    void add(QueuedRestart part) {
+        List<QueuedRestart> next = new ArrayList<>(parts);
         next.add(part);
         parts = next;
     }
 
     /** Replaces each part, oldest first. Null removes it. */
-    void replaceAll(Function<EndBngSessions, @Nullable EndBngSessions> change) {
-        List<EndBngSessions> next = new ArrayList<>();
-        for (EndBngSessions part : parts) {
-            EndBngSessions changed = change.apply(part);
+    void replaceAll(Function<QueuedRestart, @Nullable QueuedRestart> change) {
+        List<QueuedRestart> next = new ArrayList<>();
+        for (QueuedRestart part : parts) {
+            QueuedRestart changed = change.apply(part);
             if (changed != null) {
                 next.add(changed);
             }
@@ -71,7 +71,7 @@ final class RestartQueue {
         }
     }
 
-    private static byte @Nullable [] encode(List<EndBngSessions> parts) {
+    private static byte @Nullable [] encode(List<QueuedRestart> parts) {
         return parts.isEmpty() ? null : RestartCodec.encodeRow(parts);
     }
 }

@@ -55,7 +55,7 @@ final class SuspectAddresses {
         return guard == null || !transaction.guard().tracksEvidence()
                 ? null
                 : new Suspicion(
-                        cause, bng, lease, guard.limits().silenceMillis(), 0, Remains.isKept(pool.terms(), lease));
+                        cause, bng, lease, guard.limits().silenceMillis(), 0, Remains.isKept(pool.terms(), lease), 0);
     }
 
     /** Returns the inference behind an expiry; null for a lease of the API, or a new offer that no BNG was given. */

@@ -39,6 +39,7 @@ final class ExpiryCommandCodec {
             LeaseUsageCodec.writeBng(writer.u8(DOUBT_RESTART).vint31(doubt.instance()), doubt.bng());
         } else if (command instanceof ExpiryCommand.QueueRestart queue) {
             RestartCodec.write(writer.u8(QUEUE_RESTART), queue.part());
+            writer.vint31(queue.sampleLeases());
         } else if (command instanceof ExpiryCommand.ContinueRestarts next) {
             writer.u8(CONTINUE_RESTARTS).vint31(next.leasesMax());
         } else {
@@ -62,7 +63,7 @@ final class ExpiryCommandCodec {
             case RELEASE_SUSPECTS -> new ExpiryCommand.ReleaseSuspects(reader.vint31(), reader.bool());
             case SET_CLOCK_OFFSET -> new ExpiryCommand.SetClockOffset(reader.svint(), reader.vint());
             case DOUBT_RESTART -> new ExpiryCommand.DoubtRestart(reader.vint31(), LeaseUsageCodec.readBng(reader));
-            case QUEUE_RESTART -> new ExpiryCommand.QueueRestart(RestartCodec.read(reader));
+            case QUEUE_RESTART -> new ExpiryCommand.QueueRestart(RestartCodec.read(reader), reader.vint31());
             case CONTINUE_RESTARTS -> new ExpiryCommand.ContinueRestarts(reader.vint31());
             default ->
                 new RelayHeartbeat(

@@ -1,6 +1,7 @@
 package io.nexus.statemachine.codec;
 
 import io.nexus.crdt.Internal;
+import io.nexus.statemachine.command.QueuedRestart;
 import io.nexus.statemachine.command.SessionCommand.EndBngSessions;
 import java.util.List;
 
@@ -9,7 +10,7 @@ import java.util.List;
  *
  * <pre>
  * part: | instance | bng | is unbound: bool | restarted at | next unit | event time | is doubtful: bool |   numbers are vints
- * row:  | version | count | parts, oldest first |
+ * row:  | version | count | oldest first: part, queued at, is disproved: bool |
  * </pre>
  */
 @Internal
@@ -19,20 +20,24 @@ public final class RestartCodec {
 
     private RestartCodec() {}
 
-    public static byte[] encodeRow(List<EndBngSessions> parts) {
+    public static byte[] encodeRow(List<QueuedRestart> parts) {
         ByteWriter writer = new ByteWriter().u8(VERSION);
-        ListCodec.write(writer, parts, RestartCodec::write);
+        ListCodec.write(writer, parts, (out, part) -> {
+            write(out, part.rest());
+            out.vint(part.queuedAtMillis()).bool(part.isDisproved());
+        });
         return writer.toByteArray();
     }
 
     /** Throws {@link MalformedBytes} or IllegalArgumentException if the value is invalid. */
-    public static List<EndBngSessions> decodeRow(byte[] value) {
+    public static List<QueuedRestart> decodeRow(byte[] value) {
         ByteReader reader = new ByteReader(value);
         int version = reader.u8();
         if (version != VERSION) {
             throw reader.malformed("RESTARTS row has unknown version " + version);
         }
-        List<EndBngSessions> parts = ListCodec.read(reader, PART_BYTES_MIN, RestartCodec::read);
+        List<QueuedRestart> parts =
+                ListCodec.read(reader, PART_BYTES_MIN, in -> new QueuedRestart(read(in), in.vint(), in.bool()));
         reader.end();
         return parts;
     }

@@ -57,8 +57,10 @@ public sealed interface ExpiryCommand extends Command.Further {
     /**
      * Like its part, but stores most of the work in the segment, so that a large BNG need not wait for it. The count of its
      * {@link Outcome.ReleasedPart} is then an estimate. If the segment's queue is full, the sender continues as for the part.
+     *
+     * @param sampleLeases how many leases to end at once, at least one; they show whether the sessions are older than the restart
      */
-    record QueueRestart(SessionCommand.EndBngSessions part) implements ExpiryCommand {
+    record QueueRestart(SessionCommand.EndBngSessions part, int sampleLeases) implements ExpiryCommand {
         @Override
         public int requiredFeatureLevel() {
             return FeatureLevel.LEVEL_3;

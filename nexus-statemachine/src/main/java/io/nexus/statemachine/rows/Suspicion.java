@@ -18,10 +18,18 @@ import io.nexus.statemachine.model.SessionTiming;
  * @param millis how long the address stays suspect
  * @param reservedMillis how long it goes only to its own line, even if the pool has no other
  * @param hasStrictHold the pool or the lease promises the address to its holder for the hold time
+ * @param queuedMillis how long the lease outlasted the inference, because the restart was queued
+ *
  */
 @Internal
 public record Suspicion(
-        Cause cause, Bng bng, AllocationRow lease, long millis, long reservedMillis, boolean hasStrictHold) {
+        Cause cause,
+        Bng bng,
+        AllocationRow lease,
+        long millis,
+        long reservedMillis,
+        boolean hasStrictHold,
+        long queuedMillis) {
     /** The inference. The order is part of the durable format. */
     public enum Cause {
         /** The session fell silent while its path delivered other reports. */
@@ -47,7 +55,7 @@ public record Suspicion(
     public boolean isDisprovedBy(long sentAtMillis, long endedAtMillis) {
         long roundingMillis = 2_000; // RADIUS counts whole seconds
         return (cause != Cause.RESTART && cause != Cause.PARTIAL_STOP)
-                || sentAtMillis + roundingMillis >= endedAtMillis;
+                || sentAtMillis + roundingMillis >= endedAtMillis - queuedMillis;
     }
 
     /** Reserves the address for 1.5 report intervals, within which a live session shows itself. */
@@ -58,30 +66,51 @@ public record Suspicion(
             SessionTiming timing = session.timing();
             interval = Math.max(interval, timing.isMeasured() ? Math.min(longest, timing.intervalMillis()) : longest);
         }
-        return new Suspicion(cause, bng, lease, millis, Math.max(1, interval + interval / 2), hasStrictHold);
+        return new Suspicion(
+                cause, bng, lease, millis, Math.max(1, interval + interval / 2), hasStrictHold, queuedMillis);
     }
 
     public Suspicion shortenedBy(long elapsedMillis) {
-        return new Suspicion(cause, bng, lease, millis - elapsedMillis, reservedMillis, hasStrictHold);
+        return new Suspicion(cause, bng, lease, millis - elapsedMillis, reservedMillis, hasStrictHold, queuedMillis);
+    }
+
+    public Suspicion queuedFor(long elapsedMillis) {
+        return new Suspicion(cause, bng, lease, millis, reservedMillis, hasStrictHold, elapsedMillis);
     }
 
     public Suspicion withoutStrictHold() {
-        return new Suspicion(cause, bng, lease, millis, reservedMillis, false);
+        return new Suspicion(cause, bng, lease, millis, reservedMillis, false, queuedMillis);
     }
 
     public Suspicion withUsage(LeaseUsage usage, int incarnation, long seq) {
         return new Suspicion(
-                cause, bng, lease.withUsage(usage, incarnation, seq), millis, reservedMillis, hasStrictHold);
+                cause,
+                bng,
+                lease.withUsage(usage, incarnation, seq),
+                millis,
+                reservedMillis,
+                hasStrictHold,
+                queuedMillis);
     }
 
     void write(ByteWriter out) {
         LeaseUsageCodec.writeBng(out.vint(cause.ordinal()), bng);
-        out.bytes(lease.encode()).vint(millis).vint(reservedMillis).bool(hasStrictHold);
+        out.bytes(lease.encode())
+                .vint(millis)
+                .vint(reservedMillis)
+                .bool(hasStrictHold)
+                .vint(queuedMillis);
     }
 
     static Suspicion read(ByteReader in) {
         Cause cause = Cause.values()[in.vint(Cause.values().length - 1)];
         return new Suspicion(
-                cause, LeaseUsageCodec.readBng(in), AllocationRow.decode(in.bytes()), in.vint(), in.vint(), in.bool());
+                cause,
+                LeaseUsageCodec.readBng(in),
+                AllocationRow.decode(in.bytes()),
+                in.vint(),
+                in.vint(),
+                in.bool(),
+                in.vint());
     }
 }

@@ -159,7 +159,7 @@ final class SessionReplicaProperties {
                 end.fromUnit(),
                 eventMillis,
                 level == FeatureLevel.LEVEL_3 && random.nextBoolean());
-        return level == FeatureLevel.LEVEL_3 && random.nextBoolean() ? new ExpiryCommand.QueueRestart(part) : part;
+        return level == FeatureLevel.LEVEL_3 && random.nextBoolean() ? new ExpiryCommand.QueueRestart(part, 1) : part;
     }
 
     /** The follower gets the batch through the codec, as it would from the log. */

@@ -202,8 +202,8 @@ final class SessionCodecTest {
         assertBytes(new StaticCommand.End(1, address, "a", StaticCommand.Cause.LAPSE), "8a01200a000005016102");
         assertBytes(new ExpiryCommand.DoubtRestart(1, BNG), "7b01" + BNG_BYTES);
         assertBytes(
-                new ExpiryCommand.QueueRestart(new SessionCommand.EndBngSessions(1, BNG, false, 2, 3, 4, true)),
-                "9001" + BNG_BYTES + "0002030401");
+                new ExpiryCommand.QueueRestart(new SessionCommand.EndBngSessions(1, BNG, false, 2, 3, 4, true), 5),
+                "9001" + BNG_BYTES + "000203040105");
         assertBytes(new ExpiryCommand.ContinueRestarts(5), "9105");
         assertBytes(new RecordBackup(1, RecordBackup.UNCHANGED), "860000000000000001ffffffffffffffff");
         assertBytes(new DismissCollisions(1, 2), "850102");

@@ -40,7 +40,7 @@ class LeaseIdentifiersTest {
             byte[] lease = row(type, set, 0);
             AllocationRow decoded = AllocationRow.decode(lease);
             FormerRow held = new FormerRow(FormerRow.Kind.YIELDING, decoded.holder(), 2, 0, 0, 0, 1, 0);
-            Suspicion restart = new Suspicion(Suspicion.Cause.RESTART, Bng.named("bng"), decoded, 1, 0, false);
+            Suspicion restart = new Suspicion(Suspicion.Cause.RESTART, Bng.named("bng"), decoded, 1, 0, false, 0);
             for (byte[] hold :
                     List.of(held.encode(), held.withSuspicion(restart).encode())) {
                 assertThat(LeaseIdentifiers.isHoldOf(lease, hold)).isTrue();

@@ -42,6 +42,9 @@ final class BngRestarts {
     /** A BNG with more leases might give up before they have all ended. */
     private static final int AWAITED_LEASES_MAX = 2_048;
 
+    /** A queued restart ends this many leases at once, to estimate their number. */
+    private static final int SAMPLE_LEASES = 4;
+
     /**
      * After this time a packet that carries no time is acknowledged even if a pool is unavailable. The log forgets the first
      * copy after ten minutes, and a later repetition would end live sessions.
@@ -183,7 +186,7 @@ final class BngRestarts {
                                     fromUnit,
                                     survey.eventMillis,
                                     isDoubtful);
-                            return queues ? new ExpiryCommand.QueueRestart(part) : part;
+                            return queues ? new ExpiryCommand.QueueRestart(part, SAMPLE_LEASES) : part;
                         },
                         context)
                 .thenCompose(outcome -> {

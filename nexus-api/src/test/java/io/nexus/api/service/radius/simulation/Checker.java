@@ -27,4 +27,7 @@ interface Checker {
 
     /** The line is offline and all its requests are finished. */
     default void offline(AccessLine line, boolean rejected) {}
+
+    /** No segment has work left from this Accounting-On or Accounting-Off. */
+    default void restartFinished(Packet restart) {}
 }

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -87,14 +88,13 @@ final class DisasterSimulation {
     }
 
     static RadiusSimulation.Result run(long seed, int featureLevel) {
+        return run(seed, featureLevel, Model::withDisasters);
+    }
+
+    static RadiusSimulation.Result run(long seed, int featureLevel, Function<EventLoop, Model> model) {
         EventLoop loop = new EventLoop(seed);
         Run run = new Run(
-                featureLevel,
-                loop,
-                new Trace(loop),
-                Faults.random(loop),
-                Isp.random(loop, true),
-                Model.withDisasters(loop));
+                featureLevel, loop, new Trace(loop), Faults.random(loop), Isp.random(loop, true), model.apply(loop));
         Outages outages = new Outages(run);
         PoolSettings settings = PoolSettings.random(loop);
         try (SimulatedCluster cluster = new SimulatedCluster(run, outages)) {

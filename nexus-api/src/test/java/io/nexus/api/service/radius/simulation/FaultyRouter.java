@@ -5,6 +5,9 @@ import io.nexus.api.local.LocalRouter;
 import io.nexus.api.raft.CommandResult;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.DedupCommand;
+import io.nexus.statemachine.command.ExpiryCommand.QueueRestart;
+import io.nexus.statemachine.command.SessionCommand.EndBngSessions;
 import io.nexus.statemachine.command.SessionCommand.RollBackLogin;
 import io.nexus.statemachine.model.Reason;
 import java.util.concurrent.CompletableFuture;
@@ -33,7 +36,10 @@ final class FaultyRouter implements CommandRouter {
     }
 
     @Override
-    public CompletableFuture<CommandResult> submit(int segment, long commandId, Command command, long deadlineNanos) {
+    public CompletableFuture<CommandResult> submit(int segment, long commandId, Command proposed, long deadlineNanos) {
+        Command command = run.model().queuesRestarts() && DedupCommand.unwrap(proposed) instanceof EndBngSessions part
+                ? new QueueRestart(part, 1)
+                : proposed;
         CompletableFuture<CommandResult> answer = new CompletableFuture<>();
         Supplier<CommandResult> apply =
                 () -> leaders.submit(segment, commandId, command, deadlineNanos).join();

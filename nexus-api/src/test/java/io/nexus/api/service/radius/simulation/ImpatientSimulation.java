@@ -2,6 +2,7 @@ package io.nexus.api.service.radius.simulation;
 
 import io.nexus.statemachine.model.PoolEntry;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * One seeded run with the BNGs, lines and faults of {@link RadiusSimulation}, under random {@link PoolSettings}. In addition:
@@ -53,14 +54,13 @@ final class ImpatientSimulation {
     }
 
     static RadiusSimulation.Result run(long seed, int featureLevel) {
+        return run(seed, featureLevel, Model::impatient);
+    }
+
+    static RadiusSimulation.Result run(long seed, int featureLevel, Function<EventLoop, Model> model) {
         EventLoop loop = new EventLoop(seed);
         Run run = new Run(
-                featureLevel,
-                loop,
-                new Trace(loop),
-                Faults.random(loop),
-                Isp.random(loop, true),
-                Model.impatient(loop));
+                featureLevel, loop, new Trace(loop), Faults.random(loop), Isp.random(loop, true), model.apply(loop));
         Outages outages = new Outages(run);
         PoolSettings settings = PoolSettings.random(loop);
         try (SimulatedCluster cluster = new SimulatedCluster(run, outages)) {

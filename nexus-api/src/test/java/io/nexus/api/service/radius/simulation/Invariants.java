@@ -147,6 +147,9 @@ final class Invariants implements Checker, SimulatedCluster.LeaseListener {
     /** A late report that names another line's or device's address looks like a conflict, which a redial may evade. */
     @Override
     public void received(Packet packet) {
+        if (packet.line() == null) {
+            refusals.restarted(packet);
+        }
         if (packet.line() == null || packet.isAccessRequest()) {
             return;
         }
@@ -467,6 +470,11 @@ final class Invariants implements Checker, SimulatedCluster.LeaseListener {
     void rebooted(AccessLine line) {
         trace.reached(Scenario.RELEASE_BY_ACCOUNTING_ON);
         requireNoLease(line, Kind.REBOOT_KEPT_LEASE);
+    }
+
+    @Override
+    public void restartFinished(Packet restart) {
+        refusals.restartFinished(restart);
     }
 
     boolean hasLeases() {

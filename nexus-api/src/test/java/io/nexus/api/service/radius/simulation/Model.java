@@ -9,12 +9,15 @@ import java.util.stream.Stream;
  * What may happen in a run. The basic model has packet and command faults, redials and reboots. The extended model adds
  * {@link Hazard}s and longer sessions, and expects the session logic of feature level 2. The impatient model
  * and the disaster model extend it further; see {@link ImpatientSimulation} and {@link DisasterSimulation}.
+ *
+ * @param queuesRestarts the segments queue every restart, as they do for a BNG with thousands of leases
  */
-record Model(boolean isExtended, boolean isImpatient, boolean hasDisasters, Set<Hazard> hazards) {
-    static final Model BASIC = new Model(false, false, false, Set.of());
+record Model(
+        boolean isExtended, boolean isImpatient, boolean hasDisasters, Set<Hazard> hazards, boolean queuesRestarts) {
+    static final Model BASIC = new Model(false, false, false, Set.of(), false);
 
     static Model extended(Hazard... hazards) {
-        return new Model(true, false, false, new TreeSet<>(List.of(hazards)));
+        return new Model(true, false, false, new TreeSet<>(List.of(hazards)), false);
     }
 
     /** Runs differ in their hazards, because one hazard can hide the effect of another. */
@@ -28,14 +31,18 @@ record Model(boolean isExtended, boolean isImpatient, boolean hasDisasters, Set<
     static Model impatient(EventLoop loop) {
         Set<Hazard> hazards = new TreeSet<>(List.of(Hazard.values()));
         hazards.removeIf(hazard -> hazard == Hazard.SECOND_PROXY || hazard == Hazard.DETAIL_FILES || loop.chance(0.7));
-        return new Model(true, true, false, hazards);
+        return new Model(true, true, false, hazards, false);
     }
 
     /** The disasters of this model bring their own outages. */
     static Model withDisasters(EventLoop loop) {
         Set<Hazard> hazards = new TreeSet<>(List.of(Hazard.values()));
         hazards.removeIf(hazard -> hazard == Hazard.OUTAGES || loop.chance(0.8));
-        return new Model(true, false, true, hazards);
+        return new Model(true, false, true, hazards, false);
+    }
+
+    Model withQueuedRestarts() {
+        return new Model(isExtended, isImpatient, hasDisasters, hazards, true);
     }
 
     /** True if new subscribers replace old ones, and a rejected line waits up to two minutes. */

@@ -57,6 +57,9 @@ final class RadiusServer {
         ask(packet, loop.now(), nextNode++, nodes.size(), answer -> {
             run.trace().answered(packet, answer);
             checker.answered(packet, answer);
+            if (packet.line() == null && answer.refusal() == null) {
+                cluster.afterQueuedRestarts(() -> checker.restartFinished(packet));
+            }
             done.accept(answer);
         });
     }

@@ -142,7 +142,7 @@ final class RadiusSimulation {
         topology = new Topology(run, new Network(run, server::receive), invariants);
         topology.lines.forEach(AccessLine::dialLater);
         for (int reboots = loop.between(0, 3); reboots > 0; reboots--) {
-            loop.after(loop.between(0, run.model().trafficMillis()), () -> reboot(loop.oneOf(topology.bngs)));
+            loop.after(loop.between(0, run.model().trafficMillis()), () -> reboot(loop.oneOf(topology.bngs), cluster));
         }
         if (run.model().isExtended()) {
             planHazards(cluster, server.detailFile());
@@ -178,7 +178,7 @@ final class RadiusSimulation {
                 .watch((bng, since) -> outages.hasAffected(bng, since) || detailFile.wasInUseSince(since));
     }
 
-    private void reboot(Bng bng) {
+    private void reboot(Bng bng, SimulatedCluster cluster) {
         if (!bng.admitsLogins()) {
             return;
         }
@@ -194,8 +194,8 @@ final class RadiusSimulation {
         attached.forEach(line -> line.hangUp(false));
         // An Accounting-On ends the sessions as their Stops would.
         attached.stream().filter(line -> bng.profile.accountingOn()).forEach(invariants::stopped);
-        bng.reboot(() -> undisturbed.stream()
+        bng.reboot(() -> cluster.afterQueuedRestarts(() -> undisturbed.stream()
                 .filter(line -> line.lastRequestMillis() <= failedMillis)
-                .forEach(invariants::rebooted));
+                .forEach(invariants::rebooted)));
     }
 }

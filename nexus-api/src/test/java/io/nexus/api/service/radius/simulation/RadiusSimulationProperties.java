@@ -28,6 +28,7 @@ class RadiusSimulationProperties {
     private static final int EXTENDED_SEEDS = 11;
     private static final int IMPATIENT_SEEDS = 12;
     private static final int DISASTER_SEEDS = 12;
+    private static final int QUEUE_SEEDS = 6;
 
     @Test
     void basicModel_holdsAtLevelOne() {
@@ -117,6 +118,56 @@ class RadiusSimulationProperties {
         assertThat(RadiusSimulation.run(seed, FeatureLevel.HIGHEST, Model::random, Faults::random)
                         .violations())
                 .isEmpty();
+    }
+
+    @Test
+    void extendedModel_holdsWithQueuedRestarts() {
+        check(RadiusSimulationProperties::runWithQueuedRestarts, Set.of(Scenario.RESTART_QUEUED), QUEUE_SEEDS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {10059, 10412, 10507, 830365, 830487, 830492})
+    void extendedModel_holdsWithQueuedRestartsInAFullPool(long seed) {
+        assertThat(runWithQueuedRestarts(seed).violations()).isEmpty();
+    }
+
+    private static RadiusSimulation.Result runWithQueuedRestarts(long seed) {
+        return RadiusSimulation.run(
+                seed, FeatureLevel.HIGHEST, loop -> Model.random(loop).withQueuedRestarts(), Faults::random);
+    }
+
+    @Test
+    void impatientModel_holdsWithQueuedRestarts() {
+        check(
+                seed -> ImpatientSimulation.run(
+                        seed,
+                        FeatureLevel.HIGHEST,
+                        loop -> Model.impatient(loop).withQueuedRestarts()),
+                Set.of(Scenario.RESTART_QUEUED),
+                QUEUE_SEEDS);
+    }
+
+    /** In run 27, a clone logs in again after the silent BNG of the first line has resumed its reports. */
+    @ParameterizedTest
+    @ValueSource(longs = 27)
+    void impatientModel_holdsWithQueuedRestartsInRareRuns(long seed) {
+        assertThat(ImpatientSimulation.run(
+                                seed,
+                                FeatureLevel.HIGHEST,
+                                loop -> Model.impatient(loop).withQueuedRestarts())
+                        .violations())
+                .isEmpty();
+    }
+
+    @Test
+    void disasterModel_holdsWithQueuedRestarts() {
+        check(
+                seed -> DisasterSimulation.run(
+                        seed,
+                        FeatureLevel.HIGHEST,
+                        loop -> Model.withDisasters(loop).withQueuedRestarts()),
+                Set.of(Scenario.RESTART_QUEUED),
+                DISASTER_SEEDS);
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Checks that Nexus refuses a login only if it must: a pool is full, another line may be in the way, or a fault hit it. */
 final class Refusals implements SimulatedCluster.LeaseListener {
@@ -33,6 +34,10 @@ final class Refusals implements SimulatedCluster.LeaseListener {
 
         /** The longest lease time. Late reports stretch it, because they look like a longer interval. */
         long longestMillis;
+
+        /** The undated restart whose queued work may end the lease. */
+        @Nullable
+        Packet queuedRestart;
 
         Lease(String address, long beganMillis) {
             this.beganMillis = beganMillis;
@@ -77,19 +82,39 @@ final class Refusals implements SimulatedCluster.LeaseListener {
     public void leaseEnded(String address) {
         Lease lease = active.remove(address);
         lease.endedMillis = loop.now();
-        Packet cause = loop.cause();
-        // FreeRADIUS adds a missing Event-Timestamp, so only Acct-Delay-Time always dates a restart.
-        if (run.featureLevel() >= FeatureLevel.LEVEL_3
-                && cause != null
-                && cause.line() == null
-                && !cause.attributes().containsKey("Acct-Delay-Time")) {
+        Packet cause = lease.queuedRestart == null ? loop.cause() : lease.queuedRestart;
+
+        if (run.featureLevel() >= FeatureLevel.LEVEL_3 && cause != null && isUndatedRestart(cause)) {
             long leaseMillis = Math.max(lease.longestMillis, run.isp().longestLeaseMillis());
             long interval = Math.max(cause.bng().longestIntervalMillis(), leaseMillis / 3);
             lease.reservedUntilMillis = loop.now() + interval * 3 / 2;
         }
     }
 
+    /** FreeRADIUS adds a missing Event-Timestamp, so only Acct-Delay-Time always dates a restart. */
+    private static boolean isUndatedRestart(Packet packet) {
+        return packet.line() == null && !packet.attributes().containsKey("Acct-Delay-Time");
+    }
+
+    /** The cluster is about to process an Accounting-On or Accounting-Off. */
+    void restarted(Packet restart) {
+        if (run.model().queuesRestarts() && isUndatedRestart(restart)) {
+            active.values().stream()
+                    .filter(lease -> lease.hasUnknownHolder
+                            || lease.holders.stream()
+                                    .anyMatch(holder -> holder.visible().bng().equals(restart.bng())))
+                    .forEach(lease -> lease.queuedRestart = restart);
+        }
+    }
+
+    void restartFinished(Packet restart) {
+        active.values().stream()
+                .filter(lease -> restart.equals(lease.queuedRestart))
+                .forEach(lease -> lease.queuedRestart = null);
+    }
+
     private void hold(Lease lease, Packet login) {
+        lease.queuedRestart = null;
         lease.holders.add(new Holder(
                 login.line(),
                 VisibleLine.of(login.bng(), login.attributes(), run.isp().releasedConfiguration()),

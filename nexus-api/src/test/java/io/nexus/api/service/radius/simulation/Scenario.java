@@ -73,7 +73,9 @@ enum Scenario {
     LOGIN_REFUSED_WHILE_LEARNING,
     HISTORY_ONLY_WARNS,
     UNDISTURBED_HISTORY,
-    POOL_RESUMED;
+    POOL_RESUMED,
+
+    RESTART_QUEUED;
 
     static Set<Scenario> ofDisasterModel() {
         return EnumSet.range(RESTORE, POOL_RESUMED);

@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The real engines as the Raft leaders of all segments, and three nodes that use them. */
@@ -38,6 +39,7 @@ final class SimulatedCluster implements AutoCloseable {
     private static final int EXPIRY_PERIOD_MILLIS = 3_000;
 
     private static final int TICK_PERIOD_MILLIS = 60_000;
+    private static final int QUEUED_ROUNDS_MAX = 3;
 
     final NodeClocks clocks;
     private final Run run;
@@ -45,6 +47,7 @@ final class SimulatedCluster implements AutoCloseable {
     private final LocalDirectory directory = new LocalDirectory(store, LocalCluster.SEGMENTS);
     private final LocalRouter leaders;
     private final Outages outages;
+    private final int[] queuedRounds = new int[LocalCluster.SEGMENTS + 1];
 
     private final List<LockstepRecords> records = new ArrayList<>();
     private final List<SimulatedNode> nodes = new ArrayList<>();
@@ -146,6 +149,19 @@ final class SimulatedCluster implements AutoCloseable {
         return call.join();
     }
 
+    /** Runs the task once no segment has a queued restart. */
+    void afterQueuedRestarts(Runnable task) {
+        if (IntStream.rangeClosed(1, LocalCluster.SEGMENTS).anyMatch(this::hasQueuedRestart)) {
+            run.loop().after(EXPIRY_PERIOD_MILLIS, () -> afterQueuedRestarts(task));
+        } else {
+            task.run();
+        }
+    }
+
+    private boolean hasQueuedRestart(int segment) {
+        return store.segment(segment).get(RowKeys.allOf(RowKeys.RESTARTS)) != null;
+    }
+
     private void expireLeases() {
         for (int segment = 1; segment <= LocalCluster.SEGMENTS; segment++) {
             if (!outages.stops(segment, null)) {
@@ -157,10 +173,17 @@ final class SimulatedCluster implements AutoCloseable {
     }
 
     private void expire(int segment) {
+        if (hasQueuedRestart(segment)) {
+            run.trace().reached(Scenario.RESTART_QUEUED);
+        }
         if (run.model().hasDisasters()) {
             clocks.compare(segment).ifPresent(command -> commit(segment, command));
         }
         leaders.expire(segment);
+        queuedRounds[segment] = hasQueuedRestart(segment) ? queuedRounds[segment] + 1 : 0;
+        if (queuedRounds[segment] > QUEUED_ROUNDS_MAX) {
+            throw new IllegalStateException("The restart queue of segment " + segment + " does not drain.");
+        }
     }
 
     /** A leader proposes a tick in an idle segment, so that the log shows a long gap only for an outage. */
