@@ -2421,7 +2421,7 @@ components:
           description: >-
             The request comes from an import, so it is no use by the holder; see `unused_since` of a release.
             `running_session` implies it, and it is ignored in the same cases.
-        retry_age_ms: {type: integer, description: 'Like the header `X-Nexus-Retry-Age-Ms`. With both, the greater age applies.'}
+        retry_age_ms: {type: integer, description: 'Ignored. Send the header `X-Nexus-Retry-Age-Ms` instead.'}
 
     AllocateBodyV1:
       type: object
@@ -2650,7 +2650,7 @@ components:
         request_id: {type: string, description: Idempotency key of up to 64 bytes.}
         gateway_id: {type: string, description: BNG id.}
         circuit_id: {type: string, description: Circuit id.}
-        retry_age_ms: {type: integer, description: 'Like the header `X-Nexus-Retry-Age-Ms`. With both, the greater age applies.'}
+        retry_age_ms: {type: integer, description: 'Ignored. Send the header `X-Nexus-Retry-Age-Ms` instead.'}
 
     ConfirmBodyV1:
       type: object
@@ -2761,7 +2761,7 @@ components:
             For imports: release only if last_renewed still has this value and no RADIUS session or request of the
             holder has used the imported allocation, otherwise GENERATION_CHANGED. Ignored if 0, in a decline and below
             feature level 3.
-        retry_age_ms: {type: integer, description: 'Like the header `X-Nexus-Retry-Age-Ms`. With both, the greater age applies.'}
+        retry_age_ms: {type: integer, description: 'Ignored. Send the header `X-Nexus-Retry-Age-Ms` instead.'}
 
     EndBodyV1:
       type: object
@@ -3895,17 +3895,13 @@ components:
           description: >-
             The `allocation` of the latest response. If a restore or recovery has lost it, the cluster creates it again.
             `pool_id` must then name a pool. Ignored below feature level 3.
-        retry_age_ms: {type: integer, description: 'Like the header `X-Nexus-Retry-Age-Ms`. With both, the greater age applies.'}
+        retry_age_ms: {type: integer, description: 'Ignored. Send the header `X-Nexus-Retry-Age-Ms` instead.'}
 
     RenewBodyV1:
       type: object
       properties:
         ttl: {type: integer, description: Lease time in seconds. 0 or absent selects the pool's default.}
         request_id: {type: string, description: Idempotency key of up to 64 bytes.}
-        pool_id:
-          type: string
-          description: >-
-            Renew only in this pool or pool group. The query parameter takes precedence. Empty or absent selects all pools.
 
     RenewResponse:
       type: object

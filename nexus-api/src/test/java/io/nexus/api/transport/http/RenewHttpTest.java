@@ -55,26 +55,13 @@ final class RenewHttpTest {
         assertThat(refused.text("field")).isEqualTo(field);
     }
 
-    @ParameterizedTest
-    @CsvSource({"'', acme-1, 900, 60", "'', acme-all, 900, 900", "'', '', 900, 900", "?pool_id=acme-2, acme-1, 60, 900"
-    })
-    void poolInTheBody_limitsTheRenewal_unlessTheQueryNamesOne(
-            String query, String pool, String firstTtl, String secondTtl) {
-        isps.write("POST", "allocations", "{'subscriber_id':'zoe','pool_id':'acme-1','ttl':60}");
-        isps.write("POST", "allocations", "{'subscriber_id':'zoe','pool_id':'acme-2','ttl':60}");
-
-        isps.write("POST", "allocations/zoe/renew" + query, "{'ttl':900,'pool_id':'" + pool + "'}");
-
-        assertThat(isps.get("/api/v1/allocations/zoe?pool_id=acme-1").text("ttl"))
-                .isEqualTo(firstTtl);
-        assertThat(isps.get("/api/v1/allocations/zoe?pool_id=acme-2").text("ttl"))
-                .isEqualTo(secondTtl);
-    }
-
+    /** The manual of release 85b8ff37 shows such a body, and a client that sends it relies on the renewal of all its leases. */
     @Test
-    void foreignPoolInTheBody_isForbidden() {
-        assertThat(isps.writeAsAcme("POST", "allocations/ann/renew", "{'pool_id':'rival-1'}"))
-                .isEqualTo(403);
+    void poolInTheBody_doesNotLimitTheRenewal() {
+        isps.write("POST", "allocations", "{'subscriber_id':'zoe','pool_id':'acme-2','ttl':60}");
+        isps.write("POST", "allocations/zoe/renew", "{'ttl':900,'pool_id':'acme-1'}");
+        assertThat(isps.get("/api/v1/allocations/zoe?pool_id=acme-2").text("ttl"))
+                .isEqualTo("900");
     }
 
     /** Returns an allocation that another cluster made, and tells the pool that it has lost writes. */

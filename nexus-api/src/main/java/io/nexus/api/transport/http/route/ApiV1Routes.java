@@ -271,11 +271,10 @@ public final class ApiV1Routes {
         exchange.rejectParametersExcept("pool_id");
         JsonFields body = exchange.optionalBody();
         long ttl = body.integer("ttl");
-        String poolId = exchange.query("pool_id") != null ? exchange.queryOrEmpty("pool_id") : body.text("pool_id");
         exchange.respond(
                 allocations.renewAll(
                         exchange.path("subscriber"),
-                        poolId.isEmpty() ? null : poolId,
+                        exchange.query("pool_id"),
                         ttl,
                         exchange.idempotency(body),
                         exchange.context()),

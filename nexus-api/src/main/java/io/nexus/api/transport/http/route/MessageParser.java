@@ -10,24 +10,25 @@ import org.jspecify.annotations.Nullable;
  * field reaches HTTP together with gRPC. It supports only the field types that these requests use.
  */
 final class MessageParser {
+    private static final String RETRY_AGE = "retry_age_ms";
+
     private MessageParser() {}
 
     /**
      * Returns a message of the prototype's type.
      *
-     * @param retryAgeMillis the age from the request header; the greater of it and the body's {@code retry_age_ms} applies
+     * @param retryAgeMillis the age from the request header; released clients may send anything in the body's field
      */
     @SuppressWarnings("unchecked") // A message's builder builds the same type.
     static <M extends Message> M parse(M prototype, JsonFields body, long retryAgeMillis) {
-        FieldDescriptor retryAge = prototype.getDescriptorForType().findFieldByName("retry_age_ms");
         return (M) fill(prototype.newBuilderForType(), body)
-                .setField(retryAge, Math.max(retryAgeMillis, body.integer(retryAge.getName(), 0, Long.MAX_VALUE)))
+                .setField(prototype.getDescriptorForType().findFieldByName(RETRY_AGE), retryAgeMillis)
                 .build();
     }
 
     private static Message.Builder fill(Message.Builder message, JsonFields json) {
         for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
-            Object value = value(message, field, json);
+            Object value = field.getName().equals(RETRY_AGE) ? null : value(message, field, json);
             if (value != null) {
                 message.setField(field, value);
             }

@@ -16,8 +16,6 @@ import io.nexus.api.v1.RenewRequest;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that the routes without the {@code /api/v1} prefix accept every field of their gRPC requests. */
 final class MessageParserTest {
@@ -45,10 +43,9 @@ final class MessageParserTest {
                 .allMatch(field -> schemas.path(schema).path("properties").has(field.getName())));
     }
 
-    @ParameterizedTest
-    @CsvSource({"0, 7", "7, 0", "5, 7", "7, 5"})
-    void retryAge_isTheGreaterOfHeaderAndBody(long header, long body) {
-        RenewRequest request = parse(RenewRequest.getDefaultInstance(), "{\"retry_age_ms\":" + body + "}", header);
+    @Test
+    void retryAge_comesOnlyFromTheHeader() {
+        RenewRequest request = parse(RenewRequest.getDefaultInstance(), "{\"retry_age_ms\":\"1500\"}", 7);
 
         assertThat(request.getRetryAgeMs()).isEqualTo(7);
     }
@@ -63,7 +60,7 @@ final class MessageParserTest {
                 case STRING -> field.getName();
                 case BOOLEAN -> true;
                 case INT -> -field.getNumber(); // An unsigned field is then above 2^31.
-                case LONG -> (1L << 40) + field.getNumber();
+                case LONG -> field.getName().equals("retry_age_ms") ? 0L : (1L << 40) + field.getNumber();
                 case ENUM -> field.getEnumType().findValueByNumber(1);
                 case MESSAGE -> withEveryField(message.newBuilderForField(field));
                 default -> throw new AssertionError("No sample value for " + field.getFullName());
