@@ -17,7 +17,9 @@ import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Invariant;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.Stage;
+import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.RecentRow;
+import io.nexus.statemachine.rows.UnitRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -139,7 +141,15 @@ final class PoolGroupBindingHandler {
             return !take.group().locals().contains(take.target());
         }
         long reserved = target.reservedFor(take.holder(), take.mac());
-        return reserved != UnitBitmap.NONE && !target.isAllocated(reserved);
+        if (reserved == UnitBitmap.NONE
+                || target.plan().isWithheld(reserved)
+                || target.lostWrites().isLearning()) {
+            return false;
+        }
+        UnitRow row = transaction.unit(target, reserved).currentRow();
+        return row == null
+                || (row instanceof FormerRow former
+                        && former.isReadyFor(take.holder().subscriber()));
     }
 
     private List<PoolState> localPools(GroupView group) {

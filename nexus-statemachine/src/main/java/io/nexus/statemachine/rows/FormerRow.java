@@ -92,6 +92,14 @@ public record FormerRow(
         }
     }
 
+    /** Returns false if the unit may be in use, or in quarantine for this subscriber. */
+    @Internal
+    public boolean isReadyFor(String subscriber) {
+        return suspicion == null
+                && kind.isForItsOwner()
+                && (restMillis == 0 || holder.subscriber().equals(subscriber));
+    }
+
     /** Returns the end of the hold. */
     public long heldUntilMillis() {
         return saturatedAdd(endedAtMillis, heldMillis);

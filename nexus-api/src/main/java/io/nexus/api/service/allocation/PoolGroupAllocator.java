@@ -206,12 +206,13 @@ final class PoolGroupAllocator {
         reservedPool = null;
         if (reservations.units().isEmpty()
                 || !hints.allocations().isEmpty()
+                || firstPoolId != null
                 || !spec.acceptsAnyAddress()
                 || access.router().featureLevel() < FeatureLevel.LEVEL_3) {
             return checkHints(hints);
         }
         return access.reader()
-                .poolsWithUnallocated(reservations.units(), context)
+                .poolsThatCanGrant(reservations.units(), spec.holder().subscriber(), context)
                 .thenCompose(available -> {
                     // Of several reservations, the holder keeps the one that it has used.
                     reservedPool = Stream.concat(hints.reclaimablePools().stream(), pools.stream())

@@ -4,12 +4,14 @@ import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.directory.PoolDirectory.PoolUnit;
 import io.nexus.api.service.read.StoredUnit;
 import io.nexus.api.service.read.StoredUnits;
+import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
+import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.LineKeys;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.rows.SeatKeys;
@@ -92,16 +94,22 @@ public final class PoolGroupReader {
     }
 
     /**
-     * Returns the instances of the pools in which one of these units is not allocated and that are not draining.
+     * Returns the instances of the pools that can give the subscriber one of these reserved units now.
      */
-    public CompletableFuture<Set<Integer>> poolsWithUnallocated(List<PoolUnit> units, CallContext context) {
+    public CompletableFuture<Set<Integer>> poolsThatCanGrant(
+            List<PoolUnit> units, String subscriber, CallContext context) {
         return read(rows -> {
             Set<Integer> instances = new HashSet<>();
             for (PoolUnit unit : units) {
                 PoolEntry pool = context.directory().byInstance(unit.instance());
-                if (pool != null && !pool.spec().terms().draining()) {
+                LearningRow learning = context.directory().learning(unit.instance());
+                if (pool != null
+                        && !pool.spec().terms().draining()
+                        && !AddressPlan.of(pool.spec()).isWithheld(unit.unit())
+                        && (learning == null || learning.phase() != LearningRow.Phase.LEARNING)) {
                     byte[] row = rows.segment(pool.segment()).get(RowKeys.allocation(unit.instance(), unit.unit()));
-                    if (row == null || !UnitRow.isAllocation(row)) {
+                    if (row == null
+                            || (UnitRow.decode(row) instanceof FormerRow former && former.isReadyFor(subscriber))) {
                         instances.add(unit.instance());
                     }
                 }

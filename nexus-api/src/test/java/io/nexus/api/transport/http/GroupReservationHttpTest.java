@@ -10,6 +10,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a reservation precedes a hold in another pool of a group, whichever segments have the two pools. */
 final class GroupReservationHttpTest extends RadiusHttpTestBase {
@@ -73,6 +74,35 @@ final class GroupReservationHttpTest extends RadiusHttpTestBase {
         assertThat(line("jane", 2).query("pool_id=g").up().ip()).isEqualTo(address(2));
 
         assertThat(first.report("Stop").with(ID, "second").up().ip()).isEqualTo(dynamic);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void suspectReservation_doesNotPrecedeTheHoldOfAnotherLine(int reserved) {
+        RadiusLine first = line("jane", 1).query("pool_id=g").up();
+        String dynamic = first.ip();
+        reserve(reserved);
+        assertThat(line("jane", 2).query("pool_id=g").up().ip()).isEqualTo(address(reserved));
+        first.report("Stop");
+        reloadBng();
+        assertThat(first.with(ID, "second").up().ip()).isEqualTo(dynamic);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void runningSession_keepsItsSuspectAddress(int reserved) {
+        RadiusLine line = line("jane", 1).query("pool_id=g").up();
+        String dynamic = line.ip();
+        reserve(reserved);
+        reloadBng();
+        assertThat(line.login().ip()).isEqualTo(dynamic);
+    }
+
+    private void reloadBng() {
+        http.cluster.passSeconds(60);
+        RadiusLine.restart(http, "NAS-Identifier", "bng-1", "NAS-IP-Address", "192.0.2.1", "Acct-Delay-Time", "0");
+        assertThat(http.get("/api/v1/groups/g").json().path("allocated").asInt())
+                .isZero();
     }
 
     private String address(int index) {
