@@ -130,7 +130,7 @@ final class BngRestartHandler {
         }
     }
 
-    /** Unbound parts come last, because most of the leases that they pass belong to new sessions. */
+    /** The parts that end leases without sessions come last, because most leases that they pass have new sessions. */
     private void makeRoom(int instance) {
         int visitedMax = visited + UNITS_PER_LOGIN;
         int endedMax = endedLeases + ENDS_PER_LOGIN;

@@ -19,7 +19,6 @@ import io.nexus.statemachine.model.SessionTiming;
  * @param reservedMillis how long it goes only to its own line, even if the pool has no other
  * @param hasStrictHold the pool or the lease promises the address to its holder for the hold time
  * @param queuedMillis how long the lease outlasted the inference, because the restart was queued
- *
  */
 @Internal
 public record Suspicion(

@@ -22,6 +22,11 @@ class Level2LoginRules extends LoginRules {
     Level2LoginRules(LoginAttempt login, Attachment attachment) {
         this(new LineMatcher(login, attachment) {
             @Override
+            protected boolean hasStayed(List<AccountingSession> users) {
+                return false;
+            }
+
+            @Override
             protected boolean mayBeIdOfOtherLine(AccessLine line, List<AccountingSession> users) {
                 return false;
             }

@@ -58,6 +58,7 @@ public class LineMatcher {
             boolean isSameBng,
             boolean isNameShared,
             boolean isBarredByTwin,
+            boolean hasStayed,
             SessionLiveness liveness) {}
 
     public LineMatcher(LoginAttempt login, Attachment attachment) {
@@ -106,8 +107,15 @@ public class LineMatcher {
                 && (all(users, this::isAtLoginBng) || isAttachedToLoginBng(lease, users));
         boolean isBarredByTwin =
                 !acceptsLikely && any(users, session -> session.timing().hasTwin());
-        Use use =
-                new Use(lease, lease.usage().lines().get(0), users, isSameBng, isNameShared, isBarredByTwin, liveness);
+        Use use = new Use(
+                lease,
+                lease.usage().lines().get(0),
+                users,
+                isSameBng,
+                isNameShared,
+                isBarredByTwin,
+                !acceptsLikely && hasStayed(users),
+                liveness);
         for (LineRule rule : ORDER) {
             if ((acceptsLikely || !rule.isOnlyLikely()) && applies(rule, use)) {
                 return rule;
@@ -132,7 +140,7 @@ public class LineMatcher {
             case RETRANSMISSION -> isPossible && login.sessionId().isEmpty() && isSameSession(use);
             case SAME_CIRCUIT -> isProvable && agree(line.agentCircuit(), other.agentCircuit());
             case SAME_BEARER -> isProvable && agree(line.imsi(), other.imsi()) && agree(line.bearer(), other.bearer());
-            case SAME_MAC -> isProvable && isSameMac && use.isSameBng && !isOtherPort;
+            case SAME_MAC -> isProvable && isSameMac && use.isSameBng && !isOtherPort && !use.hasStayed;
             case MAC_LEFT_SILENT_BNG ->
                 isProvable
                         && isSameMac
@@ -153,6 +161,18 @@ public class LineMatcher {
             case UNUSED, IMPORTED_SAME_LINE, IMPORTED_OTHER_LINE, NO_PROOF, NEWER_LOGIN, SIMILAR_LINE ->
                 false; // the callers decide these
         };
+    }
+
+    /**
+     * True if a session that logged in at another BNG has reported since the latest login. That login was then no move of
+     * the line, but came from a second device with its MAC address.
+     */
+    protected boolean hasStayed(List<AccountingSession> users) {
+        return any(
+                users,
+                session -> !session.isAt(login.bng())
+                        && session.loginAtMillis() != 0
+                        && hasReportedSinceAllLogins(session, users));
     }
 
     /** Under the one-line policy, further leases of the name are what earlier doubts have left of this line. */
@@ -315,21 +335,13 @@ public class LineMatcher {
 
     /**
      * True if the lease's gateway id means the login's BNG. If several BNGs have that id, such as the factory name
-     * "MikroTik", it means the one with the latest login. The line has not moved there if its session at the former BNG has
-     * reported since: the login that moved the lease came from a clone.
-     *
+     * "MikroTik", it means the one with the latest login.
      */
     protected boolean isAttachedToLoginBng(AllocationRow lease, List<AccountingSession> users) {
         String gateway = lease.attachment().gateway();
         List<AccountingSession> rivals =
                 filter(users, session -> !isAtLoginBng(session) && session.bng().hasLabel(gateway));
-        boolean hasStayed = any(
-                users,
-                session -> !session.isAt(login.bng())
-                        && session.loginAtMillis() != 0
-                        && hasReportedSinceAllLogins(session, users));
-        return !hasStayed
-                && login.bng().hasLabel(gateway)
+        return login.bng().hasLabel(gateway)
                 && any(
                         users,
                         own -> isAtLoginBng(own) && all(rivals, rival -> rival.loginAtMillis() < own.loginAtMillis()));
