@@ -97,7 +97,7 @@ public record FormerRow(
     public boolean isReadyFor(String subscriber) {
         return suspicion == null
                 && kind.isForItsOwner()
-                && (restMillis == 0 || holder.subscriber().equals(subscriber));
+                && (restMillis == 0 || holder().subscriber().equals(subscriber));
     }
 
     /** Returns the end of the hold. */
