@@ -12,6 +12,8 @@ import java.util.stream.Collectors;
 /** Finds the pools and credentials that the RADIUS clients file names but the cluster lacks. */
 final class RadiusReferenceCheck {
     private static final int WARNINGS_MAX = 10;
+    private static final String ADVICE =
+            "; if you are restoring a backup, run `nexus restore` first; otherwise create it, or correct the clients file";
 
     private RadiusReferenceCheck() {}
 
@@ -27,13 +29,12 @@ final class RadiusReferenceCheck {
         for (RadiusClient client : clients.all()) {
             String entry = "the RADIUS client " + client.name() + " names the ";
             if (!client.credential().isEmpty() && !valid.contains(client.credential())) {
-                warnings.add(entry + "credential " + client.credential()
-                        + ", which is missing, revoked or expired; create it, or correct the clients file");
+                warnings.add(entry + "credential " + client.credential() + ", which is missing, revoked or expired"
+                        + ADVICE);
             }
             client.pools().stream()
                     .filter(id -> !id.contains("{") && !poolExists.test(id))
-                    .forEach(id -> warnings.add(
-                            entry + "pool " + id + ", which does not exist; create it, or correct the clients file"));
+                    .forEach(id -> warnings.add(entry + "pool " + id + ", which does not exist" + ADVICE));
         }
         return warnings.subList(0, Math.min(warnings.size(), WARNINGS_MAX));
     }

@@ -59,8 +59,10 @@ class WarningDetailsIntegrationTest {
 
             awaitWarning(client, tuple("RADIUS_CLIENTS", self));
             assertThat(client.status().join().getWarningsList())
-                    .anyMatch(text -> text.contains("bngs names the pool homes, which does not exist"))
-                    .anyMatch(text -> text.contains("bngs names the credential bng, which is missing"));
+                    .anyMatch(text -> text.contains("bngs names the pool homes, which does not exist")
+                            && text.contains("`nexus restore`"))
+                    .anyMatch(text -> text.contains("bngs names the credential bng, which is missing")
+                            && text.contains("`nexus restore`"));
             assertOnlyTheSecretOfNodeDiffers(nodes.grpcAddress(0), nodeId(client, "node-2"));
 
             nodes.stop(2);
