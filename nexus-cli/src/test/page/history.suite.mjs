@@ -40,6 +40,7 @@ export function historySuite({ cluster, allocate, release, keys, signedIn }) {
       assert.equal(await tab.page.innerText(".verdict"), `${FIRST} had ${IP}`);
       assert.ok(shown.includes(`${during.slice(0, 19).replace("T", " ")} UTC, which is ${tokyo.slice(0, 19)} +09:00 in Asia/Tokyo`), shown);
       assert.match(shown, /The holder changed within 5 min.*successor got it/);
+      assert.doesNotMatch(shown, /began or ended within/);
       assert.equal(await tab.page.locator("#history tbody tr").count(), 2);
       await tab.screenshot("history");
       await tab.assertIntact();
@@ -75,7 +76,7 @@ export function historySuite({ cluster, allocate, release, keys, signedIn }) {
     it("shows a scoped key nothing of another pool", async () => {
       const tenant = await signedIn(keys.shopsReader);
       const shown = await tenant.visit({ view: "history", ip: IP, at: during });
-      assert.match(shown, /no record of a holder[^]*this credential's scope/);
+      assert.match(shown, /no record of a holder[^]*this credential's scope[^]*before Nexus served the pool/);
       assert.doesNotMatch(shown, /first|successor|bng-reported/);
       await tenant.page.close();
     });

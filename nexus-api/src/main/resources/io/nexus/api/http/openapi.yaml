@@ -4342,7 +4342,10 @@ components:
         ip: {type: string, description: The requested address without its port or brackets.}
         zone: {type: string, description: 'The parameter `zone` as a region, `UTC` or an offset.'}
         at: {type: string, format: date-time, description: The parameter `at` in UTC.}
-        time_warnings: {type: array, items: {type: string}, description: 'Doubts about `at`, `from` or `to`, such as an assumed year.'}
+        time_warnings:
+          type: array
+          items: {type: string}
+          description: 'Doubts about `at`, `from` or `to`, such as an assumed year, or an entry that began or ended within 5 minutes of `at`.'
         tenures:
           type: array
           items: {$ref: '#/components/schemas/TenureV1'}
@@ -4368,7 +4371,7 @@ components:
         known_from:
           type: string
           format: date-time
-          description: Start of the retained history. An empty result is inconclusive for an earlier time.
+          description: Start of the retained history. An empty result is inconclusive for an earlier time, and before Nexus served the pool.
         as_of:
           type: array
           items: {$ref: '#/components/schemas/AsOf'}

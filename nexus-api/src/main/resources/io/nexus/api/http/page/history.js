@@ -110,11 +110,13 @@ async function answer(question, context) {
   };
   /** @type {History | null} */
   const around = await get(`api/v1/history/${encodeURIComponent(found.ip)}?${query({ ...range, space })}`).catch(() => null);
+  // closeChanges replaces the node's warning about nearby changes, because it also names the subscribers.
+  const timeWarnings = (found.time_warnings ?? []).filter((text) => !text.endsWith("Check the sender's clock."));
   return [
     verdict(found, instant),
     historyWarnings(found),
     elsewhere,
-    [...found.time_warnings ?? [], ...closeChanges(found, around, instant)].map((text) => el("p", { class: "warn" }, text)),
+    [...timeWarnings, ...closeChanges(found, around, instant)].map((text) => el("p", { class: "warn" }, text)),
     staleness(found),
     found.tenures.map((tenure) => details(tenure, found.zone)),
     el("p", {}, whohad(found.ip, { at: found.at, space })),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.nexus.api.transport.http.HttpFixture.Answer;
 import java.time.Instant;
+import java.util.StringJoiner;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -171,10 +172,49 @@ final class HistoryHttpTest {
             assertThat(csv.header("X-Nexus-Known-From")).isNotEmpty().isEqualTo(json.text("known_from"));
             assertThat(csv.header("X-Nexus-Time-Warnings"))
                     .contains("names no year")
-                    .isEqualTo(json.json().at("/time_warnings/0").asText());
+                    .isEqualTo(timeWarnings(json));
             assertThat(csv.body()).contains(",from,to,reason\r\n");
         }
         assertThat(nexus.get(path + "&format=csv").header("X-Nexus-Time-Warnings"))
                 .isEmpty();
+    }
+
+    @Test
+    void changeWithinFiveMinutes_isAWarningInJsonAndCsv_withOrWithoutAHolder() {
+        nexus.pool("p", "10.0.0.0/30");
+        long start = nexus.cluster.clockMillis.get();
+        String ip = nexus.allocate("jane", "p").text("ip");
+        nexus.cluster.passSeconds(1_000);
+        nexus.delete("/api/v1/allocations/jane");
+        long end = start + 1_000_000;
+        for (long near : new long[] {start - 300_000, start - 738, start + 300_000, end - 1, end, end + 300_000}) {
+            assertThat(timeWarnings(ip, near))
+                    .contains("began or ended within 5 minutes")
+                    .doesNotContain("could not");
+        }
+        assertThat(timeWarnings(ip, start + 300_001)).isEmpty();
+        for (long far : new long[] {start - 300_001, end + 300_001}) {
+            assertThat(timeWarnings(ip, far)).isEqualTo("Holders from before Nexus served the pool are unknown.");
+        }
+
+        nexus.cluster.passSeconds(10);
+        nexus.allocate("bob", "p");
+        assertThat(timeWarnings(ip, end + 4_000))
+                .contains("until " + Instant.ofEpochMilli(end), Instant.ofEpochMilli(end + 10_000) + " until now")
+                .doesNotContain("jane", "bob");
+    }
+
+    /** Returns the header of the CSV form, after checking that the JSON form agrees. */
+    private String timeWarnings(String ip, long millis) {
+        String header = nexus.get("/api/v1/history/" + ip + "?format=csv&at=" + Instant.ofEpochMilli(millis))
+                .header("X-Nexus-Time-Warnings");
+        assertThat(header).isEqualTo(timeWarnings(at(ip, millis)));
+        return header;
+    }
+
+    private static String timeWarnings(Answer answer) {
+        StringJoiner text = new StringJoiner(" ");
+        answer.json().path("time_warnings").forEach(warning -> text.add(warning.asText()));
+        return text.toString();
     }
 }

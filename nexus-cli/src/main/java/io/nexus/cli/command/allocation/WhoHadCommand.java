@@ -4,6 +4,7 @@ import io.nexus.api.common.ReportedAddress;
 import io.nexus.api.common.ReportedTime;
 import io.nexus.api.common.TimeText;
 import io.nexus.api.mapping.HistoryTable;
+import io.nexus.api.mapping.HistoryTimeWarnings;
 import io.nexus.api.v1.ReservedTime;
 import io.nexus.api.v1.Tenure;
 import io.nexus.api.v1.WhoHadRequest;
@@ -19,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -43,9 +43,6 @@ import picocli.CommandLine.Parameters;
             "  nexus whohad 100.64.0.2 --from 2026-03-01T00:00Z --csv"
         })
 public final class WhoHadCommand implements Callable<Integer> {
-    /** The clock of a report's sender may be this far off. */
-    private static final int CLOSE_MINUTES = 5;
-
     @Mixin
     ServerOptions server = new ServerOptions();
 
@@ -96,17 +93,12 @@ public final class WhoHadCommand implements Callable<Integer> {
         long first = at != null ? millis("--at", at) : from != null ? millis("--from", from) : 0;
         long end = at != null ? first + 1 : to != null ? millis("--to", to) : Long.MAX_VALUE;
         address = ReportedAddress.normalize(address);
-        WhoHadResponse response = server.call(client -> client.whoHad(WhoHadRequest.newBuilder()
-                .setIp(address)
-                .setSpace(space)
-                .setFromMs(first)
-                .setToMs(end)
-                .setConsistency(freshness.consistency())
-                .build()));
+        WhoHadResponse response = server.call(client -> client.whoHad(request(first, end)));
         boolean predatesHistory = (at != null || from != null ? first : end - 1) < response.getKnownFromMs();
-        if (at != null && response.getTenuresList().stream().anyMatch(entry -> beginsOrEndsNear(entry, first))) {
-            server.warn("The allocation began or ended within " + CLOSE_MINUTES + " minutes of " + time(first)
-                    + ". Check the sender's clock.");
+        if (at != null) {
+            List<String> warnings = server.call(client -> HistoryTimeWarnings.nearbyChanges(
+                    response, first, (start, stop) -> client.whoHad(request(start, stop))));
+            warnings.forEach(server::warn);
         }
         if (reservationsCsv || csv) {
             HistoryTable.csv(response, reservationsCsv).lines().forEach(server::printExact);
@@ -134,9 +126,14 @@ public final class WhoHadCommand implements Callable<Integer> {
         }
     }
 
-    private static boolean beginsOrEndsNear(Tenure entry, long millis) {
-        long distance = Math.min(Math.abs(millis - entry.getFromMs()), Math.abs(millis - entry.getToMs()));
-        return distance <= TimeUnit.MINUTES.toMillis(CLOSE_MINUTES);
+    private WhoHadRequest request(long fromMillis, long toMillis) {
+        return WhoHadRequest.newBuilder()
+                .setIp(address)
+                .setSpace(space)
+                .setFromMs(fromMillis)
+                .setToMs(toMillis)
+                .setConsistency(freshness.consistency())
+                .build();
     }
 
     private void print(WhoHadResponse response, boolean predatesHistory) {
@@ -157,6 +154,9 @@ public final class WhoHadCommand implements Callable<Integer> {
      */
     private List<String> notes(WhoHadResponse response, boolean predatesHistory) {
         List<String> notes = new ArrayList<>();
+        if (response.getTenuresCount() == 0) {
+            notes.add(HistoryTimeWarnings.UNKNOWN_START);
+        }
         response.getWarningsList().forEach(warning -> notes.add("Warning: " + warning.getMessage()));
         response.getTenuresList().stream()
                 .filter(Tenure::getReported)

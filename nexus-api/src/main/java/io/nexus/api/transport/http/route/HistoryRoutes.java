@@ -10,18 +10,23 @@ import io.nexus.api.common.TimeText.InvalidTimeException;
 import io.nexus.api.error.Problem;
 import io.nexus.api.mapping.HistoryMapper;
 import io.nexus.api.mapping.HistoryTable;
+import io.nexus.api.mapping.HistoryTimeWarnings;
 import io.nexus.api.mapping.ProtoJson;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.allocation.DryRunService;
 import io.nexus.api.service.lookup.LookupService;
+import io.nexus.api.service.lookup.LookupService.HistoryResponse;
 import io.nexus.api.v1.ExplainRequest;
 import io.nexus.api.v1.Tenure;
 import io.nexus.api.v1.WhoHadResponse;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -108,14 +113,30 @@ public final class HistoryRoutes {
         boolean reservations = exchange.flag("reservations");
         long fromMillis = at != null ? at.millis() : from != null ? from.millis() : 0;
         long toMillis = at != null ? fromMillis + 1 : to != null ? to.millis() : Long.MAX_VALUE;
-        List<String> timeWarnings = Stream.of(at, from, to)
+        List<String> parseWarnings = Stream.of(at, from, to)
                 .flatMap(time -> time == null ? Stream.<String>empty() : time.warnings().stream())
                 .distinct()
                 .toList();
         String ip = ReportedAddress.normalize(exchange.path("ip"));
-        Requests.HistoryRequest query = new Requests.HistoryRequest(ip, space, fromMillis, toMillis);
-        exchange.respond(lookups.history(query, exchange.freshness(), exchange.context()), found -> {
+        var freshness = exchange.freshness();
+        var context = exchange.context();
+        BiFunction<Long, Long, CompletableFuture<HistoryResponse>> read =
+                (start, end) -> lookups.history(new Requests.HistoryRequest(ip, space, start, end), freshness, context);
+        CompletableFuture<HistoryResponse> answer = read.apply(fromMillis, toMillis);
+        CompletableFuture<List<String>> nearbyChanges = answer.thenCompose(found -> at == null
+                ? CompletableFuture.completedFuture(List.of())
+                : HistoryTimeWarnings.nearbyChanges(
+                        HistoryMapper.response(found),
+                        fromMillis,
+                        read.andThen(around -> around.thenApply(HistoryMapper::response))));
+        exchange.respond(nearbyChanges, changes -> {
+            HistoryResponse found = answer.join();
             WhoHadResponse history = HistoryMapper.response(found);
+            List<String> timeWarnings = new ArrayList<>(parseWarnings);
+            timeWarnings.addAll(changes);
+            if (history.getTenuresCount() == 0) {
+                timeWarnings.add(HistoryTimeWarnings.UNKNOWN_START);
+            }
             exchange.asOf(found.asOf());
             if (csv) {
                 HistoryTable table = HistoryTable.csv(history, reservations);
