@@ -304,4 +304,32 @@ final class AnswersToPeopleTest {
         assertThat(run(ExitCode.OK, "whohad", "10.0.0.9", "--to", "2001-01-01T00:00Z", "--csv"))
                 .contains("is not retained");
     }
+
+    @Test
+    void emptyHistory_warnsOfANearbyEntry_andKeepsItsExitCode() {
+        Instant start = Instant.parse(run(ExitCode.OK, "whohad", "10.5.0.9")
+                .lines()
+                .toList()
+                .get(1)
+                .strip()
+                .split(" ", 2)[0]);
+        for (String form : List.of("--csv", "--output=table")) {
+            assertThat(run(ExitCode.NOT_FOUND, "whohad", "10.5.0.9", "--at=" + start.minusMillis(738), form))
+                    .contains("within 5 minutes", "the entry from " + start);
+            assertThat(run(ExitCode.OK, "whohad", "10.5.0.9", "--at=" + start, form))
+                    .contains("The allocation began or ended within 5 minutes");
+            assertThat(run(ExitCode.NOT_FOUND, "whohad", "10.5.0.9", "--at=" + start.minusSeconds(86_400), form))
+                    .contains("before Nexus served the pool are unknown")
+                    .doesNotContain("within 5 minutes");
+        }
+    }
+
+    @Test
+    void emptyLookupAndExplain_sayWhatWasSearched() {
+        assertThat(run(ExitCode.NOT_FOUND, "lookup", "10.0.0.9")).contains("in the address space default");
+        assertThat(run(ExitCode.NOT_FOUND, "lookup", "10.0.0.9", "--space=red")).contains("in the address space red");
+        assertThat(run(ExitCode.NOT_FOUND, "lookup", "ann")).doesNotContain("address space");
+        assertThat(run(ExitCode.NOT_FOUND, "explain", "ann")).contains("`nexus search`");
+        assertThat(run(ExitCode.OK, "explain", "10.0.0.9")).contains("has no allocation, hold or reservation");
+    }
 }

@@ -364,7 +364,7 @@ public final class UnitReader {
         }
         return claimant != null
                 ? new Description(State.RESERVED, null, 0, 0, "reserved for " + claimant)
-                : new Description(State.FREE, null, 0, 0, "not allocated, on hold or reserved");
+                : new Description(State.FREE, null, 0, 0, "has no allocation, hold or reservation");
     }
 
     private static String describeStatic(@Nullable ReservationRow row) {

@@ -109,7 +109,8 @@ public final class ExplainCommand implements Callable<Integer> {
             server.print(
                     isAddress
                             ? "No pool in this address space contains " + subject.text + "."
-                            : "Subscriber " + subject.text + " has no allocation, address on hold or reservation.");
+                            : "Subscriber " + subject.text + " has no allocation, address on hold or reservation."
+                                    + " To find a subscriber by part of the name, use `nexus search`.");
         } else {
             server.show(table(response));
         }

@@ -7,6 +7,7 @@ import io.nexus.cli.command.option.FreshnessOptions;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.command.option.Texts;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.statemachine.model.PoolSpec;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -63,7 +64,9 @@ public final class LookupCommand implements Callable<Integer> {
             server.show(Texts.allocations(response.getAllocationsList()));
             server.print(Texts.freshness(response, server.names()));
         } else {
+            String space = subject.space.isEmpty() ? PoolSpec.DEFAULT_SPACE : subject.space;
             server.print("No allocation was found for " + subject.text
+                    + (isAddress ? " in the address space " + space + " (see --space)" : "")
                     + ". The leader of every relevant segment confirmed this.");
             server.print(Texts.freshness(response, server.names()));
         }
