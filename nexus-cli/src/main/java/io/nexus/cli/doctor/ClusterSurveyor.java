@@ -5,6 +5,7 @@ import io.nexus.api.client.node.HostAndPort;
 import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.v1.NodeStatus;
 import io.nexus.api.v1.PortProbe;
+import io.nexus.api.v1.RadiusSender;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -19,7 +20,7 @@ import java.util.function.Function;
 
 /**
  * Finds and calls all nodes, in four concurrent rounds: the given addresses, the nodes that those know, the
- * remaining ports of each node that responded, and the members' alerts.
+ * remaining ports of each node that responded, and the members' alerts. One node then supplies the RADIUS counters.
  */
 public final class ClusterSurveyor {
     private final Executor executor = Threads.daemons("doctor")::start;
@@ -55,7 +56,14 @@ public final class ClusterSurveyor {
         all.sort(Comparator.comparing(NodeSurvey::name));
         List<ClusterFacts> facts =
                 concurrently(all.stream().filter(NodeSurvey::isInCluster).toList(), node -> caller.facts(dialed(node)));
-        return new Survey(List.copyOf(all), plaintext, Instant.now(), facts);
+        List<RadiusSender> senders = all.stream()
+                .filter(node -> node.report() != null
+                        && node.requireReport().getRadiusClientsCount() > 0
+                        && node.requireStatus().getReady())
+                .findFirst()
+                .map(node -> caller.radiusSenders(dialed(node), DropCheck.PERIOD))
+                .orElse(List.of());
+        return new Survey(List.copyOf(all), plaintext, Instant.now(), facts, senders);
     }
 
     /** Lists the members, and before bootstrap the peers that responded to a node's probe. */

@@ -22,6 +22,7 @@ public record Diagnosis(Survey survey, List<Finding> findings) {
         findings.addAll(VersionCheck.findings(survey));
         findings.addAll(SettingsCheck.findings(survey));
         findings.addAll(RadiusCheck.findings(survey));
+        findings.addAll(DropCheck.findings(survey));
         findings.addAll(WarningCheck.findings(survey, findings));
         findings.addAll(AlertCheck.findings(survey));
         findings.sort(Comparator.comparing(Finding::severity).thenComparing(Finding::check));

@@ -7,9 +7,11 @@ import io.nexus.api.admin.diagnostics.ProbeFailures;
 import io.nexus.api.client.ClientSecurity;
 import io.nexus.api.client.call.Failure;
 import io.nexus.api.v1.AlertServiceGrpc;
+import io.nexus.api.v1.BngServiceGrpc;
 import io.nexus.api.v1.ClusterServiceGrpc;
 import io.nexus.api.v1.DiagnoseRequest;
 import io.nexus.api.v1.DiagnosticsServiceGrpc;
+import io.nexus.api.v1.GetRadiusReportRequest;
 import io.nexus.api.v1.HashringRequest;
 import io.nexus.api.v1.ListAlertsRequest;
 import io.nexus.api.v1.ListAlertsResponse;
@@ -18,6 +20,7 @@ import io.nexus.api.v1.NodeStatus;
 import io.nexus.api.v1.PortProbe;
 import io.nexus.api.v1.PortProbe.Port;
 import io.nexus.api.v1.PortProbe.Result;
+import io.nexus.api.v1.RadiusSender;
 import io.nexus.api.v1.StatusRequest;
 import io.nexus.api.v1.StatusResponse;
 import io.nexus.cli.doctor.NodeSurvey.CallError;
@@ -128,6 +131,23 @@ final class NodeCaller {
             boolean isTooOld = e.getStatus().getCode() == Status.Code.UNIMPLEMENTED;
             return new ClusterFacts(
                     segments, ListAlertsResponse.getDefaultInstance(), isTooOld ? "" : error(e).message());
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    /** Returns the RADIUS counters of all nodes, or none if the call fails. Other checks report a failing node. */
+    List<RadiusSender> radiusSenders(String address, Duration period) {
+        ManagedChannel channel = security.newChannelBuilder(address).build();
+        try {
+            return BngServiceGrpc.newBlockingStub(channel)
+                    .withDeadlineAfter(timeout.plus(NODE_PROBE_TIME).toMillis(), TimeUnit.MILLISECONDS)
+                    .getRadiusReport(GetRadiusReportRequest.newBuilder()
+                            .setSinceSeconds(period.toSeconds())
+                            .build())
+                    .getSendersList();
+        } catch (StatusRuntimeException e) {
+            return List.of();
         } finally {
             channel.shutdownNow();
         }

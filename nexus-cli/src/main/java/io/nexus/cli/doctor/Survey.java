@@ -1,6 +1,7 @@
 package io.nexus.cli.doctor;
 
 import io.nexus.api.v1.PortProbe;
+import io.nexus.api.v1.RadiusSender;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -11,8 +12,10 @@ import java.util.Optional;
  * @param nodes every node that was named or discovered, once
  * @param plaintext whether this machine called the nodes without TLS
  * @param facts one entry for each responding member
+ * @param senders the recent sources of RADIUS packets, for {@link DropCheck}
  */
-public record Survey(List<NodeSurvey> nodes, boolean plaintext, Instant time, List<ClusterFacts> facts) {
+public record Survey(
+        List<NodeSurvey> nodes, boolean plaintext, Instant time, List<ClusterFacts> facts, List<RadiusSender> senders) {
     List<NodeSurvey> responding() {
         return nodes.stream().filter(NodeSurvey::responded).toList();
     }

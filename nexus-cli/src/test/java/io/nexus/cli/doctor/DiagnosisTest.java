@@ -13,6 +13,8 @@ import io.nexus.api.v1.NodeStatus;
 import io.nexus.api.v1.PortProbe;
 import io.nexus.api.v1.PortProbe.Port;
 import io.nexus.api.v1.PortProbe.Result;
+import io.nexus.api.v1.RadiusDrops;
+import io.nexus.api.v1.RadiusSender;
 import io.nexus.api.v1.SegmentStatus;
 import io.nexus.api.v1.StatusResponse;
 import io.nexus.api.v1.WarningDetail;
@@ -391,12 +393,39 @@ final class DiagnosisTest {
         assertThat(only(FAILURE, Check.RADIUS).nodes()).containsExactly("n2");
     }
 
-    private Diagnosis diagnose() {
+    @Test
+    void recentDrops_giveOneWarningForACause() {
+        RadiusDrops.Builder drops =
+                RadiusDrops.newBuilder().setCause("unknown_source").setAdvice("Add it.");
+        RadiusSender quiet =
+                RadiusSender.newBuilder().setAddress("192.0.2.1").setPackets(9).build();
+        assertThat(diagnose(quiet).findings()).isEmpty();
+
+        Diagnosis diagnosis = diagnose(
+                quiet,
+                RadiusSender.newBuilder()
+                        .setAddress("10.0.0.1")
+                        .addDrops(drops.setCount(1))
+                        .build(),
+                RadiusSender.newBuilder()
+                        .setAddress("127.0.0.1")
+                        .addDrops(drops.setCount(5))
+                        .build());
+
+        assertThat(diagnosis.findings()).singleElement().satisfies(finding -> {
+            assertThat(finding.severity()).isEqualTo(WARNING);
+            assertThat(finding.problem()).endsWith("unknown_source from 127.0.0.1 and 1 more.");
+            assertThat(finding.action()).startsWith("Add it.");
+        });
+    }
+
+    private Diagnosis diagnose(RadiusSender... senders) {
         return Diagnosis.of(new Survey(
                 nodes.stream().map(Node::survey).toList(),
                 false,
                 NOW,
-                List.of(new ClusterFacts(1, alerts.build(), ""))));
+                List.of(new ClusterFacts(1, alerts.build(), "")),
+                List.of(senders)));
     }
 
     private Finding only(Severity severity, Check check) {

@@ -7,8 +7,9 @@ import java.util.stream.Stream;
 
 /** The reason why the endpoint ignored a packet or left a request unanswered. */
 public enum DropCause {
-    UNKNOWN_SOURCE("No entry of the clients file has this address in its networks, or the entry's secrets_file"
-            + " lacks it."),
+    UNKNOWN_SOURCE(
+            "No entry of the clients file has this address in its networks, or the entry's secrets_file"
+                    + " lacks it. If the sender is yours, add its address to `networks`, and to the secrets_file if there is one."),
     MALFORMED("The packet is not valid RADIUS."),
     WRONG_PORT("This port does not serve such packets. Are the authentication and accounting ports swapped?"),
     WRONG_SECRET("The packet's authenticator is wrong, so the sender probably has another secret than the entry's"

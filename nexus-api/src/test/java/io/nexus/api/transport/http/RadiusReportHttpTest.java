@@ -216,7 +216,13 @@ final class RadiusReportHttpTest {
         assertThat(obstacles("1h")).doesNotContain("DROPS");
 
         http.cluster.radiusCounters.dropped("192.0.2.2", DropCause.UNKNOWN_SOURCE.label());
-        assertThat(obstacles("1h")).contains("DROPS");
+        assertThat(report("1h").findValuesAsText("advice"))
+                .anyMatch(advice -> advice.contains("add its address to `networks`"));
+        assertThat(report("1h").get("obstacles"))
+                .filteredOn(obstacle -> obstacle.get("reason").asText().equals("DROPS"))
+                .singleElement()
+                .asString()
+                .doesNotContain("doctor");
     }
 
     @Test

@@ -66,7 +66,9 @@ final class CutOverCheck {
                 "Some addresses got no lease, because their pool did not exist yet, is smaller than the prefix,"
                         + " or is outside the scope of the sender's credential"),
         CONFLICTS("Two subscribers use one address"),
-        DROPS("Dropped packets may have reported sessions"),
+        DROPS(
+                "Dropped packets may have reported sessions",
+                " Follow the advice for each cause, then shorten the period."),
         NO_POOL("Some users would get no address at their next login, because no pool applies", POOL_ADVICE),
         LOGINS_WITHOUT_ADDRESS("Nexus passed logins without an address, because no pool applies", POOL_ADVICE),
         TWO_ALLOCATORS("Nexus and the old allocator draw from the same addresses", " Divide these pools."),
@@ -153,7 +155,7 @@ final class CutOverCheck {
     private static List<String> commands(Obstacle obstacle) {
         return switch (obstacle) {
             case NODE_UNREACHABLE, REPLICA_STALE -> List.of("nexus status");
-            case NO_ACCOUNTING, DROPS -> List.of("nexus doctor");
+            case NO_ACCOUNTING -> List.of("nexus doctor");
             case BNG_NOT_REPORTING, PATH_SILENT, PERIOD_TOO_SHORT, UNMEASURED_SESSIONS -> List.of("nexus bng list");
             case NO_POOL, LOGINS_WITHOUT_ADDRESS, UNLEASED_ADDRESSES -> List.of("nexus pool list");
             case CONFLICTS, TWO_ALLOCATORS -> List.of("nexus alerts");
