@@ -63,7 +63,7 @@ public final class RadiusFiles {
             @Nullable Path upstreamSecretFile) {
         String text = """
                 # Keep this file equal on all nodes, which reload it when it changes. See docs/guides/radius.md.
-                - name: bngs
+                - name: %s
                   networks: %s
                   secret_file: %s
                   # shadow learns from a copy of the accounting. proxy forwards to the upstreams, and adds addresses.
@@ -74,6 +74,7 @@ public final class RadiusFiles {
                   # Who may omit Message-Authenticator: clients, upstreams.
                   unsigned: %s
                 """.formatted(
+                        upstreams.isEmpty() ? "copies" : "bngs",
                         ConfigWriter.list(networks),
                         SECRET_FILE,
                         upstreams.isEmpty() ? "shadow" : "proxy",

@@ -99,13 +99,13 @@ public final class InitCommand extends DirectoryCommand {
             }
             new ClusterDirectory(dir)
                     .addPods(KubernetesNames.of(namespace), sharedHosts, validity.days(), segments, radiusFiles);
-            new InitInstructions(this, out).printKubernetes(namespace, radiusFiles != null);
+            new InitInstructions(this, out, radius.selectsShadowMode()).printKubernetes(namespace, radiusFiles != null);
             return;
         }
         List<NodeSpec> requested = nodes.stream().map(NodeSpec::parse).toList();
         ClusterDirectory directory = new ClusterDirectory(dir);
         List<AddedNode> added = directory.addNodes(new ClusterDirectory.Request(
                 requested, sharedHosts, validity.days(), segments, dataParent, radiusFiles, radius.listenAddresses()));
-        new InitInstructions(this, out).print(directory.existingNodes(), added);
+        new InitInstructions(this, out, radius.selectsShadowMode()).print(directory.existingNodes(), added);
     }
 }

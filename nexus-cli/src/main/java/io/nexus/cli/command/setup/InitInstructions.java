@@ -20,10 +20,12 @@ final class InitInstructions {
 
     private final DirectoryCommand command;
     private final PrintWriter out;
+    private final boolean isShadowMode;
 
-    InitInstructions(DirectoryCommand command, PrintWriter out) {
+    InitInstructions(DirectoryCommand command, PrintWriter out, boolean isShadowMode) {
         this.command = command;
         this.out = out;
+        this.isShadowMode = isShadowMode;
     }
 
     void print(List<NodeSpec> existing, List<AddedNode> added) {
@@ -53,7 +55,7 @@ final class InitInstructions {
         String kubectl = "kubectl -n " + namespace + " ";
         out.println("Wrote the pods' secret and an admin profile to " + command.dir + ".");
         if (hasRadius) {
-            step("For RADIUS, uncomment `radius` in kustomization.yaml, and put the BNGs' networks into"
+            step("For RADIUS, uncomment `radius` in kustomization.yaml, and put the clients' networks into"
                     + " radius/network-policy.yaml.");
             printSecret(KubernetesNames.DIRECTORY);
         }
@@ -76,8 +78,12 @@ final class InitInstructions {
         if (endpoints.isEmpty()) {
             return;
         }
-        step("Open these UDP ports to the BNGs. In proxy mode, also make each node a client of the AAA servers (see"
-                + " docs/guides/radius.md):");
+        step(
+                isShadowMode
+                        ? "Open the UDP accounting ports to the AAA servers. The BNGs stay unchanged (see"
+                                + " docs/guides/shadow-trial.md):"
+                        : "Open these UDP ports to the RADIUS clients. In proxy mode, also make each node a client of"
+                                + " the AAA servers (see docs/guides/radius.md):");
         endpoints.forEach(ports -> out.println("- logins " + ports.authAddr() + ", accounting " + ports.acctAddr()));
         if (isNewCluster) {
             printSecret(added.get(0).spec().name());
@@ -85,13 +91,17 @@ final class InitInstructions {
     }
 
     private void printSecret(String directory) {
-        String bngs = command.path(directory + "/" + RadiusFiles.SECRET_FILE);
+        String secret = command.path(directory + "/" + RadiusFiles.SECRET_FILE);
+        if (isShadowMode) {
+            out.println("The AAA servers need the secret in " + secret + " to copy their accounting.");
+            return;
+        }
         String upstream = directory + "/" + RadiusFiles.UPSTREAM_SECRET_FILE;
         out.println(
                 Files.exists(command.dir.resolve(upstream))
-                        ? "The BNGs need the secret in " + bngs + ", and the AAA servers the one in "
+                        ? "The BNGs need the secret in " + secret + ", and the AAA servers the one in "
                                 + command.path(upstream) + "."
-                        : "The BNGs and AAA servers need the secret in " + bngs + ".");
+                        : "The BNGs and AAA servers need the secret in " + secret + ".");
     }
 
     private void printKeyAdvice() {

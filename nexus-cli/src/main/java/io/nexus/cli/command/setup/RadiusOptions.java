@@ -16,7 +16,7 @@ final class RadiusOptions {
             names = "--radius-clients",
             paramLabel = "CIDR",
             split = ",",
-            description = "Serve RADIUS to the BNGs in these networks.")
+            description = "Serve RADIUS to these source addresses: the BNGs, or in shadow mode the AAA servers.")
     List<String> networks = new ArrayList<>();
 
     @Option(
@@ -75,6 +75,10 @@ final class RadiusOptions {
             throw new CommandException(ExitCode.USAGE, "Also give --radius-clients, with the networks of the BNGs.");
         }
         return null;
+    }
+
+    boolean selectsShadowMode() {
+        return !networks.isEmpty() && upstreams.isEmpty();
     }
 
     List<NodeSpec> listenAddresses() {

@@ -49,6 +49,8 @@ final class InitRadiusTest {
                         "[2001:db8::3]:1645 [2001:db8::3]:1646");
         RadiusClient client = clients("n1").get(0);
         assertThat(client.mode()).isEqualTo(RadiusClient.Mode.SHADOW);
+        assertThat(client.name()).isEqualTo("copies");
+        assertThat(output).contains("The BNGs stay unchanged", "The AAA servers need the secret");
         assertThat(client.unsignedClients() || client.unsignedUpstreams()).isFalse();
         assertThat(clients("n3")).containsExactly(client);
         String secret = new String(client.secret().bytes(), UTF_8);
@@ -71,6 +73,7 @@ final class InitRadiusTest {
 
         RadiusClient client = clients("n1").get(0);
         assertThat(client.mode()).isEqualTo(RadiusClient.Mode.PROXY);
+        assertThat(client.name()).isEqualTo("bngs");
         assertThat(client.upstreams())
                 .extracting(RadiusClient.Upstream::auth)
                 .containsExactly(new InetSocketAddress("192.0.2.8", 1812), new InetSocketAddress("2001:db8::9", 1645));
@@ -153,7 +156,7 @@ final class InitRadiusTest {
                         "--radius-listen n1=192.0.2.1",
                         "has no RADIUS endpoint",
                         "--radius-clients 198.51.100.0/33",
-                        "bngs.networks",
+                        "copies.networks",
                         CLIENTS + "--radius-upstream 192.0.2.1",
                         "is this node",
                         CLIENTS + "--radius-unsigned all",
