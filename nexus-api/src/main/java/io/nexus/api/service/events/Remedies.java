@@ -32,7 +32,14 @@ final class Remedies {
             case "NOT_ALLOCATABLE" -> with(refusal, "Request an address that the pool can allocate.", show);
             case "SUBSCRIBER_LIMIT" ->
                 with(refusal, "End the subscriber's other session, or raise the limit.", explain);
-            case "ADDRESS_TAKEN", "ADDRESS_HELD", "ADDRESS_QUARANTINED", "ADDRESS_DECLINED", "ADDRESS_RESERVED" ->
+            case "ADDRESS_TAKEN" ->
+                with(
+                        refusal,
+                        "Find the holder of the address and end its session first, or request another address.",
+                        explain);
+            case "SEGMENT_RECOVERING" ->
+                with(refusal, "Wait until the pool resumes after the restore or recovery.", show);
+            case "ADDRESS_HELD", "ADDRESS_QUARANTINED", "ADDRESS_DECLINED", "ADDRESS_RESERVED" ->
                 with(refusal, "Free the requested address, or request another one.", explain);
             case "NO_LEADER",
                     "OWNER_UNREACHABLE",
@@ -41,8 +48,7 @@ final class Remedies {
                     "WRITE_LOST",
                     "OVERLOADED",
                     "NODE_STARTING",
-                    "NODE_STOPPING",
-                    "SEGMENT_RECOVERING" -> with(refusal, "Check the cluster if retries fail too.", "nexus doctor");
+                    "NODE_STOPPING" -> with(refusal, "Check the cluster if retries fail too.", "nexus doctor");
             case "UNAUTHENTICATED", "PERMISSION_DENIED", "RATE_LIMITED" ->
                 with(refusal, "Check the caller's credential.", "nexus key list");
             case "UPGRADE_REQUIRED" -> with(refusal, "Finish the upgrade.", "nexus upgrade status");
