@@ -139,6 +139,7 @@ public final class BngSurvey {
         List<Bng> sorted = identities.stream()
                 .sorted(Comparator.comparing((Bng bng) -> bng.name().isEmpty())
                         .thenComparing(bng -> !bng.hasAddress())
+                        .thenComparing(bng -> rowsOf(bng).isEmpty())
                         .thenComparing(Comparator.naturalOrder()))
                 .toList();
         List<Row> rows = new ArrayList<>();

@@ -120,6 +120,16 @@ final class BngStatusTest {
     }
 
     @Test
+    void sourceWithoutSessions_isListedLast() {
+        Bng copied = new Bng("edge", "192.0.2.1", "", "10.0.5.1");
+        put("a4", row(EDGE, copied, 1, now(), now(), 0));
+
+        assertThat(only().getIdentitiesList())
+                .map(identity -> identity.getSource())
+                .containsExactly("192.0.2.1", "10.0.5.1");
+    }
+
+    @Test
     void bng_isSilentAfterTwoIntervalsWithoutAReportInAnyPool() {
         report("a4", EDGE);
         pass(10 * MINUTE);

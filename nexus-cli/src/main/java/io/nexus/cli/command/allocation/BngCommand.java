@@ -87,7 +87,8 @@ public final class BngCommand {
                 "List the BNGs, silent ones first.",
                 "A BNG is listed while it has a RADIUS session or login. LEASES counts all pools, so a dual-stack"
                         + " session counts more than once. SESSIONS is an estimate. INTERVAL is the observed time between"
-                        + " the reports of a session. UNMEASURED counts the sessions that have not reported on time yet."
+                        + " the reports of a session. CONFLICTS includes resolved ones."
+                        + " UNMEASURED counts the sessions that have not reported on time yet."
             },
             footerHeading = "%nExamples:%n",
             footer = {"  nexus bng list"})
@@ -188,7 +189,9 @@ public final class BngCommand {
                     .forEach(identity -> table.row("also known as", describe(identity)));
             return table.row("state", state(bng))
                     .row("last report", time(bng.getLastReportMs()))
-                    .row("requested interval", interval(bng.getRequestedIntervalSeconds()))
+                    .row(
+                            "expected interval",
+                            interval(bng.getRequestedIntervalSeconds()) + " (a third of the lease time)")
                     .row("observed interval", interval(bng.getObservedIntervalSeconds()))
                     .row("sessions", "about " + bng.getSessions())
                     .row("leases", bng.getLeases() + " in all pools")
@@ -210,7 +213,7 @@ public final class BngCommand {
         }
 
         private static Table pools(BngStatus bng) {
-            Table table = new Table("POOL", "LEASES", "CONFLICTS", "LAST REPORT", "REQUESTED", "OBSERVED");
+            Table table = new Table("POOL", "LEASES", "CONFLICTS", "LAST REPORT", "EXPECTED", "OBSERVED");
             for (BngPool pool : bng.getPoolsList()) {
                 table.row(
                         pool.getPoolId(),

@@ -1,6 +1,8 @@
 package io.nexus.cli.command.allocation;
 
 import io.nexus.api.client.NexusClient;
+import io.nexus.api.v1.BngPool;
+import io.nexus.api.v1.BngStatus;
 import io.nexus.api.v1.ListBngsRequest;
 import io.nexus.api.v1.ListBngsResponse;
 import io.nexus.api.v1.ReleaseAllRequest;
@@ -20,6 +22,7 @@ import io.nexus.cli.common.Plurals;
 import io.nexus.cli.common.Responses;
 import io.nexus.cli.output.Table;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -84,7 +87,7 @@ public final class ReleaseCommand implements Callable<Integer> {
             description = "Release all allocations of this BNG in all pools.")
     String allOfGateway = "";
 
-    @Option(names = "--if-silent", description = "Release nothing if a BNG with that name or address sends accounting.")
+    @Option(names = "--if-silent", description = "Release nothing if a BNG with that name or address is not silent.")
     boolean ifSilent;
 
     @Option(
@@ -164,8 +167,28 @@ public final class ReleaseCommand implements Callable<Integer> {
                         .count()) {
             throw new CommandException(
                     ExitCode.REFUSED,
-                    "BNG " + bngId + " sends accounting, so its addresses are in use. Nothing was released.");
+                    "BNG " + bngId + " is not silent, so its addresses may be in use. Nothing was released."
+                            + found.getBngsList().stream()
+                                    .filter(bng -> !bng.getState().equals("SILENT"))
+                                    .max(Comparator.comparingLong(BngStatus::getLastReportMs))
+                                    .map(ReleaseCommand::describeWait)
+                                    .orElse(""));
         }
+    }
+
+    /** The wait is a lower bound, because the node allows more time to a BNG that has recently needed it. */
+    static String describeWait(BngStatus bng) {
+        long waitSeconds = 2
+                * bng.getPoolsList().stream()
+                        .mapToLong(BngPool::getRequestedIntervalSeconds)
+                        .min()
+                        .orElse(bng.getRequestedIntervalSeconds());
+        long lastSeconds = bng.getLastReportMs() / 1_000;
+        String rule = " It counts as silent after at least " + waitSeconds + " s without a report";
+        return lastSeconds == 0
+                ? " It has not reported yet." + rule + "."
+                : " It last reported at " + Texts.time(lastSeconds) + "." + rule + ", so not before "
+                        + Texts.time(lastSeconds + waitSeconds) + ".";
     }
 
     private int releaseGateway(String bngId) {

@@ -120,7 +120,10 @@ final class AlertCommandsTest {
         if (command.startsWith("nexus release")) {
             assertThat(result.output)
                     .as("%s, for a BNG that reports again", command)
-                    .contains("Nothing was released");
+                    .contains("Nothing was released", "It counts as silent after");
+        } else if (command.startsWith("nexus bng show")) {
+            assertThat(result.code).as("%s: %s", command, result.output).isZero();
+            assertThat(result.output).containsPattern("expected interval .*a third of the lease time");
         } else if (command.startsWith("nexus disconnect")) {
             assertThat(result.output)
                     .as("%s selects the second session", command)
