@@ -245,8 +245,24 @@ final class BngRestartHandler {
                 && ended.get(0).bng().hasLabel(lease.attachment().gateway());
         boolean isEarlier = session.isPending()
                 ? hasMovedSince || any(ended, later -> later.loginAtMillis() > session.seenAtMillis())
-                : session.timing().path() == SessionTiming.SUPERSEDED;
+                : session.timing().path() == SessionTiming.SUPERSEDED
+                        || any(ended, later -> isLateStart(session, later));
         return isEarlier && session.hasLapsed(transaction.clockMillis());
+    }
+
+    /**
+     * True if the lease knows the session only from a Start with the Class of a login that it did not serve, and the later
+     * session has named the address beyond that Start's deadline. A standby BNG would repeat the later session's Class.
+     */
+    private static boolean isLateStart(AccountingSession session, AccountingSession later) {
+        boolean hasOnlyStarted = session.state() == State.OPEN
+                && session.loginAtMillis() == 0
+                && !session.timing().hasUpdated();
+        boolean isOfOtherLogin = session.login() != 0 && later.login() != 0 && session.login() != later.login();
+        return hasOnlyStarted
+                && isOfOtherLogin
+                && later.timing().namesAddress()
+                && session.hasLapsed(later.seenAtMillis());
     }
 
     private boolean isBeforeRestart(AccountingSession session, EndBngSessions command) {

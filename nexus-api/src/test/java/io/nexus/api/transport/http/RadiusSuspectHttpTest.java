@@ -430,6 +430,36 @@ class RadiusSuspectHttpTest extends RadiusSessionTestBase {
         assertThat(moved.login(ID, "again").ip()).isEqualTo(own);
     }
 
+    /** The other BNG may have the session if it repeats the current Class, updates it, or was not outlasted. */
+    @ParameterizedTest
+    @CsvSource({
+        "3, false, Start, 4, false",
+        "3, true, Start, 4, true",
+        "3, false, Interim-Update, 4, true",
+        "3, false, Start, 1, true",
+        "2, false, Start, 4, true"
+    })
+    void realRestart_endsALateStartFromTheFormerBng(
+            int level, boolean hasCurrentClass, String lateReport, int updates, boolean staysLeased) {
+        http.cluster.router.featureLevel(level);
+        up(4, "p");
+        RadiusLine before = user(1, "p")
+                .with("NAS-Identifier", "bng-2", "NAS-IP-Address", "192.0.2.2")
+                .login();
+        before.report("Stop");
+        RadiusLine moved = user(1, "p").with(ID, "moved").login();
+        moved.with("Class", moved.classValue()).report("Start");
+        http.cluster.passSeconds(10);
+        before.report(lateReport, ID, "late", "Class", (hasCurrentClass ? moved : before).classValue());
+        pass(updates, 60, moved);
+        http.cluster.passSeconds(150);
+
+        accountingOn();
+
+        assertThat(moved.leased()).containsExactly(staysLeased);
+        assertThat(moved.login(ID, "again", "Class", "").ip()).isEqualTo(before.ip());
+    }
+
     @Test
     void partialStop_givesTheAddressToNoOtherPortOfTheName() {
         RadiusLine line =
