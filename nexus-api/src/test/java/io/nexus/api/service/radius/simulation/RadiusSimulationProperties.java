@@ -66,7 +66,7 @@ class RadiusSimulationProperties {
     @ValueSource(
             longs = {
                 590370, 590584, 590674, 601926, 610369, 740071, 750365, 750484, 840594, 841110, 851310, 851725, 860170,
-                860493, 860730, 870261
+                860493, 860730, 870261, 900054
             })
     void impatientModel_holdsInRareRuns(long seed) {
         assertThat(ImpatientSimulation.run(seed, FeatureLevel.HIGHEST).violations())
@@ -112,7 +112,7 @@ class RadiusSimulationProperties {
             longs = {
                 41, 313, 10059, 10293, 10361, 10412, 10507, 10590, 10598, 10634, 10888, 10970, 11040, 11097, 11125,
                 11493, 11654, 11803, 12039, 12184, 12573, 12708, 13192, 13346, 13483, 20429, 20446, 20653, 20681, 20799,
-                20841, 21133, 21221, 21460, 590249, 620138, 830245, 830365, 830487, 830492
+                20841, 21133, 21221, 21460, 590249, 620138, 830245, 830365, 830487, 830492, 900079
             })
     void extendedModel_holdsInRareRuns(long seed) {
         assertThat(RadiusSimulation.run(seed, FeatureLevel.HIGHEST, Model::random, Faults::random)
@@ -126,7 +126,7 @@ class RadiusSimulationProperties {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {10059, 10412, 10507, 830365, 830487, 830492})
+    @ValueSource(longs = {10059, 10412, 10507, 830365, 830487, 830492, 900060, 900079})
     void extendedModel_holdsWithQueuedRestartsInAFullPool(long seed) {
         assertThat(runWithQueuedRestarts(seed).violations()).isEmpty();
     }

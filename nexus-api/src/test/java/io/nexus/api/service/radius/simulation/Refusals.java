@@ -52,6 +52,9 @@ final class Refusals implements SimulatedCluster.LeaseListener {
     private final List<Lease> leases = new ArrayList<>();
     private final Map<String, Lease> active = new HashMap<>();
 
+    /** The user name for which each static address stays reserved after its lease, from feature level 3. */
+    private final Map<String, String> staticUsers = new HashMap<>();
+
     /** @param capacities how many addresses or prefixes the ISP's pools have, by attribute */
     Refusals(Run run, Map<String, Long> capacities, HeardBngs heard) {
         this.heard = heard;
@@ -69,6 +72,20 @@ final class Refusals implements SimulatedCluster.LeaseListener {
             hold(lease, loop.cause());
         } else {
             lease.hasUnknownHolder = true;
+        }
+        if (loop.cause() != null && loop.cause().line() != null) {
+            trackStaticUser(address, loop.cause());
+        }
+    }
+
+    /** A login reserves the address that its reply names. Another user's lease shows that the reservation has ended. */
+    private void trackStaticUser(String address, Packet granted) {
+        String user = granted.line().user();
+        if (run.featureLevel() >= FeatureLevel.LEVEL_3
+                && address.equals(granted.attributes().get("reply:" + Answer.IPV4))) {
+            staticUsers.put(address, user);
+        } else if (!user.equals(staticUsers.get(address))) {
+            staticUsers.remove(address);
         }
     }
 
@@ -134,6 +151,7 @@ final class Refusals implements SimulatedCluster.LeaseListener {
     void answered(Packet packet, Answer answer) {
         if (packet.isAccessRequest()) {
             leasesOf(answer.addresses().values()).forEach(lease -> hold(lease, packet));
+            leasesOf(answer.addresses().values()).forEach(lease -> trackStaticUser(lease.address, packet));
             String fixed = packet.line().staticAddress();
             if (fixed != null
                     && answer.isTransient()) { // the login may have reached the lease, and its rollback failed
@@ -159,8 +177,8 @@ final class Refusals implements SimulatedCluster.LeaseListener {
         if (answer.refusal() == null) {
             isJustified = wasHit
                     || capacities.keySet().stream()
-                            .allMatch(attribute ->
-                                    answer.addresses().containsKey(attribute) || isFull(attribute, recent, login));
+                            .allMatch(attribute -> answer.addresses().containsKey(attribute)
+                                    || isFull(attribute, recent, line, login));
         } else if (answer.isTransient()) {
             // A node asks for a retry if its replica lacks the line's previous login.
             long laggingSince = login.sentMillis() - run.faults().lagMillisMax();
@@ -171,7 +189,7 @@ final class Refusals implements SimulatedCluster.LeaseListener {
                                     && holder.sinceMillis() >= laggingSince
                                     && answer.refusal() == Reason.OVERLOADED);
         } else if (answer.refusal() == Reason.POOL_EXHAUSTED) {
-            isJustified = capacities.keySet().stream().anyMatch(attribute -> isFull(attribute, recent, login));
+            isJustified = capacities.keySet().stream().anyMatch(attribute -> isFull(attribute, recent, line, login));
         } else if (answer.refusal() == Reason.SUBSCRIBER_LIMIT) {
             isJustified = recent.stream()
                     .anyMatch(lease -> lease.hasUnknownHolder
@@ -190,14 +208,15 @@ final class Refusals implements SimulatedCluster.LeaseListener {
         }
     }
 
-    private boolean isFull(String attribute, List<Lease> recent, Login login) {
+    private boolean isFull(String attribute, List<Lease> recent, AccessLine line, Login login) {
         Stream<Lease> reserved = leases.stream()
                 .filter(lease -> lease.reservedUntilMillis >= login.sentMillis())
                 .filter(lease -> lease.hasUnknownHolder
                         || !lease.holders.stream()
                                 .allMatch(holder -> holder.visible().isProvablySame(login.visible())));
-        return Stream.concat(recent.stream(), reserved)
-                        .map(lease -> lease.address)
+        Stream<String> staticOfOthers =
+                staticUsers.keySet().stream().filter(address -> !line.user().equals(staticUsers.get(address)));
+        return Stream.concat(Stream.concat(recent.stream(), reserved).map(lease -> lease.address), staticOfOthers)
                         .filter(address -> Answer.attributeOf(address).equals(attribute))
                         .distinct()
                         .count()
