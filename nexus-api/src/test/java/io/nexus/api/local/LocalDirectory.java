@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Pools as the outcomes tell of them; can lag, as a node does whose copy of the catalogue is behind. */
@@ -30,6 +31,7 @@ public final class LocalDirectory implements PoolDirectory {
     private final Map<String, PoolEntry> byId = new TreeMap<>();
     private final AllocationRateTracker pace = new AllocationRateTracker(System::nanoTime);
     private volatile boolean lagging;
+    private volatile BooleanSupplier hidesStaticHolders = () -> false;
 
     public LocalDirectory(NodeStore store, int segments) {
         this.store = store;
@@ -136,6 +138,11 @@ public final class LocalDirectory implements PoolDirectory {
         return found;
     }
 
+    /** While the condition holds, the directory acts like a replica that lacks the holders of static addresses. */
+    public void hideStaticHoldersWhile(BooleanSupplier condition) {
+        hidesStaticHolders = condition;
+    }
+
     void takeStaticsFrom(PoolDirectory real) {
         statics = real;
     }
@@ -152,7 +159,7 @@ public final class LocalDirectory implements PoolDirectory {
 
     @Override
     public @Nullable String staticHolder(PoolUnit unit) {
-        return statics == null ? null : statics.staticHolder(unit);
+        return statics == null || hidesStaticHolders.getAsBoolean() ? null : statics.staticHolder(unit);
     }
 
     @Override

@@ -116,7 +116,7 @@ public final class AllocationService {
         this.meters = meters;
         this.duration = meters.histogram(MetricNames.ALLOCATION_DURATION);
         this.silentLeases = new SilentLeases(silentLeasesByPool);
-        this.lineLeases = new LineLeaseService(groupAccess, silentLeases, meters, this::recordMetrics);
+        this.lineLeases = new LineLeaseService(groupAccess, lookups, silentLeases, meters, this::recordMetrics);
     }
 
     /** Returns the service for the leases of RADIUS logins. */

@@ -11,6 +11,7 @@ import io.nexus.api.service.Outcomes;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.allocation.AllocationService.Granted;
+import io.nexus.api.service.read.ConsistencyWaiter;
 import io.nexus.api.service.read.StoredUnit;
 import io.nexus.api.service.read.StoredUnits;
 import io.nexus.statemachine.allocator.session.RuleListener;
@@ -75,11 +76,15 @@ public final class LineLeaseService {
     }
 
     LineLeaseService(
-            PoolGroupAccess access, SilentLeases silentLeases, Meters meters, AllocationMeter allocationMeter) {
+            PoolGroupAccess access,
+            ConsistencyWaiter replicas,
+            SilentLeases silentLeases,
+            Meters meters,
+            AllocationMeter allocationMeter) {
         this.access = access;
         this.silentLeases = silentLeases;
         this.meters = meters;
-        this.statics = new StaticAddressService(access);
+        this.statics = new StaticAddressService(access, replicas);
         this.ruleLog = new SessionRuleLog(meters);
         this.allocationMeter = allocationMeter;
     }

@@ -1,11 +1,13 @@
 package io.nexus.api.service.allocation;
 
 import io.nexus.api.common.concurrent.Futures;
+import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.directory.IspPools;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.pool.PoolCommands;
+import io.nexus.api.service.read.ConsistencyWaiter;
 import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.StaticCommand;
@@ -18,6 +20,7 @@ import io.nexus.statemachine.model.Prefix;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -29,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StaticAddressService {
     private final PoolGroupAccess access;
+    private final ConsistencyWaiter replicas;
     private volatile MoveListener moveListener = (pool, address, successor) -> {};
 
     /** Learns of the moves that this node makes. Must not block. */
@@ -43,8 +47,9 @@ public final class StaticAddressService {
         }
     }
 
-    StaticAddressService(PoolGroupAccess access) {
+    StaticAddressService(PoolGroupAccess access, ConsistencyWaiter replicas) {
         this.access = access;
+        this.replicas = replicas;
     }
 
     public void onMove(MoveListener listener) {
@@ -76,6 +81,21 @@ public final class StaticAddressService {
         return holder == null || holder.equals(successor) || !haveSameTenant(holder, successor, poolId, context)
                 ? null
                 : new StaticAddress(pool, unit, holder);
+    }
+
+    /**
+     * Waits until the pool's local replica has every acknowledged write, for at most half of the call's remaining time. Never
+     * fails, because the caller can go on with the replica as it is.
+     */
+    public CompletableFuture<?> catchUp(String poolId, CallContext context) {
+        PoolEntry pool = context.directory().byId(poolId);
+        return pool == null
+                ? CompletableFuture.completedFuture(false)
+                : replicas.awaitConsistency(
+                                ReadConsistency.LINEARIZABLE,
+                                () -> Set.of(pool.segment()),
+                                Futures.partialDeadline(context.deadlineNanos(), 2))
+                        .handle((caughtUp, thrown) -> thrown == null);
     }
 
     /** A name without an ISP's realm belongs to the pool's only ISP. In a pool of several, it may only gain a realm. */

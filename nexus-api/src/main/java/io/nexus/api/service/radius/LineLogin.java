@@ -5,7 +5,7 @@ import io.nexus.api.error.Problem;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.allocation.AllocationService.Granted;
 import io.nexus.api.service.allocation.LineLeaseService;
-import io.nexus.api.service.allocation.StaticAddressService;
+import io.nexus.api.service.allocation.StaticAddressService.StaticAddress;
 import io.nexus.api.service.radius.level1.Level1LoginPlan;
 import io.nexus.api.service.radius.packet.ClassAttribute;
 import io.nexus.api.service.radius.packet.PacketIdentity;
@@ -100,10 +100,33 @@ record LineLogin(LineLeaseService leases, RadiusSessions sessions, LoginPlan.Req
 
     @Override
     public CompletableFuture<Granted> allocate(LeaseSource source, CallContext context) {
-        String name = request.subscriber().id();
+        if (source.requested() == null) {
+            return lease(source, context);
+        }
+        return Futures.either(moveAndLease(source, context), CompletableFuture::completedFuture, problem -> {
+            if (problem.reason() != Reason.ADDRESS_RESERVED || leases.featureLevel() < FeatureLevel.LEVEL_3) {
+                throw problem.exception();
+            }
+            // The replica may lack the latest move of the static address.
+            return leases.statics()
+                    .catchUp(source.id(), context)
+                    .thenCompose(done -> movable(source, context) == null
+                            ? CompletableFuture.failedFuture(problem.exception())
+                            : moveAndLease(source, context));
+        });
+    }
+
+    private @Nullable StaticAddress movable(LeaseSource source, CallContext context) {
         Prefix requested = source.requested();
-        StaticAddressService.StaticAddress moving =
-                requested == null ? null : leases.statics().movableTo(name, source.id(), requested, context);
+        return requested == null
+                ? null
+                : leases.statics().movableTo(request.subscriber().id(), source.id(), requested, context);
+    }
+
+    /** Leases the requested address. If it is another name's static address, the login first tries to move it. */
+    private CompletableFuture<Granted> moveAndLease(LeaseSource source, CallContext context) {
+        String name = request.subscriber().id();
+        StaticAddress moving = movable(source, context);
         if (moving == null) {
             return lease(source, context);
         }

@@ -3,7 +3,9 @@ package io.nexus.api.transport.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nexus.api.error.Problem;
 import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.Reason;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -141,6 +143,30 @@ final class StaticAddressHttpTest {
         assertThat(line("Ann", "10.0.0.6").access().body()).contains("ADDRESS_RESERVED");
         assertThat(line("jane", "").up().ip()).isEqualTo(ADDRESS);
         assertThat(line("ann", "").up().ip()).isEqualTo("10.0.0.6");
+    }
+
+    @Test
+    void laggingReplica_catchesUpAndMovesTheAddress() {
+        line("jane", ADDRESS).up().report("Stop");
+        assertThat(http.cluster.lookups.lastDemand().linearizable()).isFalse();
+        http.cluster.directory.hideStaticHoldersWhile(
+                () -> !http.cluster.lookups.lastDemand().linearizable());
+
+        assertThat(line("joe", ADDRESS).access().status()).isEqualTo(200);
+        assertThat(http.get(RESERVATIONS).body()).contains("joe");
+    }
+
+    @Test
+    void replicaThatCannotCatchUp_keepsTheRefusal() {
+        line("jane", ADDRESS).up().report("Stop");
+        http.cluster.directory.hideStaticHoldersWhile(() -> true);
+        http.cluster
+                .lookups
+                .holdBarriers()
+                .completeExceptionally(
+                        Problem.of(Reason.STALE_READ, "The replica is behind.").exception());
+
+        assertThat(line("joe", ADDRESS).access().body()).contains("ADDRESS_RESERVED");
     }
 
     @Test
