@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.SessionCommand;
+import io.nexus.statemachine.model.FeatureLevel;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -12,6 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests a displaced login: its Start was lost, so another line of the user name was granted its static address. */
 class RadiusDisplacedLoginHttpTest extends RadiusHttpTestBase {
     private static final String ADDRESS = "10.0.0.3";
+    private static final String FIRST_DYNAMIC = "10.0.0.2";
 
     private RadiusLine staticLine(int number) {
         return line("cpe", number).with("reply:Framed-IP-Address", ADDRESS);
@@ -109,6 +111,61 @@ class RadiusDisplacedLoginHttpTest extends RadiusHttpTestBase {
         first.accounting("Interim-Update");
 
         assertThat(line("cpe", 2).login(ID, "R2").ip()).isNotEqualTo(ADDRESS);
+    }
+
+    /** Level 2 displaces no login, so its lease stays bound to the second line. */
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevel.LEVEL_2, FeatureLevel.LEVEL_3})
+    void redialForAnyAddress_avoidsTheOneThatTheOtherLineMayStillUse(int level) {
+        http.cluster.router.featureLevel(level);
+        startTakeoverAtSecondBng();
+        RadiusLine.restart(http, "NAS-Identifier", "bng-2");
+        http.cluster.router.reload();
+
+        assertThat(line("cpe", 1).login(ID, "R1").ip()).isNotIn("", FIRST_DYNAMIC);
+    }
+
+    @Test
+    void reportOfTheDisplacedLogin_keepsTheRedialFromTheAddress() {
+        startTakeoverAtSecondBng();
+        RadiusLine.restart(http, "NAS-Identifier", "bng-2");
+        line("cpe", 1).report("Start");
+
+        assertThat(line("cpe", 1).login(ID, "R1").ip()).isNotIn("", FIRST_DYNAMIC);
+    }
+
+    @Test
+    void redialInAFullPool_getsTheAddressOnlyByAStaticReply() {
+        startTakeoverAtSecondBng();
+        for (int number = 3; number <= 6; number++) {
+            line("user" + number, number).up();
+        }
+        RadiusLine.restart(http, "NAS-Identifier", "bng-2");
+
+        assertThat(line("cpe", 1).access(ID, "R1").body()).contains("POOL_EXHAUSTED");
+        assertThat(line("cpe", 1)
+                        .access(ID, "R2", "reply:Framed-IP-Address", FIRST_DYNAMIC)
+                        .status())
+                .isEqualTo(200);
+    }
+
+    @Test
+    void redialForAnyAddress_keepsTheOneThatTheOtherLineHasStopped() {
+        startTakeoverAtSecondBng().report("Stop");
+
+        assertThat(line("cpe", 1).login(ID, "R1").ip()).isEqualTo(FIRST_DYNAMIC);
+    }
+
+    /** Line 1 gets a dynamic address and sends no Start. Returns line 2, which is online with it as a static address. */
+    private RadiusLine startTakeoverAtSecondBng() {
+        assertThat(line("cpe", 1).login().ip()).isEqualTo(FIRST_DYNAMIC);
+        http.cluster.passSeconds(40);
+        RadiusLine second = line("cpe", 2)
+                .with("NAS-Identifier", "bng-2", "NAS-IP-Address", "192.0.2.2")
+                .with("reply:Framed-IP-Address", FIRST_DYNAMIC, "Framed-IP-Address", FIRST_DYNAMIC)
+                .up();
+        http.cluster.passSeconds(30);
+        return second;
     }
 
     @Test

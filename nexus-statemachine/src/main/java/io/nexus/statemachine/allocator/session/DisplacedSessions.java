@@ -54,6 +54,19 @@ public final class DisplacedSessions {
         return usage.hasDisplacedSession() ? bindToBest(usage, PRECEDENCE) : usage;
     }
 
+    /**
+     * Returns a session's entry after the lease has dropped another session that may still be up. The lease may now return to
+     * a displaced line, whose next login must not keep it as a dynamic address; see {@link LineRule#TWIN_DEVICES}.
+     * For example, line B takes over from line A and starts, and then B's BNG sends a false Accounting-On.
+     */
+    static AccountingSession afterInferredEnd(AccountingSession session, AccountingSession dropped) {
+        AccessLine line = session.timing().displacedLine();
+        boolean isSameLine = Objects.equals(line, dropped.timing().displacedLine()) && session.isAt(dropped.bng());
+        return line == null || isSameLine
+                ? session
+                : session.withTiming(session.timing().withTwin());
+    }
+
     /** Binds the lease to the line that fits the report best. A tie changes nothing. */
     public static LeaseUsage bindToReporter(LeaseUsage usage, SessionReport report) {
         AccessLine reported = report.line();

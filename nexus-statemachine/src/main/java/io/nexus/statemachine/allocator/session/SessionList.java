@@ -97,8 +97,9 @@ public final class SessionList {
     /** Like {@link #take}, for sessions that may still be up. The Stop of another one then proves no end of the lease. */
     public List<AccountingSession> takeByInference(Predicate<AccountingSession> test) {
         List<AccountingSession> taken = take(test);
-        if (any(taken, liveness::leavesDoubt)) {
+        for (AccountingSession dropped : filter(taken, liveness::leavesDoubt)) {
             inferredAtMillis = liveness.nowMillis();
+            sessions.replaceAll(session -> DisplacedSessions.afterInferredEnd(session, dropped));
         }
         return taken;
     }

@@ -66,7 +66,7 @@ class RadiusSimulationProperties {
     @ValueSource(
             longs = {
                 590370, 590584, 590674, 601926, 610369, 740071, 750365, 750484, 840594, 841110, 851310, 851725, 860170,
-                860493, 860730, 870261, 900054
+                860493, 860730, 870261, 900040, 900054
             })
     void impatientModel_holdsInRareRuns(long seed) {
         assertThat(ImpatientSimulation.run(seed, FeatureLevel.HIGHEST).violations())
@@ -149,7 +149,7 @@ class RadiusSimulationProperties {
 
     /** In run 27, a clone logs in again after the silent BNG of the first line has resumed its reports. */
     @ParameterizedTest
-    @ValueSource(longs = 27)
+    @ValueSource(longs = {27, 900040})
     void impatientModel_holdsWithQueuedRestartsInRareRuns(long seed) {
         assertThat(ImpatientSimulation.run(
                                 seed,
