@@ -31,12 +31,13 @@ import java.util.concurrent.CompletableFuture;
  * Takes one accounting report to every pool in which its line has a lease, and to no other, so that an unavailable Raft
  * group holds up only its own subscribers. Only a new session with an address outside the known pools waits for the meta group.
  *
- * <p>The {@link ReportPlan} chooses the pools for three rounds. One round is in flight at a time, so the fields need no lock.
+ * <p>The {@link ReportPlan} chooses the pools for four rounds. One round is in flight at a time, so the fields need no lock.
  *
  * <ol>
  *   <li>The pools that the packet names by address or Class ({@link NamedLeases}).
  *   <li>The pools in which the local replica shows the line's other leases.
  *   <li>If it shows fewer than the login asked for, the pools that a linearizable lookup finds.
+ *   <li>If a lease is still missing, the pools in which the line has another remote id.
  * </ol>
  */
 final class ReportDelivery {
@@ -182,7 +183,32 @@ final class ReportDelivery {
                         context.withDeadline(Futures.partialDeadline(context.deadlineNanos(), 4)))
                 .thenAccept(result ->
                         plan.unseenLeases(report, result.allocations()).forEach(this::send))
+                .exceptionally(thrown -> null)
+                .thenCompose(done -> matches())
+                .thenCompose(this::sendWithOtherRemoteId)
                 .exceptionally(thrown -> null);
+    }
+
+    /** Reads the leases again, because a re-authentication may have changed them while the report was in flight. */
+    private CompletableFuture<?> sendWithOtherRemoteId(List<LeaseMatch> found) {
+        if (!plan.mayHaveMissedByRemoteId(found) || any(sent.values(), CompletableFuture::isCompletedExceptionally)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        LeaseMatch anchor = found.get(0);
+        return readHolder(anchor)
+                .thenAccept(
+                        holder -> plan.leasesWithOtherRemoteId(holder, anchor).forEach(this::sendAgain));
+    }
+
+    /** A pool that has reported a match or a conflict keeps its result. */
+    private void sendAgain(String poolId, SessionReport report) {
+        CompletableFuture<Reported> earlier = sent.get(poolId);
+        if (earlier != null
+                && earlier.join().matches().isEmpty()
+                && earlier.join().conflicts().isEmpty()) {
+            sent.remove(poolId, earlier);
+        }
+        send(poolId, report);
     }
 
     private void send(String poolId, SessionReport original) {

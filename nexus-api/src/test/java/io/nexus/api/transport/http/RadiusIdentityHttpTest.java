@@ -163,6 +163,60 @@ class RadiusIdentityHttpTest extends RadiusSessionTestBase {
         assertThat(dynamic.report("Stop", "Class", firstClass).leased()).containsExactly(false);
     }
 
+    /** The re-authentication has reached only the given pools when the Start arrives. */
+    @ParameterizedTest
+    @CsvSource({"3, 'v4,pd', true", "3, v4, true", "3, pd, true", "2, 'v4,pd', false", "2, v4, false"})
+    void startWithTheFormerRemoteId_keepsTheLeasesWithoutANasPort(int level, String pools, boolean isKept) {
+        http.cluster.router.featureLevel(level);
+        RadiusLine line = line("jane", 1)
+                .query("pool_id=v4,pd")
+                .with(CIRCUIT, "olt1 1/1", REMOTE, "basic", "NAS-Port", "0")
+                .login()
+                .report("Start", "Delegated-IPv6-Prefix", "");
+        line("jane", 1).query("pool_id=" + pools).login(CIRCUIT, "olt1 1/1", REMOTE, "premium", "NAS-Port", "0");
+        line.with(REMOTE, "premium");
+
+        line.accounting("Start", ID, "V6", REMOTE, "basic", "Framed-IP-Address", "");
+        line.report("Stop", "Delegated-IPv6-Prefix", "");
+
+        assertThat(line.leased()).containsExactly(isKept, true);
+    }
+
+    @Test
+    void sessionWithAMissingLease_doesNotKeepThatOfAnotherLoginAndRemoteId() {
+        String[] alike = {CIRCUIT, "eth 0/1", "NAS-Port", "0"};
+        RadiusLine other = line("cpe", 1).with(alike).with(REMOTE, "dslam-b", ID, "S2");
+        other.query("pool_id=v4,pd").login();
+        assertThat(http.delete("/api/v1/allocations/cpe?pool_id=v4").status()).isEqualTo(204);
+        RadiusLine line = line("cpe", 1).with(alike).with(REMOTE, "dslam-a").up();
+
+        other.report("Start", ID, "V6", "Framed-IP-Address", "");
+
+        assertThat(line.report("Stop").leased()).containsExactly(false);
+    }
+
+    @Test
+    void sessionWithAnotherRemoteId_conflictsIfItIsOlderThanTheLease() {
+        RadiusLine line = line("cpe", 1)
+                .with(CIRCUIT, "eth 0/1", REMOTE, "dslam-a", "NAS-Port", "0")
+                .up();
+
+        line.accounting("Interim-Update", ID, "S2", REMOTE, "dslam-b", "Acct-Session-Time", "600");
+
+        assertThat(conflicts()).isEqualTo(1);
+    }
+
+    @Test
+    void sessionWithAnotherRemoteId_doesNotKeepALeaseThatItDoesNotName() {
+        RadiusLine line = line("cpe", 1)
+                .with(CIRCUIT, "eth 0/1", REMOTE, "dslam-a", "NAS-Port", "0")
+                .up();
+
+        line.accounting("Start", ID, "S2", REMOTE, "dslam-b", "Framed-IP-Address", "");
+
+        assertThat(line.report("Stop").leased()).containsExactly(false);
+    }
+
     @Test
     void staticDevice_isAcceptedAtAnotherBngWithAnotherPortName_andBack() {
         line("jane", 1).with("NAS-Port-Id", "ae0.7").with(STATIC).up();

@@ -77,7 +77,9 @@ public class ReportMatcher {
         }
         List<AccountingSession> own = filter(lease.usage().sessions(), session -> session.state() != State.FOREIGN);
         AccessLine line = binding.line();
-        AccessLine other = hasOnlyNewRemoteId(line, own) ? line : report.line();
+        boolean ignoresRemoteId = hasOnlyNewRemoteId(line, own)
+                || (differsOnlyInRemoteId(line) && reference.isNamed() && gotAddressFrom(lease, line, own));
+        AccessLine other = ignoresRemoteId ? line : report.line();
         String holder = lease.holder().subscriber();
         boolean isNamed = reference.isNamed();
         boolean isSameName = holder.equals(report.subscriber());
@@ -124,14 +126,30 @@ public class ReportMatcher {
      * the remote id during a connection, and a pool may miss the re-authentication that shows it. Needs feature level 3.
      */
     public boolean hasOnlyNewRemoteId(AccessLine line, List<AccountingSession> own) {
-        return AccessLine.differ(line.agentRemote(), report.line().agentRemote())
-                && report.requiredFeatureLevel() >= FeatureLevel.LEVEL_3
-                && line.agentCircuit() != 0
-                && line.isSameButForRemoteId(report.line())
+        return differsOnlyInRemoteId(line)
                 && any(
                         own,
                         session -> session.isAt(report.bng())
                                 && (hasSameId(session) || (line.mac() != 0 && line.nasPort() != 0)));
+    }
+
+    private boolean differsOnlyInRemoteId(AccessLine line) {
+        return AccessLine.differ(line.agentRemote(), report.line().agentRemote())
+                && report.requiredFeatureLevel() >= FeatureLevel.LEVEL_3
+                && line.agentCircuit() != 0
+                && line.isSameButForRemoteId(report.line());
+    }
+
+    /**
+     * True if a session that names the address began during the lease, on its device and at its BNG. An older session may have
+     * the address from an earlier lease: two access nodes can have equal circuit ids, and their devices equal MAC addresses. A
+     * line that the lease lists separately, because both lines were granted a static address, also remains another line.
+     */
+    private boolean gotAddressFrom(AllocationRow lease, AccessLine line, List<AccountingSession> own) {
+        return line.hasSameDevice(report.line())
+                && any(own, session -> session.isAt(report.bng()))
+                && report.beganAtMillis() + SessionTracker.CLOCK_SLACK_MILLIS >= lease.allocatedAtMillis()
+                && !lease.usage().lines().contains(report.line());
     }
 
     /** True if an inference has dropped this device's sessions at the lease's BNG, and left only those at a former one. */

@@ -244,6 +244,46 @@ public class ReportPlan {
                 poolId -> report.line().mac() != 0 || report.line().agentCircuit() != 0);
     }
 
+    /** True if a session's first report has missed a lease of its line, and a change of the remote id may be the cause. */
+    public boolean mayHaveMissedByRemoteId(List<LeaseMatch> found) {
+        return !found.isEmpty()
+                && found.get(0).isFirstReport()
+                && found.size() < found.get(0).binding().leases()
+                && packet.report.line().agentRemote() != 0
+                && !packet.report.is(Flag.STOP)
+                && packet.report.requiredFeatureLevel() >= FeatureLevel.LEVEL_3;
+    }
+
+    /**
+     * Returns the report for each pool whose lease has another remote id, but shares a login with a lease that lists the
+     * session. A re-authentication changes the remote id in one pool after the other, so each report has its lease's line.
+     */
+    public Map<String, SessionReport> leasesWithOtherRemoteId(Subscriber holder, LeaseMatch anchor) {
+        Map<String, SessionReport> reportsByPool = new LinkedHashMap<>();
+        AccessLine reported = packet.report.line();
+        List<StoredUnit> reached = filter(holder.leases(), this::listsSession);
+        for (StoredUnit unit : holder.leases()) {
+            LeaseUsage usage = Objects.requireNonNull(unit.lineLease()).usage();
+            LeaseUsage.Binding binding = usage.binding();
+            if (binding != null
+                    && AccessLine.differ(binding.line().agentRemote(), reported.agentRemote())
+                    && binding.line().isSameButForRemoteId(reported)
+                    && !any(reached, other -> areOfOneKind(unit.pool(), other.pool()))
+                    && any(reached, other -> sharesLogin(usage, other))) {
+                SessionReport report = packet.report.resolved(anchor.subscriber(), binding.line(), 0, true);
+                reportsByPool.put(unit.pool().spec().id(), report.continued());
+            }
+        }
+        return reportsByPool;
+    }
+
+    private static boolean sharesLogin(LeaseUsage usage, StoredUnit other) {
+        return any(
+                usage.sessions(),
+                session ->
+                        session.login() != 0 && !session.isDisplaced() && hasLogin(other.lineLease(), session.login()));
+    }
+
     /**
      * A session has one lease of a kind. If the report fits leases of one kind in several pools, it keeps them all, but
      * claims none of their waiting logins, because its Stop would then free another session's address.

@@ -126,8 +126,8 @@ class RadiusSimulationProperties {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {10059, 10412, 10507, 830365, 830487, 830492, 900060, 900079})
-    void extendedModel_holdsWithQueuedRestartsInAFullPool(long seed) {
+    @ValueSource(longs = {10059, 10412, 10507, 830365, 830487, 830492, 900060, 900079, 900069})
+    void extendedModel_holdsWithQueuedRestartsInRareRuns(long seed) {
         assertThat(runWithQueuedRestarts(seed).violations()).isEmpty();
     }
 
