@@ -167,9 +167,7 @@ public class ReportPlan {
                 }
                 if (report != null) {
                     reportsByPool.putIfAbsent(unit.pool().spec().id(), report);
-                    // A cloned MAC address on another port does not make the lease the line's.
-                    if ((line.hasSameDevice(reported) && line.isConfirmedBy(report.line()))
-                            || AccessLine.agree(line.agentCircuit(), reported.agentCircuit())) {
+                    if (identifies(line, report)) {
                         poolsOfLine.add(unit.pool().spec().id());
                     }
                 }
@@ -179,18 +177,32 @@ public class ReportPlan {
                 reportsByPool, poolId -> poolsOfLine.contains(poolId) && isOnlyOfItsKind(poolId, poolsOfLine));
         for (StoredUnit unit : holder.units()) {
             Suspicion suspicion = unit.row().suspicion();
-            SessionReport report = suspicion == null
-                    ? null
-                    : reportFor(suspicion.lease().usage().lines().get(0), anchors);
+            if (suspicion == null) {
+                continue;
+            }
+            AccessLine line = suspicion.lease().usage().lines().get(0);
+            SessionReport report = reportFor(line, anchors);
             if (report != null
                     && !packet.report.is(Flag.STOP)
                     && !any(holder.leases(), lease -> areOfOneKind(lease.pool(), unit.pool()) && listsSession(lease))) {
                 // The replica may lag behind a login that has taken the address back.
                 String poolId = unit.pool().spec().id();
-                reports.putIfAbsent(poolId, isOnlyOfItsKind(poolId, reports.keySet()) ? report : report.continued());
+                if (identifies(line, report) && poolsOfLine.add(poolId) && isOnlyOfItsKind(poolId, poolsOfLine)) {
+                    reports.put(poolId, report);
+                } else {
+                    reports.putIfAbsent(
+                            poolId, isOnlyOfItsKind(poolId, reports.keySet()) ? report : report.continued());
+                }
             }
         }
         return reports;
+    }
+
+    /** True if the packet has the line's MAC address or circuit id. A cloned MAC address on another port does not count. */
+    private boolean identifies(AccessLine line, SessionReport report) {
+        AccessLine reported = packet.report.line();
+        return (line.hasSameDevice(reported) && line.isConfirmedBy(report.line()))
+                || AccessLine.agree(line.agentCircuit(), reported.agentCircuit());
     }
 
     private boolean listsSession(StoredUnit unit) {
