@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator;
 
-import static io.nexus.statemachine.allocator.session.Loops.any;
 import static io.nexus.statemachine.allocator.session.Loops.filter;
 
 import io.nexus.crdt.Internal;
@@ -168,8 +167,6 @@ final class ReportTimer implements SessionTimer {
                 && nowMillis - loginAt < LineMatcher.START_MILLIS_MAX;
         boolean startsWithoutLogin = loginAt == 0 && previous == null && !timing.isUpdate();
         boolean showsClock = timing.eventMillis() != 0 && (followsLogin || startsWithoutLogin);
-        boolean claimsLoginWithTwin = any(
-                result.replaced(), entry -> entry.isPending() && entry.timing().hasTwin());
         long waitMillis = Objects.requireNonNull(bngs.get(bng)).heard().longestWaitMillis();
         long ownMillis = ReportInterval.exceeds(waitMillis, requestedMillis) ? waitMillis : 0;
         return result.session()
@@ -181,7 +178,7 @@ final class ReportTimer implements SessionTimer {
                         interval,
                         namesAddress || before.namesAddress(),
                         timing.isUpdate() || before.hasUpdated(),
-                        before.hasTwin() || claimsLoginWithTwin,
+                        before.hasTwin(),
                         Math.max(spannedBits, before.spannedBits()),
                         null,
                         isMeasured ? SessionTiming.pathId(timing.path()) : SessionTiming.UNMEASURED,

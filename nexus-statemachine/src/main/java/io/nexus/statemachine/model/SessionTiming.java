@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param namesAddress a report has named this lease's address
  * @param hasUpdated an Interim-Update has arrived
  * @param hasTwin a second device may use the address: its session has reported in turns with this one, or has ended by
- *     inference while this one was displaced. In the second case, a pending login may have the flag too.
+ *     inference while this one was displaced. While the lease is in doubt, its other sessions and logins inherit the flag.
  * @param spannedBits the session reports a prefix of 2 to this power units around the lease, as 16 for a /40 in a pool of /56
  *     prefixes; 0 if it reports only the lease's own
  * @param displacedLine the session's line, if the lease has been bound to another line since; otherwise null. A pending login

@@ -134,6 +134,23 @@ class RadiusDisplacedLoginHttpTest extends RadiusHttpTestBase {
         assertThat(line("cpe", 1).login(ID, "R1").ip()).isNotIn("", FIRST_DYNAMIC);
     }
 
+    /** The further session has another id than the displaced login, so it does not claim that login. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void furtherSession_keepsTheRedialFromTheAddressAfterTheLoginHasLapsed(boolean stops) {
+        startTakeoverAtSecondBng();
+        RadiusLine.restart(http, "NAS-Identifier", "bng-2");
+        RadiusLine further = line("cpe", 1).with(ID, "F1").report("Start");
+        pass(6, 1_200, further);
+        assertThat(RadiusLine.holder(http, FIRST_DYNAMIC)).isEqualTo("cpe");
+        if (stops) {
+            further.report("Stop");
+        }
+        http.cluster.router.reload();
+
+        assertThat(line("cpe", 1).login(ID, "R1").ip()).isNotIn("", FIRST_DYNAMIC);
+    }
+
     @Test
     void redialInAFullPool_getsTheAddressOnlyByAStaticReply() {
         startTakeoverAtSecondBng();

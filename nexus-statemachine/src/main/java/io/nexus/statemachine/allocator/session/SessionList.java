@@ -24,6 +24,9 @@ public final class SessionList {
     private final long importMarker;
 
     private final LeaseUsage.ImportState importState;
+    /** Before this command, the lease was in doubt and had a twin: a second device that may use the address. */
+    private final boolean hadTwinInDoubt;
+
     private long inferredAtMillis;
 
     public SessionList(LeaseUsage usage, SessionLiveness liveness) {
@@ -32,6 +35,8 @@ public final class SessionList {
         this.importState = usage.importState();
         this.inferredAtMillis = usage.hasImportedSession() ? 0 : usage.inferredAtMillis();
         this.importMarker = usage.hasImportedSession() ? usage.inferredAtMillis() : 0;
+        this.hadTwinInDoubt = liveness.isInDoubt(usage)
+                && any(sessions, session -> session.timing().hasTwin());
     }
 
     public boolean isLive(AccountingSession session) {
@@ -125,10 +130,23 @@ public final class SessionList {
         while (sessions.size() > LeaseUsage.SESSIONS_MAX) {
             makeRoom();
         }
+        if (hadTwinInDoubt) {
+            sessions.replaceAll(this::inheritTwin);
+        }
         return DisplacedSessions.bindByPrecedence(
                 binding == null
                         ? new LeaseUsage(null, sessions, importMarker, importState)
                         : new LeaseUsage(binding, sessions, inferredAtMillis));
+    }
+
+    /**
+     * The twin may outlast the entry that records it. For example, a marked login lapses while the line's IPv6 session keeps
+     * the lease. No session leaves doubt below feature level 3.
+     */
+    private AccountingSession inheritTwin(AccountingSession session) {
+        return session.isUser() && liveness.leavesDoubt(session)
+                ? session.withTiming(session.timing().withTwin())
+                : session;
     }
 
     private static boolean countsForBundle(AccountingSession session, List<AccountingSession> live) {
