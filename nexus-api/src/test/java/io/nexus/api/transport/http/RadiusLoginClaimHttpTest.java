@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.statemachine.command.SessionCommand.Report;
 import io.nexus.statemachine.model.SessionReport.Flag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -28,5 +29,23 @@ class RadiusLoginClaimHttpTest extends RadiusHttpTestBase {
                 .filteredOn(Report.class::isInstance)
                 .map(command -> !((Report) command).report().is(Flag.CONTINUED))
                 .containsExactly(true, mayClaim);
+    }
+
+    /** The login shows only a port and the reports only a MAC address, so only the IPv4 lease ties them to the prefix. */
+    @Test
+    void suspectPrefixOfTheDevice_doesNotHideItsLeaseFromReports() {
+        line("cpe", 1).query("pool_id=pd").up();
+        http.cluster.passSeconds(60);
+        RadiusLine.restart(http, "NAS-Identifier", "bng-1");
+        http.cluster.passSeconds(60);
+        RadiusLine redial = line("cpe", 1).query("pool_id=v4,pd").login(ID, "", "Calling-Station-Id", "");
+        redial.with(ID, "R1", "NAS-Port", "", "NAS-Port-Id", "").report("Start", "Delegated-IPv6-Prefix", "");
+
+        for (int i = 0; i < 6; i++) {
+            pass(1, 1_200);
+            redial.report("Interim-Update", "Delegated-IPv6-Prefix", "");
+        }
+
+        assertThat(redial.leased()).containsExactly(true, true);
     }
 }

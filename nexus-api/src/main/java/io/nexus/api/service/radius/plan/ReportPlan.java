@@ -188,7 +188,9 @@ public class ReportPlan {
                 // The replica may lag behind a login that has taken the address back.
                 String poolId = unit.pool().spec().id();
                 if (identifies(line, report) && poolsOfLine.add(poolId) && isOnlyOfItsKind(poolId, poolsOfLine)) {
-                    reports.put(poolId, report);
+                    // This only permits the claim. A report with another line would miss the pool's lease.
+                    reports.remove(poolId, report.continued());
+                    reports.putIfAbsent(poolId, report);
                 } else {
                     reports.putIfAbsent(
                             poolId, isOnlyOfItsKind(poolId, reports.keySet()) ? report : report.continued());
