@@ -500,6 +500,25 @@ class RadiusIdentityHttpTest extends RadiusSessionTestBase {
         assertThat(conflicts()).isZero();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "3, Calling-Station-Id, pptpd, vpn, 1",
+        "3, Calling-Station-Id, 198.51.100.7, vpn, 1",
+        "3, NAS-Port, 7, vpn, 1",
+        "3, Calling-Station-Id, pptpd, bob, 0",
+        "3, Calling-Station-Id, 02-AA-00-00-00-01, vpn, 0",
+        "2, Calling-Station-Id, pptpd, vpn, 0"
+    })
+    void reportUnderANewName_conflictsIfOnlyASharedAttributeAgrees(
+            int level, String attribute, String value, String firstReportedName, long expected) {
+        http.cluster.router.featureLevel(level);
+        RadiusLine holder = bare(1, attribute, value).login().report("Start", "User-Name", firstReportedName);
+
+        bare(2, attribute, value).accounting("Start", "User-Name", "bob", "Framed-IP-Address", holder.ip());
+
+        assertThat(conflicts()).isEqualTo(expected);
+    }
+
     @Test
     void idThatAStrayReportHasListed_provesNothing() {
         RadiusLine holder = bare(1, CALLER, "pptpd").up();

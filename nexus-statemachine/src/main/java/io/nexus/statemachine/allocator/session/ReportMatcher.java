@@ -10,6 +10,8 @@ import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AccountingSession.State;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.LeaseUsage;
+import io.nexus.statemachine.model.ReportTiming;
+import io.nexus.statemachine.model.SentNames;
 import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionReport.Flag;
 import io.nexus.statemachine.rows.AllocationRow;
@@ -103,7 +105,7 @@ public class ReportMatcher {
                 case OTHER_LINE -> isContradicted;
                 case LINE_OF_OTHER_LEASE ->
                     !isNamed && isResolved && line.equals(other) && (isAtBng || mayBeAtStandby(line));
-                case SAME_LINE -> isAtBng && line.isConfirmedBy(other);
+                case SAME_LINE -> isAtBng && line.isConfirmedBy(other) && !isOfOtherUser(holder, line, own);
                 case ONLY_LEASE ->
                     isAtBng
                             && reference == Reference.ONLY_LEASE
@@ -150,6 +152,33 @@ public class ReportMatcher {
                 && any(own, session -> session.isAt(report.bng()))
                 && report.beganAtMillis() + SessionTracker.CLOCK_SLACK_MILLIS >= lease.allocatedAtMillis()
                 && !lease.usage().lines().contains(report.line());
+    }
+
+    /**
+     * True if the lease's sessions report under another user name, and no MAC address, circuit id or IMSI agrees. Users can
+     * share all other attributes: a VPN gateway may send the Calling-Station-Id {@code pptpd} for everyone. A RADIUS server may
+     * replace a login's name, so the name shows nothing before the first report, or while a login without a session id waits.
+     * Needs feature level 3.
+     */
+    private boolean isOfOtherUser(String holder, AccessLine line, List<AccountingSession> own) {
+        ReportTiming timing = report.timing();
+        AccessLine other = report.line();
+        if (timing == null
+                || timing.featureLevel() < FeatureLevel.LEVEL_3
+                || areRelated(holder, report.subscriber())
+                || line.hasSameDevice(other)
+                || AccessLine.agree(line.agentCircuit(), other.agentCircuit())
+                || AccessLine.agree(line.imsi(), other.imsi())) {
+            return false;
+        }
+        String name = sentName(timing.names(), report.subscriber());
+        return any(own, session -> session.state() == State.OPEN)
+                && !any(own, session -> session.isPending() && session.id().isEmpty())
+                && !any(own, session -> areRelated(sentName(session.timing().names(), holder), name));
+    }
+
+    private static String sentName(SentNames names, String subscriber) {
+        return names.userName().isEmpty() ? SentNames.octets(subscriber) : names.userName();
     }
 
     /** True if an inference has dropped this device's sessions at the lease's BNG, and left only those at a former one. */

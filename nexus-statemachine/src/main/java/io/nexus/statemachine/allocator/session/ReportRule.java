@@ -25,7 +25,7 @@ public enum ReportRule {
     OTHER_LINE(false),
     /** The report has matched this line's lease in another pool. */
     LINE_OF_OTHER_LEASE(true),
-    /** At the same BNG, an attribute of the line agrees. */
+    /** At the same BNG, an attribute of the line agrees, and the report is not another user's. */
     SAME_LINE(true),
     /** At the same BNG, one side shows no line, and this is the name's only lease. */
     ONLY_LEASE(true),

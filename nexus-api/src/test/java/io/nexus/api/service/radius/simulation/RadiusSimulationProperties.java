@@ -90,7 +90,7 @@ class RadiusSimulationProperties {
     @ValueSource(
             longs = {
                 101, 1128, 1163, 1167, 1256, 2154, 2161, 3135, 710022, 710197, 710358, 710366, 730248, 810014, 810094,
-                810132, 810166
+                810132, 810166, 900835
             })
     void disasterModel_holdsInRareRuns(long seed) {
         assertThat(DisasterSimulation.run(seed, FeatureLevel.HIGHEST).violations())
@@ -168,6 +168,17 @@ class RadiusSimulationProperties {
                         loop -> Model.withDisasters(loop).withQueuedRestarts()),
                 Set.of(Scenario.RESTART_QUEUED),
                 DISASTER_SEEDS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = 900763)
+    void disasterModel_holdsWithQueuedRestartsInRareRuns(long seed) {
+        assertThat(DisasterSimulation.run(
+                                seed,
+                                FeatureLevel.HIGHEST,
+                                loop -> Model.withDisasters(loop).withQueuedRestarts())
+                        .violations())
+                .isEmpty();
     }
 
     @Test
