@@ -3,6 +3,7 @@ package io.nexus.api.service.radius;
 import static io.nexus.statemachine.allocator.session.Loops.any;
 
 import io.nexus.api.common.concurrent.Futures;
+import io.nexus.api.error.Problems;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.allocation.LineLeaseService;
@@ -14,6 +15,7 @@ import io.nexus.api.service.radius.plan.ReportPlan;
 import io.nexus.api.service.radius.report.ReportObserver;
 import io.nexus.api.service.radius.session.RadiusSessions;
 import io.nexus.api.service.read.ReplicaFreshness;
+import io.nexus.api.service.read.StoredUnit;
 import io.nexus.statemachine.command.Outcome.Reported;
 import io.nexus.statemachine.model.Heartbeat;
 import io.nexus.statemachine.model.Ids;
@@ -25,6 +27,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -125,6 +128,8 @@ final class ReportDelivery {
         named.taggedPoolIds().forEach(poolId -> send(poolId, plan.report()));
         boolean namesAPool = !sent.isEmpty();
         return matches()
+                .thenCompose(
+                        anchors -> anchors.isEmpty() ? anchorsInReplica() : CompletableFuture.completedFuture(anchors))
                 .thenCompose(anchors -> holder(subscriber, anchors)
                         .thenCompose(holder -> awaitLeasesOfLogin(holder, anchors))
                         .thenCompose(holder -> {
@@ -142,6 +147,26 @@ final class ReportDelivery {
                             return matches();
                         }))
                 .thenCompose(found -> sendToUnseenPools(found, namesAPool));
+    }
+
+    /** Reads the named leases of the unavailable pools from the local replica; see {@link ReportPlan#anchorInReplica}. */
+    private CompletableFuture<List<LeaseMatch>> anchorsInReplica() {
+        List<CompletableFuture<Optional<StoredUnit>>> reads = new ArrayList<>();
+        sent.forEach((poolId, result) -> {
+            PoolEntry pool = context.directory().byId(poolId);
+            if (pool != null && plan.acceptsAnchorInReplica() && hasFailedByOutage(result)) {
+                named.firstUnit(pool).ifPresent(unit -> reads.add(leases.unit(pool, unit)));
+            }
+        });
+        return Futures.successes(reads)
+                .thenApply(units -> units.stream()
+                        .flatMap(unit -> unit.flatMap(plan::anchorInReplica).stream())
+                        .toList());
+    }
+
+    private static boolean hasFailedByOutage(CompletableFuture<Reported> result) {
+        return result.handle((reported, thrown) -> thrown != null && UncommittedReports.isOutage(Problems.of(thrown)))
+                .getNow(false);
     }
 
     private CompletableFuture<Subscriber> holder(Subscriber reported, List<LeaseMatch> anchors) {

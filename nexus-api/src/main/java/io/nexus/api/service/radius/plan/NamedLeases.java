@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +67,12 @@ public final class NamedLeases {
 
     public Map<String, List<Prefix>> byPool() {
         return namedByPool;
+    }
+
+    /** Returns the first unit of the pool that the report names by address. */
+    public OptionalLong firstUnit(PoolEntry pool) {
+        List<Prefix> named = namedByPool.getOrDefault(pool.spec().id(), List.of());
+        return named.isEmpty() ? OptionalLong.empty() : AddressPlan.unitContaining(pool.spec(), named.get(0));
     }
 
     public List<String> taggedPoolIds() {

@@ -30,6 +30,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -71,6 +72,35 @@ public class ReportPlan {
     /** True if the session may use a pool that this node does not know yet. A Stop too must reach it, or its late Start would win. */
     public boolean isNewSession() {
         return packet.sessionSeconds < NEW_SESSION_SECONDS;
+    }
+
+    /** The replica may lag, so it must not direct a Stop. A report with a Class reaches all its pools without an anchor. */
+    public boolean acceptsAnchorInReplica() {
+        return packet.report.requiredFeatureLevel() >= FeatureLevel.LEVEL_3
+                && !packet.report.is(Flag.STOP)
+                && packet.classAttribute.leases().isEmpty();
+    }
+
+    /**
+     * Returns the replica's lease as an anchor if it lists the session as open under another user name. For example, "cpe" logs in,
+     * and reports as "wholesale" with only its IPv4 address. While that pool has no leader, only the replica leads to the prefix.
+     */
+    public Optional<LeaseMatch> anchorInReplica(StoredUnit named) {
+        AllocationRow lease = named.lineLease();
+        LeaseUsage.Binding binding = lease == null ? null : lease.usage().binding();
+        if (lease == null || binding == null) {
+            return Optional.empty();
+        }
+        String holder = lease.holder().subscriber();
+        ReportMatcher matcher = new ReportMatcher(packet.report);
+        if (holder.equals(packet.report.subscriber())
+                || !matcher.match(lease, ReportMatcher.Reference.NAMED).matches()) {
+            return Optional.empty();
+        }
+        return lease.usage().sessions().stream()
+                .filter(session -> session.isReporting() && !session.isDisplaced() && matcher.isSameSession(session))
+                .findFirst()
+                .map(session -> new LeaseMatch(holder, binding, session.login(), false, true));
     }
 
     /**
