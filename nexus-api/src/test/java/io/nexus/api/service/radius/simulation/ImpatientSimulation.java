@@ -26,6 +26,7 @@ import java.util.function.Function;
  *   <li>With the same exceptions, a node answers each Interim-Update of a session whose first report has reached its replica.
  *   <li>After a real restart, every line that was online gets back in at its first attempt. The one-line policy may still
  *       refuse a line with a shared user name, and a full pool may give an unreserved static address to another line.
+ *       After a permitted duplicate, a static address may pass to the session at another BNG that reported it in conflict.
  * </ol>
  */
 final class ImpatientSimulation {

@@ -149,7 +149,7 @@ class RadiusSimulationProperties {
 
     /** In run 27, a clone logs in again after the silent BNG of the first line has resumed its reports. */
     @ParameterizedTest
-    @ValueSource(longs = {27, 900040})
+    @ValueSource(longs = {27, 900040, 900580})
     void impatientModel_holdsWithQueuedRestartsInRareRuns(long seed) {
         assertThat(ImpatientSimulation.run(
                                 seed,

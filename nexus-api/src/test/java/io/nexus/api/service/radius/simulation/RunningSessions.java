@@ -41,6 +41,12 @@ final class RunningSessions implements Checker {
     /** The connections that have lost a lease by a permitted inference. */
     private final Set<Connection> takenForEnded = new HashSet<>();
 
+    /** The connection that has last reported each address in conflict. */
+    private final Map<String, Connection> inConflict = new HashMap<>();
+
+    /** The BNG of a connection in conflict that the run has ended without a Stop after a permitted duplicate, by address. */
+    private final Map<String, Bng> unresolvedConflicts = new HashMap<>();
+
     private final Set<AccessLine> returning = new HashSet<>();
 
     RunningSessions(Run run, Map<String, Long> capacities) {
@@ -56,6 +62,9 @@ final class RunningSessions implements Checker {
         spare.changed(address, row);
         Integer before = leaseGenerations.remove(address);
         Packet cause = loop.cause();
+        if (!(row instanceof AllocationRow)) {
+            unresolvedConflicts.remove(address);
+        }
         if (row instanceof AllocationRow lease) {
             leaseGenerations.put(address, lease.generation());
             trace.stored(address, lease.usage());
@@ -138,6 +147,11 @@ final class RunningSessions implements Checker {
     @Override
     public void answered(Packet packet, Answer answer) {
         heard.answered(packet, answer);
+        if (!packet.isAccessRequest() && answer.refusal() == Reason.ADDRESS_TAKEN && isOfRunningSession(packet)) {
+            inConflict.put(
+                    packet.attributes().getOrDefault(Answer.IPV4, ""),
+                    packet.line().connection());
+        }
         String address = answer.attributes().getOrDefault(Answer.IPV4, "");
         AccessLine user = users.get(address);
         if (user != null
@@ -195,6 +209,9 @@ final class RunningSessions implements Checker {
             Connection earlier = other.connection();
             if (forcedMillis.getOrDefault(address, 0L) >= Math.min(login.sentMillis(), earlier.sinceMillis())) {
                 trace.reached(Scenario.LIVE_ADDRESS_REUSED_IN_FULL_POOL);
+                if (earlier.equals(inConflict.get(address))) {
+                    unresolvedConflicts.put(address, earlier.bng());
+                }
             } else if (!lookalikes.areIndistinguishable(line, login, earlier)) {
                 trace.violated(Kind.ADDRESS_ON_TWO_LINES, other, address, line + " and " + other + " use " + address);
             }
@@ -210,9 +227,13 @@ final class RunningSessions implements Checker {
         boolean isSecondLine =
                 answer.refusal() == Reason.SUBSCRIBER_LIMIT && line.user().equals(AccessLine.SHARED_USER);
         AccessLine rival = line.staticAddress() == null ? null : forcedLines.get(line.staticAddress());
-        boolean isTaken = answer.refusal() == Reason.ADDRESS_TAKEN && rival != null && !rival.equals(line);
+        Bng conflictBng = unresolvedConflicts.get(line.staticAddress());
+        boolean conflictOutlastsRestart = conflictBng != null && !conflictBng.equals(login.bng());
+        boolean isTaken = answer.refusal() == Reason.ADDRESS_TAKEN
+                && (conflictOutlastsRestart || (rival != null && !rival.equals(line)));
         if (returning.remove(line) && !isSecondLine && !isTaken) {
-            trace.violated(Kind.LOCKED_OUT_AFTER_RESTART, line, null, line + " got " + answer.refusal());
+            trace.violated(
+                    Kind.LOCKED_OUT_AFTER_RESTART, line, line.staticAddress(), line + " got " + answer.refusal());
         }
     }
 
