@@ -93,7 +93,8 @@ final class FutureRows {
                 old.spannedBits(),
                 old.displacedLine(),
                 SessionTiming.UNMEASURED,
-                old.names());
+                old.names(),
+                old.rollbackLine());
         return new AccountingSession(
                 session.state(),
                 session.bng(),

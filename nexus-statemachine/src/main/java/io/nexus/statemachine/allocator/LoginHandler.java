@@ -5,6 +5,7 @@ import static io.nexus.statemachine.allocator.session.Loops.filter;
 
 import io.nexus.statemachine.allocator.legacy.RulesByLevel;
 import io.nexus.statemachine.allocator.session.DisplacedSessions;
+import io.nexus.statemachine.allocator.session.LineMoves;
 import io.nexus.statemachine.allocator.session.LoginRules;
 import io.nexus.statemachine.allocator.session.RuleListener;
 import io.nexus.statemachine.allocator.session.SessionList;
@@ -18,6 +19,7 @@ import io.nexus.statemachine.command.Outcome.Rejected;
 import io.nexus.statemachine.command.SeatCommand;
 import io.nexus.statemachine.command.SessionCommand.Login;
 import io.nexus.statemachine.command.SessionCommand.RollBackLogin;
+import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AccountingSession.State;
 import io.nexus.statemachine.model.AllocType;
@@ -31,6 +33,7 @@ import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.LeaseUsage.Binding;
 import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.model.SessionTiming;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.FormerRow;
@@ -278,6 +281,7 @@ final class LoginHandler {
             return; // an earlier step of the same login in a pool group
         }
         Binding binding = attempt.binding();
+        AccessLine rollbackLine = null;
         if (before instanceof AllocationRow existing) {
             Binding existingBinding = existing.usage().binding();
             if (existingBinding == null) {
@@ -286,11 +290,14 @@ final class LoginHandler {
                     && existing.usage().isInUse(sessions::isLive)
                     && rules.keepsBoundLine(existingBinding.line(), sessions)) {
                 binding = existingBinding;
+            } else {
+                rollbackLine = rules.rollbackLine(existingBinding.line(), sessions);
             }
         }
         FormerRow suspect = transaction.suspectSelector().taken();
         sessions.inheritDoubt(suspect, transaction.suspectSelector().hasTakenOwn());
-        sessions.add(SessionStates.pending(attempt, before, suspect != null, transaction.clockMillis()));
+        sessions.add(SessionStates.pending(attempt, before, suspect != null, transaction.clockMillis())
+                .withTiming(SessionTiming.ofLogin(rollbackLine)));
         LeaseUsage next = sessions.toUsage(binding.at(lease.row().attachment().gateway()));
         // A new lease is verified, even if it inherits its doubt from an unverified one.
         writer.write(lease, suspect == null ? next : lease.pool().lostWrites().afterReport(next, true));
@@ -323,7 +330,9 @@ final class LoginHandler {
             // The address may have been suspect before this login.
             Suspicion suspicion =
                     transaction.suspects().infer(Suspicion.Cause.NO_START, login.bng(), pool, lease.row());
-            writer.write(lease, sessions.toUsage(lease.row().usage().binding()));
+            writer.write(
+                    lease,
+                    sessions.toUsage(LineMoves.afterRollback(lease.row().usage().binding(), login, sessions)));
             if (login.state() == State.PENDING_CREATOR) {
                 writer.discardIfUnused(lease);
             } else if (login.state() == State.PENDING) {

@@ -182,7 +182,8 @@ final class ReportTimer implements SessionTimer {
                         Math.max(spannedBits, before.spannedBits()),
                         null,
                         isMeasured ? SessionTiming.pathId(timing.path()) : SessionTiming.UNMEASURED,
-                        timing.names().or(before.names())));
+                        timing.names().or(before.names()),
+                        null));
     }
 
     /**

@@ -25,8 +25,9 @@ import org.jspecify.annotations.Nullable;
  * session  | flags: u8 | [bng] | id | related | [login: u64] | [attempt: u64] | links | seen at | expires - seen | [timing] |
  *          flags: bits 0-3 state, bit 4 same BNG as the previous session, bit 5 has login, bit 6 has attempt, bit 7 has timing
  * timing   | flags: u8 | login at | clock offset: svint | seen at - measured at: svint | interval | [spanned bits] | [line] | [path] | [names] |
+ *          | [rollback line] |
  *          flags: bit 0 names the address, bit 1 has updated, bit 2 has a twin, bit 3 has spanned bits, bit 4 is displaced,
- *          bit 5 has a path, bit 6 has names
+ *          bit 5 has a path, bit 6 has names, bit 7 has a rollback line
  * names    | session id: bytes | user name: bytes |
  * bng      | name | IPv4 | IPv6 | source |
  * </pre>
@@ -49,6 +50,7 @@ public final class LeaseUsageCodec {
     private static final int IS_DISPLACED = 0x10;
     private static final int HAS_PATH = 0x20;
     private static final int HAS_NAMES = 0x40;
+    private static final int HAS_ROLLBACK_LINE = 0x80;
     private static final int LINE_COMPONENTS = 9;
     private static final State[] STATES = State.values();
 
@@ -119,12 +121,14 @@ public final class LeaseUsageCodec {
                 .vint(session.seenAtMillis())
                 .vint(session.expiresAtMillis() - session.seenAtMillis());
         if (hasTiming) {
+            AccessLine rollbackLine = timing.rollbackLine();
             writer.u8((timing.namesAddress() ? NAMES_ADDRESS : 0)
                             | (timing.hasUpdated() ? HAS_UPDATED : 0)
                             | (timing.hasTwin() ? HAS_TWIN : 0)
                             | (timing.spannedBits() != 0 ? HAS_SPAN : 0)
                             | (timing.path() != 0 ? HAS_PATH : 0)
                             | (timing.names().isEmpty() ? 0 : HAS_NAMES)
+                            | (rollbackLine != null ? HAS_ROLLBACK_LINE : 0)
                             | (session.isDisplaced() ? IS_DISPLACED : 0))
                     .vint(timing.loginAtMillis())
                     .svint(timing.clockOffsetMillis())
@@ -143,12 +147,14 @@ public final class LeaseUsageCodec {
             if (!timing.names().isEmpty()) {
                 writeNames(writer, timing.names());
             }
+            if (rollbackLine != null) {
+                writeLine(writer, rollbackLine);
+            }
         }
     }
 
     private static SessionTiming readTiming(ByteReader reader, long seenAtMillis) {
-        int flags =
-                reader.vint(NAMES_ADDRESS | HAS_UPDATED | HAS_TWIN | HAS_SPAN | IS_DISPLACED | HAS_PATH | HAS_NAMES);
+        int flags = reader.u8();
         return new SessionTiming(
                 reader.vint(),
                 reader.svint(),
@@ -160,7 +166,8 @@ public final class LeaseUsageCodec {
                 (flags & HAS_SPAN) != 0 ? reader.vint(SessionTiming.SPANNED_BITS_MAX) : 0,
                 (flags & IS_DISPLACED) != 0 ? readLine(reader) : null,
                 (flags & HAS_PATH) != 0 ? reader.vint() : 0,
-                (flags & HAS_NAMES) != 0 ? readNames(reader) : SentNames.NONE);
+                (flags & HAS_NAMES) != 0 ? readNames(reader) : SentNames.NONE,
+                (flags & HAS_ROLLBACK_LINE) != 0 ? readLine(reader) : null);
     }
 
     private static AccountingSession readSession(ByteReader reader, @Nullable Bng previous) {

@@ -140,7 +140,9 @@ public record LeaseUsage(
         }
         int level = binding == null ? FeatureLevel.LEVEL_1 : binding.line().requiredFeatureLevel();
         for (AccountingSession session : sessions) {
-            if (session.isDisplaced() || session.timing().path() != SessionTiming.UNMEASURED) {
+            if (session.isDisplaced()
+                    || session.timing().rollbackLine() != null
+                    || session.timing().path() != SessionTiming.UNMEASURED) {
                 return FeatureLevel.LEVEL_3;
             }
             level = session.timing().equals(SessionTiming.NONE) ? level : FeatureLevel.LEVEL_2;

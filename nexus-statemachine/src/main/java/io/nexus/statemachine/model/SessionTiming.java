@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  *     may have it too. It needs feature level 3.
  * @param path the {@link #pathId} of the latest report, {@link #UNMEASURED} or {@link #SUPERSEDED}; needs feature level 3
  * @param names how the reports have spelled the session id and the user name
+ * @param rollbackLine the line to which the rollback of this pending login binds the lease, or null; needs feature level 3
  */
 @Internal
 public record SessionTiming(
@@ -33,7 +34,8 @@ public record SessionTiming(
         int spannedBits,
         @Nullable AccessLine displacedLine,
         long path,
-        SentNames names) {
+        SentNames names,
+        @Nullable AccessLine rollbackLine) {
     /** No Interim-Update has come on time yet, so the session's silence shows nothing. */
     public static final long UNMEASURED = 0;
     /** The line has started a new session since this one's last report, so reports on any path count against it. */
@@ -41,12 +43,19 @@ public record SessionTiming(
 
     public static final int SPANNED_BITS_MAX = 32;
     public static final SessionTiming NONE =
-            new SessionTiming(0, 0, 0, 0, false, false, false, 0, null, UNMEASURED, SentNames.NONE);
+            new SessionTiming(0, 0, 0, 0, false, false, false, 0, null, UNMEASURED, SentNames.NONE, null);
 
     public SessionTiming {
         if (loginAtMillis < 0 || measuredAtMillis < 0 || intervalMillis < 0) {
             throw new IllegalArgumentException("A time of an accounting session is negative");
         }
+    }
+
+    /** Returns the timing of a pending login. */
+    public static SessionTiming ofLogin(@Nullable AccessLine rollbackLine) {
+        return rollbackLine == null
+                ? NONE
+                : new SessionTiming(0, 0, 0, 0, false, false, false, 0, null, UNMEASURED, SentNames.NONE, rollbackLine);
     }
 
     public SessionTiming withTwin() {
@@ -61,7 +70,8 @@ public record SessionTiming(
                 spannedBits,
                 displacedLine,
                 path,
-                names);
+                names,
+                rollbackLine);
     }
 
     public SessionTiming spanning(int bits) {
@@ -76,7 +86,8 @@ public record SessionTiming(
                 Math.max(bits, spannedBits),
                 displacedLine,
                 path,
-                names);
+                names,
+                rollbackLine);
     }
 
     public SessionTiming withDisplacedLine(@Nullable AccessLine line) {
@@ -91,7 +102,8 @@ public record SessionTiming(
                 spannedBits,
                 line,
                 path,
-                names);
+                names,
+                rollbackLine);
     }
 
     public SessionTiming superseded() {
@@ -106,7 +118,8 @@ public record SessionTiming(
                 spannedBits,
                 displacedLine,
                 SUPERSEDED,
-                names);
+                names,
+                rollbackLine);
     }
 
     public SessionTiming withNames(SentNames next) {
@@ -121,7 +134,8 @@ public record SessionTiming(
                 spannedBits,
                 displacedLine,
                 path,
-                next);
+                next,
+                rollbackLine);
     }
 
     public boolean isMeasured() {

@@ -159,6 +159,35 @@ final class SessionRulesTest {
                 .containsExactly(LineRule.MAC_LEFT_SILENT_BNG, expected);
     }
 
+    /** A router on port 1 of BNG a logs in twice on port 2 of BNG b. Then a login with its MAC address arrives. */
+    @ParameterizedTest
+    @CsvSource({
+        "3, 1 2, bng=a portId=1, SAME_MAC",
+        "3, 2 1, bng=a portId=1, SAME_MAC",
+        "3, 1 2, bng=a portId=2, OTHER_PORT",
+        "3, 1,   bng=b portId=2, SAME_MAC",
+        "3, 2,   bng=b portId=2, SAME_MAC",
+        "2, 1 2, bng=a portId=1, OTHER_PORT",
+        "2, 1 2, bng=a portId=2, SAME_MAC"
+    })
+    void rollbackOfAllLoginsAtAnotherBng_restoresTheLine(
+            int level, String rolledBack, String origin, LineRule expected) {
+        String common = " mac=1 static level=" + level;
+        for (String step : List.of(
+                "up portId=1", "wait seconds=9", "login bng=b portId=2 attempt=1", "login bng=b portId=2 attempt=2")) {
+            run((step + common).split(" ", -1));
+        }
+        for (String attempt : rolledBack.split(" ", -1)) {
+            segment.apply(new SessionCommand.RollBackLogin(1, "ann", Long.parseLong(attempt)));
+        }
+        List<Enum<?>> decided = new ArrayList<>();
+        segment.engine.withListener((each, subscriber, session, address) -> decided.add(each));
+
+        run(("login " + origin + common).split(" ", -1));
+
+        assertThat(decided).filteredOn(LineRule.class::isInstance).containsExactly(expected);
+    }
+
     private void run(String[] words) {
         packet.clear();
         packet.putAll(Map.of(
@@ -201,7 +230,7 @@ final class SessionRulesTest {
                         Bng.named(packet.get("bng")),
                         packet.get("id"),
                         number("class"),
-                        segment.newId(),
+                        packet.containsKey("attempt") ? number("attempt") : segment.newId(),
                         LEASE_SECONDS,
                         packet.containsKey("oneLine"),
                         number("level"),

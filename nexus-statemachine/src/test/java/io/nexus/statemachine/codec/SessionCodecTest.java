@@ -171,6 +171,16 @@ final class SessionCodecTest {
         assertThat(restore(row).requiredFeatureLevel()).isEqualTo(FeatureLevel.LEVEL_3);
     }
 
+    @Test
+    void rowWithARollbackLine_needsFeatureLevelThree() {
+        AccountingSession login = USAGE.sessions().get(1).withTiming(SessionTiming.ofLogin(LINE));
+        AllocationRow row = PLAIN.withUsage(new LeaseUsage(BINDING, List.of(login)), 0, 0);
+
+        assertThat(HEX.formatHex(row.encode())).startsWith("07").endsWith("80" + "00000400" + LINE_BYTES);
+        assertThat(AllocationRow.decode(row.encode()).usage()).isEqualTo(row.usage());
+        assertThat(restore(row).requiredFeatureLevel()).isEqualTo(FeatureLevel.LEVEL_3);
+    }
+
     private static Command restore(AllocationRow row) {
         RowChange change = new RowChange(RowKeys.allocation(1, 2), row.encode());
         return new RestoreCommand.RestoreRows(1, 1, 0, 1, List.of(change), Restoration.Stage.SERVING);

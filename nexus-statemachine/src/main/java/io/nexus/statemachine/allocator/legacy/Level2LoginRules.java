@@ -12,6 +12,7 @@ import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.rows.AllocationRow;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** What feature level 2 does differently with a login. */
 class Level2LoginRules extends LoginRules {
@@ -46,6 +47,11 @@ class Level2LoginRules extends LoginRules {
     @Override
     public boolean displaces(AllocationRow lease, SessionLiveness liveness) {
         return false;
+    }
+
+    @Override
+    public @Nullable AccessLine rollbackLine(AccessLine bound, SessionList sessions) {
+        return null;
     }
 
     @Override

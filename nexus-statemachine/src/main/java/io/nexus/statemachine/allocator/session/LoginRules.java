@@ -179,6 +179,11 @@ public class LoginRules {
                 .isSameLine();
     }
 
+    /** Returns the line that the login's rollback restores, or null; see {@link LineMoves}. */
+    public @Nullable AccessLine rollbackLine(AccessLine bound, SessionList sessions) {
+        return LineMoves.rollbackLine(login, bound, sessions);
+    }
+
     /** True if the login takes the lease from another line; see {@link DisplacedSessions}. */
     public boolean displaces(AllocationRow lease, SessionLiveness liveness) {
         LineRule rule = matcher.match(lease, true, true, liveness);

@@ -126,7 +126,7 @@ class RadiusSimulationProperties {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {10059, 10412, 10507, 830365, 830487, 830492, 900060, 900069, 900079, 900299, 900796})
+    @ValueSource(longs = {10059, 10412, 10507, 830365, 830487, 830492, 900060, 900069, 900079, 900299, 900682, 900796})
     void extendedModel_holdsWithQueuedRestartsInRareRuns(long seed) {
         assertThat(runWithQueuedRestarts(seed).violations()).isEmpty();
     }
