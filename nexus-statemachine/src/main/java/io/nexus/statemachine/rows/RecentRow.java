@@ -35,7 +35,6 @@ public record RecentRow(long clockMillis, List<Entry> entries) {
     private static final int COUNTED = 5;
     private static final int ANSWERED = 6;
     private static final int ENTRY_BYTES_MIN = 4;
-    private static final int ROW_BYTES_MAX = 16_384;
 
     public RecentRow {
         entries = List.copyOf(entries);
@@ -178,6 +177,6 @@ public record RecentRow(long clockMillis, List<Entry> entries) {
     }
 
     private static Ended readEnded(ByteReader in) {
-        return new Ended((int) in.vint(), in.vint(), AllocationRow.decode(in.bytes(ROW_BYTES_MAX)));
+        return new Ended((int) in.vint(), in.vint(), AllocationRow.decode(in.bytes()));
     }
 }

@@ -4,11 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexus.statemachine.codec.MalformedBytes;
+import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.AccountingSession.State;
 import io.nexus.statemachine.model.AllocType;
+import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.LeaseUsage;
+import io.nexus.statemachine.model.SentNames;
+import io.nexus.statemachine.model.SessionTiming;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class RecentRowTest {
@@ -35,6 +42,22 @@ class RecentRowTest {
     @Test
     void decoded_isWhatWasEncoded() {
         assertThat(RecentRow.decode(RECENT.encode())).usingRecursiveComparison().isEqualTo(RECENT);
+    }
+
+    @Test
+    void leaseWithTheLongestNames_isDecoded() {
+        String name = "n".repeat(SentNames.OCTETS_MAX);
+        String id = "i".repeat(AccountingSession.ID_BYTES_MAX);
+        SessionTiming timing = SessionTiming.NONE.withNames(new SentNames(name, name));
+        List<AccountingSession> sessions = IntStream.range(0, LeaseUsage.SESSIONS_MAX)
+                .mapToObj(number -> new Bng(id, "192.0.2." + number, id, id))
+                .map(bng -> new AccountingSession(State.FOREIGN, bng, id, name, 0, 0, 0, 1000, 2000, timing))
+                .toList();
+        AllocationRow lease = ROW.withUsage(new LeaseUsage(null, sessions, 0), 1, 9);
+        byte[] value = new RecentRow(1000, List.of(new RecentRow.Expired(new RecentRow.Ended(7, 0, lease)))).encode();
+
+        assertThat(lease.encode()).hasSizeGreaterThan(16_384);
+        assertThat(RecentRow.decode(value).encode()).isEqualTo(value);
     }
 
     @Test
