@@ -519,6 +519,18 @@ class RadiusIdentityHttpTest extends RadiusSessionTestBase {
         assertThat(conflicts()).isEqualTo(expected);
     }
 
+    @ParameterizedTest
+    @CsvSource({"3, S1", "3, ''", "2, ''"})
+    void sessionWhoseNameChanges_keepsItsLease(int level, String sessionId) {
+        http.cluster.router.featureLevel(level);
+        RadiusLine line = bare(1, "NAS-Port", "7", "Acct-Session-Id", sessionId).up();
+
+        line.report("Interim-Update", "User-Name", "renamed");
+
+        assertThat(conflicts()).isZero();
+        assertThat(RadiusLine.holder(http, line.ip())).isEqualTo("vpn");
+    }
+
     @Test
     void idThatAStrayReportHasListed_provesNothing() {
         RadiusLine holder = bare(1, CALLER, "pptpd").up();

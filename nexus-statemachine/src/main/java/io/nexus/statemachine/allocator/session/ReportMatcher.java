@@ -158,13 +158,14 @@ public class ReportMatcher {
      * True if the lease's sessions report under another user name, and no MAC address, circuit id or IMSI agrees. Users can
      * share all other attributes: a VPN gateway may send the Calling-Station-Id {@code pptpd} for everyone. A RADIUS server may
      * replace a login's name, so the name shows nothing before the first report, or while a login without a session id waits.
-     * Needs feature level 3.
+     * A report without a session id may come from the open session under a new name. The rule needs feature level 3.
      */
     private boolean isOfOtherUser(String holder, AccessLine line, List<AccountingSession> own) {
         ReportTiming timing = report.timing();
         AccessLine other = report.line();
         if (timing == null
                 || timing.featureLevel() < FeatureLevel.LEVEL_3
+                || report.sessionId().isEmpty()
                 || areRelated(holder, report.subscriber())
                 || line.hasSameDevice(other)
                 || AccessLine.agree(line.agentCircuit(), other.agentCircuit())
