@@ -227,8 +227,18 @@ final class ReportHandler {
     }
 
     private boolean isOfSession(UnitState unitState, Reference reference) {
-        return isLineLease(unitState)
-                && matcher.match(rowForReport(unitState, reference), reference).matches();
+        return isLineLease(unitState) && match(unitState, reference).matches();
+    }
+
+    /** A new session under a new name is the renamed holder's, unless lost writes may have given the address to that name. */
+    private ReportRule match(UnitState lease, Reference reference) {
+        AllocationRow row = rowForReport(lease, reference);
+        ReportRule rule = matcher.match(row, reference);
+        return rule == ReportRule.SAME_LINE
+                        && pool.lostWrites().isUnverified(lease.row())
+                        && matcher.mayBeOfOtherUser(row)
+                ? ReportRule.NO_PROOF
+                : rule;
     }
 
     /** Returns the lease's row, bound to the line of a displaced session if the report comes from that line. */
@@ -287,7 +297,7 @@ final class ReportHandler {
     }
 
     private void apply(long commandId, UnitState unitState, Reference reference) {
-        ReportRule rule = isLineLease(unitState) ? matcher.match(rowForReport(unitState, reference), reference) : null;
+        ReportRule rule = isLineLease(unitState) ? match(unitState, reference) : null;
         if (rule != null) {
             context.listener.decided(
                     rule, report.subscriber(), report.sessionId(), pool.plan().prefix(unitState.unit()));

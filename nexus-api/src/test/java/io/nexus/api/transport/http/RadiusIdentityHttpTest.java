@@ -514,9 +514,27 @@ class RadiusIdentityHttpTest extends RadiusSessionTestBase {
         http.cluster.router.featureLevel(level);
         RadiusLine holder = bare(1, attribute, value).login().report("Start", "User-Name", firstReportedName);
 
-        bare(2, attribute, value).accounting("Start", "User-Name", "bob", "Framed-IP-Address", holder.ip());
+        bare(2, attribute, value)
+                .accounting(
+                        "Interim-Update",
+                        "Acct-Session-Time",
+                        "600",
+                        "User-Name",
+                        "bob",
+                        "Framed-IP-Address",
+                        holder.ip());
 
         assertThat(conflicts()).isEqualTo(expected);
+    }
+
+    @Test
+    void renameThatStartsANewSession_keepsTheLease() {
+        RadiusLine line = bare(1, "NAS-Port", "7").up();
+        http.cluster.passSeconds(30);
+        bare(2, "NAS-Port", "7").accounting("Start", "User-Name", "renamed", "Framed-IP-Address", line.ip());
+        line.report("Stop");
+        assertThat(conflicts()).isZero();
+        assertThat(RadiusLine.holder(http, line.ip())).isEqualTo("vpn");
     }
 
     @ParameterizedTest

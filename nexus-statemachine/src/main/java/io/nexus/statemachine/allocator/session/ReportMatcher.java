@@ -105,7 +105,8 @@ public class ReportMatcher {
                 case OTHER_LINE -> isContradicted;
                 case LINE_OF_OTHER_LEASE ->
                     !isNamed && isResolved && line.equals(other) && (isAtBng || mayBeAtStandby(line));
-                case SAME_LINE -> isAtBng && line.isConfirmedBy(other) && !isOfOtherUser(holder, line, own);
+                case SAME_LINE ->
+                    isAtBng && line.isConfirmedBy(other) && (beganDuring(lease) || !mayBeOfOtherUser(lease));
                 case ONLY_LEASE ->
                     isAtBng
                             && reference == Reference.ONLY_LEASE
@@ -150,8 +151,12 @@ public class ReportMatcher {
     private boolean gotAddressFrom(AllocationRow lease, AccessLine line, List<AccountingSession> own) {
         return line.hasSameDevice(report.line())
                 && any(own, session -> session.isAt(report.bng()))
-                && report.beganAtMillis() + SessionTracker.CLOCK_SLACK_MILLIS >= lease.allocatedAtMillis()
+                && beganDuring(lease)
                 && !lease.usage().lines().contains(report.line());
+    }
+
+    private boolean beganDuring(AllocationRow lease) {
+        return report.beganAtMillis() + SessionTracker.CLOCK_SLACK_MILLIS >= lease.allocatedAtMillis();
     }
 
     /**
@@ -160,7 +165,9 @@ public class ReportMatcher {
      * replace a login's name, so the name shows nothing before the first report, or while a login without a session id waits.
      * A report without a session id may come from the open session under a new name. The rule needs feature level 3.
      */
-    private boolean isOfOtherUser(String holder, AccessLine line, List<AccountingSession> own) {
+    public boolean mayBeOfOtherUser(AllocationRow lease) {
+        String holder = lease.holder().subscriber();
+        AccessLine line = lease.usage().lines().get(0);
         ReportTiming timing = report.timing();
         AccessLine other = report.line();
         if (timing == null
@@ -172,6 +179,7 @@ public class ReportMatcher {
                 || AccessLine.agree(line.imsi(), other.imsi())) {
             return false;
         }
+        List<AccountingSession> own = filter(lease.usage().sessions(), session -> session.state() != State.FOREIGN);
         String name = sentName(timing.names(), report.subscriber());
         return any(own, session -> session.state() == State.OPEN)
                 && !any(own, session -> session.isPending() && session.id().isEmpty())
