@@ -45,7 +45,7 @@ public final class Shape {
      *
      * @param places the host of each node of this shape
      */
-    Shape among(int hosts, List<Integer> places) {
+    public Shape among(int hosts, List<Integer> places) {
         Link[][] all = new Link[hosts][hosts];
         for (int from = 0; from < hosts; from++) {
             for (int to = 0; to < hosts; to++) {

@@ -198,6 +198,7 @@ final class Nemesis implements AutoCloseable {
         scene.awaitInStep();
         endOutage();
         LabNode victim = victim(faults);
+        Scene injected = faults.size() > 1 && lab.size() >= 5 ? scene.sparingVotersBeside(victim) : scene;
         String name = Report.name(faults);
         report.begin(name, victim.name());
         load.pauses().watch();
@@ -205,7 +206,7 @@ final class Nemesis implements AutoCloseable {
         boolean affectsNetwork = faults.stream().anyMatch(fault -> fault.layer() == Fault.Layer.NETWORK);
         outages.add(new Outage(now, now + Long.MAX_VALUE / 2, affectsNetwork));
         for (Fault fault : faults) {
-            fault.inject().on(scene, victim);
+            fault.inject().on(injected, victim);
         }
         load.pauses().mark();
         Duration limit = limit(faults);

@@ -1,10 +1,13 @@
 package io.nexus.cli.system.nemesis;
 
+import io.nexus.cli.system.lab.LabNode;
 import io.nexus.cli.system.lab.Shape;
 import io.nexus.cli.system.lab.Shape.Link;
 import io.nexus.cli.system.nemesis.Fault.Layer;
 import io.nexus.cli.system.nemesis.Fault.Reach;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -54,6 +57,18 @@ final class NetworkFaults {
         return Shape.halves(nodes, side);
     }
 
+    /** Moves the spared voters two and three places after the victim, where every shape of five nodes connects them. */
+    private static List<Integer> places(Scene scene, LabNode victim) {
+        List<LabNode> nodes = scene.lab().nodes();
+        List<LabNode> order = new ArrayList<>(nodes);
+        int place = nodes.indexOf(victim) + 2;
+        for (LabNode voter :
+                scene.sparedVoters().stream().filter(nodes::contains).toList()) {
+            Collections.swap(order, order.indexOf(voter), place++ % order.size());
+        }
+        return order.stream().map(nodes::indexOf).toList();
+    }
+
     private static Fault fault(String name, int nodesMin, Duration resume, Cut cut) {
         return new Fault(
                 name,
@@ -64,7 +79,8 @@ final class NetworkFaults {
                 HOLD,
                 resume,
                 (scene, victim) -> scene.lab()
-                        .shape(cut.of(scene.lab().size(), scene.lab().nodes().indexOf(victim))),
+                        .shape(cut.of(scene.lab().size(), scene.lab().nodes().indexOf(victim))
+                                .among(scene.lab().size(), places(scene, victim))),
                 (scene, victim) -> scene.lab().healNetwork());
     }
 }

@@ -11,15 +11,20 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /** What a fault has to do with: the nodes, the load that goes on, and the dice. One thread. */
-record Scene(Lab lab, Workload load, String pool, Random random, Report report) {
+record Scene(Lab lab, Workload load, String pool, Random random, Report report, List<LabNode> sparedVoters) {
     static final Duration READY = Patience.ofSeconds(120);
     private static final Duration IN_STEP = Patience.ofSeconds(30);
     private static final long OLD_MILLIS = 3_000;
+
+    Scene(Lab lab, Workload load, String pool, Random random, Report report) {
+        this(lab, load, pool, random, report, List.of());
+    }
 
     void say(String text) {
         report.say(text);
@@ -114,14 +119,35 @@ record Scene(Lab lab, Workload load, String pool, Random random, Report report) 
 
     /** Returns a node that is a Raft follower in the measured pool's segment. */
     LabNode follower() {
+        return withRole(Set.of("member")).stream()
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("The segment of pool " + pool + " has no follower."));
+    }
+
+    /**
+     * Returns a scene whose partitions keep two other voters connected. With read replicas, a partition and a stopped victim could
+     * otherwise leave the measured pool without a quorum.
+     */
+    Scene sparingVotersBeside(LabNode victim) {
+        return new Scene(
+                lab,
+                load,
+                pool,
+                random,
+                report,
+                withRole(Set.of("owner", "member")).stream()
+                        .filter(node -> node != victim)
+                        .limit(2)
+                        .toList());
+    }
+
+    private List<LabNode> withRole(Set<String> roles) {
         try (NexusClient client = client()) {
             int segment = client.getPool(pool).join().getSegment();
             return shuffled().stream()
                     .filter(node -> LocalCluster.status(node.process()).getSegmentsList().stream()
-                            .anyMatch(replica -> replica.getSegment() == segment
-                                    && replica.getRole().equals("member")))
-                    .findFirst()
-                    .orElseThrow(() -> new AssertionError("Segment " + segment + " has no follower."));
+                            .anyMatch(replica -> replica.getSegment() == segment && roles.contains(replica.getRole())))
+                    .toList();
         }
     }
 
