@@ -115,7 +115,7 @@ final class TrueHistory {
             case LOST_WRITES, RESTORING -> false;
             case MISDATED ->
                 mayBeFromTheFuture
-                        || uses.stream().anyMatch(other -> mayStopUndated(other, use))
+                        || uses.stream().anyMatch(other -> mayStopUndated(other, use, doubt))
                         || run.model().has(Hazard.WRONG_CLOCKS)
                         || run.model().has(Hazard.DETAIL_FILES);
             case SUSPECT -> disputed.contains(use.address) || mayBeFromTheFuture;
@@ -153,11 +153,14 @@ final class TrueHistory {
                         millis);
     }
 
-    /** Without Acct-Delay-Time, the buffered Stop of an earlier holder looks like a current one with a wrong Event-Timestamp. */
-    private static boolean mayStopUndated(AddressUse earlier, AddressUse use) {
-        BngProfile profile = earlier.login.bng().profile;
-        return earlier.address.equals(use.address)
-                && earlier.untilMillis <= use.fromMillis
+    /**
+     * Without Acct-Delay-Time, a buffered Stop looks like a current one with a wrong Event-Timestamp. The doubt then lasts from
+     * the session's real start until the Stop arrives, so it covers that use and later ones.
+     */
+    private static boolean mayStopUndated(AddressUse stopped, AddressUse use, Doubt doubt) {
+        BngProfile profile = stopped.login.bng().profile;
+        return stopped.address.equals(use.address)
+                && stopped.untilMillis <= (stopped.equals(use) ? doubt.toMillis() : use.fromMillis)
                 && profile.eventTimestamp()
                 && !profile.delayTime();
     }
