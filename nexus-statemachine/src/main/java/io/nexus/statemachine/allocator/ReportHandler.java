@@ -65,6 +65,7 @@ import org.jspecify.annotations.Nullable;
  *       session. A Stop of an earlier session with the same id changes nothing, because the address is in use again.
  *   <li>If the session's lease has ended by inference, the report resumes it, and a Stop confirms the end.
  *   <li>If the packet does not name the address, the session gets no lease. A suspect address of its line stays in doubt.
+ *       A lease that may be its line's is put <em>in doubt</em>: its last Stop will leave the address suspect.
  *   <li>If the address has no lease, the report gets one, so that no other line gets the address. A report that is older
  *       than a lease time, or follows its Stop, shows no use and gets none.
  *   <li>If the lease is {@linkplain LostWrites unverified} after a restore or recovery, the report replaces it.
@@ -317,6 +318,8 @@ final class ReportHandler {
             } else {
                 resumeSuspect(commandId, unitState, reference);
             }
+        } else if (reference != Reference.NAMED && rule != null) {
+            notePossibleSession(unitState, reference);
         } else if (reference != Reference.NAMED) {
             noteFurtherSession(unitState, reference);
         } else if (!unitState.isAllocated()) {
@@ -521,12 +524,29 @@ final class ReportHandler {
         Reference refined = matcher.refine(suspicion.lease(), reference);
         if (refined != Reference.REPLACED
                 && !isInDoubt(usage)
-                && matcher.match(suspicion.lease(), refined).matches()) {
+                && (matcher.match(suspicion.lease(), refined).matches() || mayUse(suspicion.lease()))) {
             LeaseUsage inDoubt = usage.withInferredAt(transaction.clockMillis());
             transaction
                     .suspects()
                     .update(unit, before -> before.withUsage(inDoubt, transaction.incarnation(), transaction.seq()));
         }
+    }
+
+    /**
+     * Puts a lease in doubt if the session may use it although the report does not match. The lease does not list the session,
+     * which can therefore neither claim a login nor end the lease. An unverified lease stays unverified.
+     */
+    private void notePossibleSession(UnitState lease, Reference reference) {
+        AllocationRow row = lease.row();
+        if (reference != Reference.REPLACED && !report.is(Flag.STOP) && mayUse(row) && showsUse(lease)) {
+            LostWrites lost = pool.lostWrites();
+            LeaseUsage inDoubt = row.usage().withInferredAt(transaction.clockMillis());
+            context.writer.write(lease, lost.afterReport(inDoubt, !lost.isUnverified(row)));
+        }
+    }
+
+    private boolean mayUse(AllocationRow lease) {
+        return !isSessionOpen && matcher.mayUseUnderOtherRemoteId(lease);
     }
 
     private void stopSuspect(UnitState unit, Reference reference) {

@@ -146,7 +146,14 @@ final class ReportDelivery {
                             }
                             return matches();
                         }))
-                .thenCompose(found -> sendToUnseenPools(found, namesAPool));
+                .thenCompose(found ->
+                        sendToUnseenPools(found, namesAPool).thenRun(() -> sendToPossibleLeases(subscriber, found)));
+    }
+
+    /** The leases may be another line's, so the report must claim no login. */
+    private void sendToPossibleLeases(Subscriber subscriber, List<LeaseMatch> found) {
+        plan.poolsOfPossibleLeases(subscriber, found)
+                .forEach(poolId -> send(poolId, plan.report().continued()));
     }
 
     /** Reads the named leases of the unavailable pools from the local replica; see {@link ReportPlan#anchorInReplica}. */

@@ -82,6 +82,59 @@ class RadiusSuspectHttpTest extends RadiusSessionTestBase {
         assertThat(churn("p").contains(live.ip())).isEqualTo(isDoubled);
     }
 
+    private RadiusLine withoutNasPort(String remoteId) {
+        return user(1, "p").with("ADSL-Agent-Circuit-Id", "eth 0/1", REMOTE_ID, remoteId, "NAS-Port", "");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, false, false", "3, true, false", "2, false, true"})
+    void startThatANewRemoteIdOvertakes_keepsTheAddressFromNewcomers(int level, boolean isSuspect, boolean isDoubled) {
+        http.cluster.router.featureLevel(level);
+        RadiusLine first =
+                withoutNasPort("basic").up().with(REMOTE_ID, "premium").login();
+        if (isSuspect) {
+            accountingOn();
+        }
+
+        withoutNasPort("basic").report("Start", ID, "V6");
+        first.report("Stop");
+
+        assertThat(churn("p").contains(first.ip())).isEqualTo(isDoubled);
+    }
+
+    @Test
+    void startThatANewRemoteIdOvertakes_letsTheNextReportResumeTheLease() {
+        RadiusLine first =
+                withoutNasPort("basic").up().with(REMOTE_ID, "premium").login();
+        withoutNasPort("basic").report("Start", ID, "V6");
+        http.cluster.passSeconds(30);
+        first.report("Stop");
+
+        withoutNasPort("premium").report("Interim-Update", ID, "V6", "Acct-Session-Time", "30");
+
+        assertThat(first.leased()).containsExactly(true);
+    }
+
+    @Test
+    void sessionWithAnotherRemoteId_claimsNoLogin() {
+        RadiusLine waiting = withoutNasPort("dslam-a").login(ID, "");
+
+        withoutNasPort("dslam-b").report("Start").report("Stop");
+
+        assertThat(waiting.leased()).containsExactly(true);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Acct-Session-Time, 600", "Framed-IP-Address, 10.1.0.6", "NAS-Identifier, bng-2", "NAS-Port-Id, eth 9"})
+    void sessionWithAnotherRemoteId_leavesNoDoubtIfItCannotHaveTheAddress(String attribute, String value) {
+        RadiusLine line = withoutNasPort("dslam-a").up();
+
+        withoutNasPort("dslam-b").report("Interim-Update", ID, "S2", attribute, value);
+        line.report("Stop");
+
+        assertThat(churn("p")).contains(line.ip());
+    }
+
     @Test
     void report_resumesAllLeases_andLeavesNoGapInTheHistory() {
         RadiusLine live = user(1, "p,pd").up();

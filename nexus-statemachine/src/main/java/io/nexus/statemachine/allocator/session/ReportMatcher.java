@@ -136,6 +136,16 @@ public class ReportMatcher {
                                 && (hasSameId(session) || (line.mac() != 0 && line.nasPort() != 0)));
     }
 
+    /**
+     * True if the session began during the lease and at its BNG, and only the remote id differs. Either the line's remote id has
+     * changed, or the session belongs to a similar line behind another access node. The rule needs feature level 3.
+     */
+    public boolean mayUseUnderOtherRemoteId(AllocationRow lease) {
+        return any(lease.usage().lines(), this::differsOnlyInRemoteId)
+                && any(lease.usage().sessions(), session -> session.isUser() && session.isAt(report.bng()))
+                && beganDuring(lease);
+    }
+
     private boolean differsOnlyInRemoteId(AccessLine line) {
         return AccessLine.differ(line.agentRemote(), report.line().agentRemote())
                 && report.requiredFeatureLevel() >= FeatureLevel.LEVEL_3

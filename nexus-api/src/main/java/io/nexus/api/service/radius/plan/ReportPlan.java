@@ -321,6 +321,26 @@ public class ReportPlan {
         return reportsByPool;
     }
 
+    /**
+     * Returns the pools in which a session that has matched no lease may use an address under another remote id. The replica
+     * supplies them, because the linearizable lookup may fail and finds no suspect address.
+     */
+    public List<String> poolsOfPossibleLeases(Subscriber reported, List<LeaseMatch> found) {
+        if (!found.isEmpty() || packet.report.is(Flag.STOP)) {
+            return List.of();
+        }
+        ReportMatcher matcher = new ReportMatcher(packet.report);
+        return reported.units().stream()
+                .filter(unit -> {
+                    AllocationRow lease = unit.lastLease();
+                    return lease != null
+                            && matcher.mayUseUnderOtherRemoteId(lease)
+                            && !packet.addresses.namesKindOf(unit.pool().spec());
+                })
+                .map(unit -> unit.pool().spec().id())
+                .toList();
+    }
+
     private static boolean sharesLogin(LeaseUsage usage, StoredUnit other) {
         return any(
                 usage.sessions(),
