@@ -231,15 +231,16 @@ final class ReportHandler {
         return isLineLease(unitState) && match(unitState, reference).matches();
     }
 
-    /** A new session under a new name is the renamed holder's, unless lost writes may have given the address to that name. */
     private ReportRule match(UnitState lease, Reference reference) {
         AllocationRow row = rowForReport(lease, reference);
-        ReportRule rule = matcher.match(row, reference);
-        return rule == ReportRule.SAME_LINE
-                        && pool.lostWrites().isUnverified(lease.row())
-                        && matcher.mayBeOfOtherUser(row)
-                ? ReportRule.NO_PROOF
-                : rule;
+        return mayBeOfForgottenUser(lease.row(), row, reference) ? ReportRule.NO_PROOF : matcher.match(row, reference);
+    }
+
+    /** A new session under a new name is the renamed holder's, unless lost writes may have given the address to that name. */
+    private boolean mayBeOfForgottenUser(UnitRow stored, AllocationRow lease, Reference reference) {
+        return pool.lostWrites().isUnverified(stored)
+                && matcher.mayBeOfOtherUser(lease)
+                && matcher.match(lease, reference) == ReportRule.SAME_LINE;
     }
 
     /** Returns the lease's row, bound to the line of a displaced session if the report comes from that line. */
@@ -493,6 +494,7 @@ final class ReportHandler {
     private boolean isOfEndedLease(@Nullable FormerRow former, Reference reference) {
         return former != null
                 && former.suspicion() != null
+                && !mayBeOfForgottenUser(former, former.suspicion().lease(), reference)
                 && rules.isOfEndedLease(former.suspicion().lease(), former.endedAtMillis(), reference, isKnown);
     }
 

@@ -327,6 +327,19 @@ class RadiusLearningHttpTest extends RadiusHttpTestBase {
     }
 
     @Test
+    void otherUserWithTheSameLineLabel_doesNotResumeAnEndedLease() {
+        pool("rotate");
+        String[] sstp = {"Calling-Station-Id", "pptpd", "NAS-Port-Id", ""};
+        String address =
+                user(1).with(sstp).up().report("Stop", "Framed-IP-Address", "").ip();
+        loseWrites(0);
+
+        unknown(2, address).with(sstp).report(UPDATE);
+
+        assertThat(RadiusLine.holder(http, address)).isEqualTo("user2");
+    }
+
+    @Test
     void newSessionThatNamesNoAddress_verifiesNothing() {
         pool("rotate");
         String address = user(1).up().ip();
