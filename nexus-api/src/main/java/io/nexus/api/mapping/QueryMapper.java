@@ -23,7 +23,7 @@ public final class QueryMapper {
                         request.getCircuitId(),
                         request.getExpiringWithinSeconds())
                 .withPrefix(request.getPrefix())
-                .withSuspect(request.getIncludeSuspect());
+                .withSuspect(request.getIncludeSuspect(), request.getOmitReleased());
     }
 
     public static ListAllocationsResponse response(Listing listing) {

@@ -133,6 +133,22 @@ class PoolRepairCommandsTest {
     }
 
     @Test
+    void shrinkAndDeletion_doNotWaitForTheSessionsOfReleasedLeases() {
+        nexus.ok("pool create lofts --cidr 10.19.0.0/24 --ttl 3600");
+        for (String address : List.of("10.19.0.2", "10.19.0.200")) {
+            startSession("bng-19", address);
+            nexus.ok("release u" + address + " --pool lofts");
+        }
+        nexus.ok("pool update lofts --cidr 10.19.0.0/25");
+
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(nexus.ok("pool show lofts"))
+                        .doesNotContain("shrinking")
+                        .contains(" 1 of the free"));
+        nexus.ok("pool delete lofts");
+    }
+
+    @Test
     void exportOfALearningPool_warns_andHasAReleasedPermanentAllocationAsALease() {
         Path file = dir.resolve("mills.jsonl");
         nexus.ok("pool create mills --cidr 10.4.0.0/24");

@@ -43,6 +43,19 @@ class PoolShareCommandTest {
     }
 
     @Test
+    void releasedAddress_isFreeForTheOldAllocator_butSuspectInAnExport() throws IOException {
+        nexus.ok("pool create p19 --range 10.19.0.1-8 --ttl 3600");
+        new Line(19, "rex", 5).report("Start");
+        nexus.ok("release rex --pool p19");
+
+        assertThat(nexus.json("pool share p19 --old all").at("/old/in_use").asInt(-1))
+                .isZero();
+        Path file = dir.resolve("p19.jsonl");
+        nexus.ok("export --pool p19 --to", file);
+        assertThat(file).content().contains("SUSPECT", "10.19.0.5");
+    }
+
+    @Test
     void sharedAddress_isLeasedByAReport_butGoesToNoLogin() throws IOException {
         nexus.ok("pool create p1 --range 10.1.0.1-8 --ttl 3600");
         nexus.ok("pool share p1 --old all");

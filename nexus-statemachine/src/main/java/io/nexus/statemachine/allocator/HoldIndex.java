@@ -26,6 +26,7 @@ final class HoldIndex {
     private final Map<Bng, RoaringBitmap> trustedRestarts = new HashMap<>(); // never iterated
     private long count;
     private final RoaringBitmap suspects = new RoaringBitmap();
+    private final RoaringBitmap releasedSuspects = new RoaringBitmap();
     private @Nullable BlockHoldIndex byBlock;
 
     /**
@@ -46,6 +47,16 @@ final class HoldIndex {
     /** Returns the live bitmap, which the caller must not modify. */
     RoaringBitmap suspects() {
         return suspects;
+    }
+
+    /** True if a unit is suspect {@linkplain Suspicion#isFromRelease because of a release}. */
+    boolean hasReleasedSuspects() {
+        return !releasedSuspects.isEmpty();
+    }
+
+    /** Counts those of the suspect units for which a deletion or shrink must wait. */
+    long countAwaited(RoaringBitmap suspectUnits) {
+        return RoaringBitmap.andNot(suspectUnits, releasedSuspects).getLongCardinality();
     }
 
     /** Returns the suspect unit that another line may get first. */
@@ -120,6 +131,9 @@ final class HoldIndex {
         if (former.suspicion() != null) {
             suspect.add(unit, former.reusableAtMillis());
             suspects.add((int) unit);
+            if (former.suspicion().isFromRelease()) {
+                releasedSuspects.add((int) unit);
+            }
             flipRestart(unit, former);
             return;
         }
@@ -141,6 +155,7 @@ final class HoldIndex {
         if (former.suspicion() != null) {
             suspect.remove(unit, former.reusableAtMillis());
             suspects.remove((int) unit);
+            releasedSuspects.remove((int) unit);
             flipRestart(unit, former);
             return;
         }

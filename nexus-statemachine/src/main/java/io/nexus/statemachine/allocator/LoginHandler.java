@@ -142,7 +142,10 @@ final class LoginHandler {
     private SuspectClaim claimOn(UnitState unit, Identity holder, LoginRules rules, boolean isNameShared) {
         Suspicion suspicion = Objects.requireNonNull(unit.suspicion());
         SuspectClaim claim = suspicion.lease().holder().subscriber().equals(holder.subscriber())
-                ? rules.claimOn(suspicion, isNameShared, transaction.guard().liveness(unit.pool()))
+                ? rules.claimOn(
+                        Objects.requireNonNull(unit.former()),
+                        isNameShared,
+                        transaction.guard().liveness(unit.pool()))
                 : SuspectClaim.OTHER_LINE;
         return claim == SuspectClaim.POSSIBLY_OWN && isNameShared && isRestartDisproved(unit, suspicion)
                 ? SuspectClaim.OTHER_LINE

@@ -19,8 +19,10 @@ import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.RecentRow;
+import io.nexus.statemachine.rows.Suspicion;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -48,7 +50,7 @@ final class ReleaseHandler {
     /* --------------- release and decline --------------- */
 
     Outcome release(long commandId, Release command, @Nullable PoolState pool) {
-        return end(commandId, toRequest(command), pool, row -> true);
+        return end(commandId, toRequest(command), pool, transaction.suspects()::inferRelease, row -> true);
     }
 
     Outcome releaseUnused(long commandId, ReleaseUnused command, @Nullable PoolState pool) {
@@ -56,6 +58,7 @@ final class ReleaseHandler {
                 commandId,
                 toRequest(command.step()),
                 pool,
+                lease -> null, // a corrected import withdraws the session that the earlier one showed
                 row -> row.renewedAtMillis() / 1_000 == command.renewedAtSeconds()
                         && row.usage().importState() != LeaseUsage.ImportState.USED
                         && row.usage().binding() == null
@@ -63,7 +66,7 @@ final class ReleaseHandler {
     }
 
     Outcome decline(long commandId, Decline command, @Nullable PoolState pool) {
-        return end(commandId, toRequest(command), pool, row -> true);
+        return end(commandId, toRequest(command), pool, lease -> null, row -> true);
     }
 
     private static Request toRequest(Release command) {
@@ -121,8 +124,13 @@ final class ReleaseHandler {
         }
     }
 
+    /** @param suspicionOf returns the suspicion that the release of a lease leaves, or null */
     private Outcome end(
-            long commandId, Request request, @Nullable PoolState pool, Predicate<AllocationRow> isExpected) {
+            long commandId,
+            Request request,
+            @Nullable PoolState pool,
+            Function<UnitState, @Nullable Suspicion> suspicionOf,
+            Predicate<AllocationRow> isExpected) {
         if (pool == null) {
             return Rejections.unknownPool(request.instance);
         }
@@ -154,8 +162,7 @@ final class ReleaseHandler {
             transaction.end(unitState, Remains.declined(unitState, transaction), EndReason.DECLINED);
         } else {
             transaction.statics().onRelease(unitState);
-            transaction.end(
-                    unitState, Remains.released(unitState, transaction.clockMillis(), transaction), EndReason.RELEASED);
+            transaction.suspects().end(unitState, EndReason.RELEASED, suspicionOf.apply(unitState));
         }
         return Accepted.of(true, allocation);
     }

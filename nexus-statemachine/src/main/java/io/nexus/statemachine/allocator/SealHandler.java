@@ -52,8 +52,9 @@ final class SealHandler {
         if (inUse == null && mayWait && pool.lostWrites().isLearning()) {
             inUse = Rejections.learning(pool);
         }
-        if (inUse == null && mayWait && pool.holds().suspectCount() > 0) {
-            inUse = Rejections.suspectsRemain(pool, pool.holds().suspectCount());
+        long suspects = pool.holds().countAwaited(pool.holds().suspects());
+        if (inUse == null && mayWait && suspects > 0) {
+            inUse = Rejections.suspectsRemain(pool, suspects);
         }
         if (inUse == null && mayWait) {
             inUse = BlockHandler.checkUnannounced(pool, block -> true, transaction.clockMillis());

@@ -89,7 +89,7 @@ final class ShrinkHandler {
         }
         PoolEntry shrunk = pool.entry().shrunk();
         boolean changes = !shrunk.equals(pool.entry());
-        long suspects = changes ? SuspectAddresses.leaving(pool).getLongCardinality() : 0;
+        long suspects = changes ? pool.holds().countAwaited(SuspectAddresses.leaving(pool)) : 0;
         if (suspects > 0) {
             return Rejections.suspectsRemain(pool, suspects);
         }
@@ -102,6 +102,12 @@ final class ShrinkHandler {
             return announced;
         }
         if (changes) {
+            // Only releases have left these suspicions. The pool must not count or export them once the range is gone.
+            transaction.suspects().release(pool, true);
+            if (!SuspectAddresses.leaving(pool).isEmpty()) {
+                return Rejected.because(
+                        Reason.OVERLOADED, "Pool %s is still clearing its released addresses. Try again shortly.", id);
+            }
             pool.update(shrunk, transaction.clockMillis());
             transaction.pools().put(pool, false, transaction.clockMillis());
             expireRemovedHolds(pool);

@@ -26,11 +26,12 @@ import org.roaringbitmap.RoaringBitmap;
  *
  * <pre>
  * Event                               Method        The address is then
- * a lease ends by inference           end           suspect; below feature level 3, as after any release
+ * a lease ends by inference           end           suspect; below feature level 3, as after a Stop
+ * a lease in use is released          end           the same; see {@link Suspicion#isFromRelease}
  * its session reports                 resume        leased, without a gap in the history
- * its session's Stop names it         confirm       as after any release
+ * its session's Stop names it         confirm       as after a Stop
  * a report disproves the restart      doubtRestart  suspect, and reserved for its line
- * the operator releases it            release       as after any release
+ * the operator lifts the suspicion    release       as after a Stop
  * a login selects it                  see {@link SuspectSelector}
  * silent_bng_max passes               see {@link ReleaseHandler}
  * </pre>
@@ -75,6 +76,23 @@ final class SuspectAddresses {
                 ? Suspicion.Cause.SILENCE_LIMIT
                 : last.isPending() ? Suspicion.Cause.NO_START : Suspicion.Cause.MISSING_REPORTS;
         return infer(cause, last.bng(), lease.pool(), row);
+    }
+
+    /** Returns the suspicion that a release adds; null if no session may use the address, or if it is suspect anyway. */
+    @Nullable
+    Suspicion inferRelease(UnitState lease) {
+        AllocationRow row = lease.row();
+        LeaseUsage usage = row.usage();
+        boolean mayBeInUse = usage.isInUse(session -> true)
+                || usage.hasImportedSession()
+                || (usage.binding() != null
+                        && transaction.guard().liveness(lease.pool()).isInDoubt(usage));
+        if (!mayBeInUse || row.stage().isOffer() || outlasting(lease) != null) {
+            return null;
+        }
+        AccountingSession last = usage.latestUser();
+        Bng bng = last == null ? Bng.named(row.attachment().gateway()) : last.bng();
+        return infer(Suspicion.Cause.RELEASED, bng, lease.pool(), row);
     }
 
     /** Returns the suspicion that remains however the lease ends, because it concerns another holder; usually null. */
@@ -146,6 +164,9 @@ final class SuspectAddresses {
     /** Records that the session of a resumed lease was up after the inference. */
     void disproved(UnitState lease, Suspicion suspicion) {
         announce(SuspectEvent.DISPROVED, suspicion, lease);
+        if (suspicion.isFromRelease()) {
+            return; // the BNG's accounting was not at fault
+        }
         for (AccountingSession session : lease.row().usage().sessions()) {
             transaction.guard().bngs(lease.pool()).disproved(session.bng(), transaction.clockMillis());
         }

@@ -45,21 +45,30 @@ final class SuspectSelector {
 
     /** Returns the latest suspect unit of the login's line or of the API's holder, or {@link UnitBitmap#NONE}. */
     long own(PoolState pool, Identity holder) {
-        if (!isForLogin && pool.lostWrites().isAvoiding() && pool.holds().suspectCount() > 0) {
-            // A lease that ran out in the lost period may have gone to somebody else.
+        boolean mayHaveOwn = pool.holds().hasReleasedSuspects()
+                || (pool.lostWrites().isAvoiding() && pool.holds().suspectCount() > 0);
+        if (!isForLogin && mayHaveOwn) {
             ofName = filter(
                     transaction.subscribers().rowsOf(pool, holder.subscriber()), unit -> unit.suspicion() != null);
-            claims = unit -> {
-                AllocationRow lease = Objects.requireNonNull(unit.suspicion()).lease();
-                return lease.holder().equals(holder)
-                                && lease.usage().isNone()
-                                && lease.expiresAtMillis() > pool.lostWrites().endedMillis()
-                        ? SuspectClaim.OWN_LINE
-                        : SuspectClaim.OTHER_LINE;
-            };
+            claims = unit -> returnsTo(unit, holder) ? SuspectClaim.OWN_LINE : SuspectClaim.OTHER_LINE;
         }
         List<UnitState> own = claimed(pool, SuspectClaim.OWN_LINE);
         return own.isEmpty() ? UnitBitmap.NONE : own.get(own.size() - 1).unit();
+    }
+
+    /** True if an API request of this holder gets the suspect unit back. */
+    private boolean returnsTo(UnitState unit, Identity holder) {
+        Suspicion suspicion = Objects.requireNonNull(unit.suspicion());
+        AllocationRow lease = suspicion.lease();
+        if (!lease.holder().equals(holder)) {
+            return false;
+        }
+        if (suspicion.isFromRelease()) {
+            return former(unit).isHeldOrQuarantined(transaction.clockMillis());
+        }
+        // A lease that ran out in the lost period may have gone to somebody else.
+        LostWrites lost = unit.pool().lostWrites();
+        return lost.isAvoiding() && lease.usage().isNone() && lease.expiresAtMillis() > lost.endedMillis();
     }
 
     /** Selects in a pool without another address: one that may be the line's, or else the oldest. Null if there is none. */
@@ -107,7 +116,8 @@ final class SuspectSelector {
 
     /** Marks an offer of a suspect unit, which is suspect again unless the offer is confirmed. A login marks its own entry. */
     AllocationRow rememberingSuspicion(AllocationRow offer, UnitState unit) {
-        return isForLogin || unit.suspicion() == null
+        Suspicion suspicion = unit.suspicion();
+        return isForLogin || suspicion == null || suspicion.isFromRelease()
                 ? offer
                 : offer.withUsage(
                         new LeaseUsage(null, List.of(), former(unit).endedAtMillis()),

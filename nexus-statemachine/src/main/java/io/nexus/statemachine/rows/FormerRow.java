@@ -92,17 +92,24 @@ public record FormerRow(
         }
     }
 
-    /** Returns false if the unit may be in use, or in quarantine for this subscriber. */
+    /** Returns false if the unit is in quarantine for this subscriber, or suspect other than by a release of the subscriber's lease. */
     @Internal
     public boolean isReadyFor(String subscriber) {
-        return suspicion == null
-                && kind.isForItsOwner()
-                && (restMillis == 0 || holder().subscriber().equals(subscriber));
+        if (suspicion != null) {
+            return suspicion.isFromRelease() && holder().subscriber().equals(subscriber);
+        }
+        return kind.isForItsOwner() && (restMillis == 0 || holder().subscriber().equals(subscriber));
     }
 
     /** Returns the end of the hold. */
     public long heldUntilMillis() {
         return saturatedAdd(endedAtMillis, heldMillis);
+    }
+
+    /** True until the hold and the quarantine have ended, however long the unit is suspect. */
+    @Internal
+    public boolean isHeldOrQuarantined(long nowMillis) {
+        return nowMillis < saturatedAdd(heldUntilMillis(), restMillis);
     }
 
     /** Returns the time at which the unit becomes free for any subscriber. */

@@ -42,7 +42,17 @@ public record Suspicion(
         /** The BNG sent Accounting-On or Accounting-Off. */
         RESTART,
         /** The lease was restored or recovered, and lost writes may have renewed it or given its address away. */
-        LOST_WRITES
+        LOST_WRITES,
+        /** An operator or API caller released the lease, which does not end its sessions. */
+        RELEASED
+    }
+
+    /**
+     * True if the suspicion only makes the address go last. The caller of a release expects the address to be gone, so no deletion
+     * or shrink waits for it, and the next lease or offer of the address inherits no doubt.
+     */
+    public boolean isFromRelease() {
+        return cause == Cause.RELEASED;
     }
 
     /** True if a report that disproves the restart has to reserve this address. */

@@ -328,6 +328,7 @@ public final class UnitReader {
             case NO_START -> "no Start followed the login";
             case PARTIAL_STOP -> "a Stop came that may have ended only another address family, link or service";
             case LOST_WRITES -> "nobody confirmed it after a restore or recovery";
+            case RELEASED -> "an operator or API caller released it before a Stop came";
             case RESTART -> "the BNG sent Accounting-On or Accounting-Off";
         };
         String explanation = "possibly still used by " + former.holder().subscriber()

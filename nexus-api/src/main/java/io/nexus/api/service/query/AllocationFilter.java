@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param expiringWithinSeconds matches leases that expire within this time unless renewed; 0 for any expiry, or none
  * @param prefix matches the allocations that overlap it; null for any
  * @param includesSuspect also matches the ended lease of a suspect address, which a RADIUS session may still use
+ * @param omitsReleased omits the addresses that are suspect because of a release
  */
 public record AllocationFilter(
         @Nullable String poolId,
@@ -29,7 +30,8 @@ public record AllocationFilter(
         String circuit,
         long expiringWithinSeconds,
         @Nullable Prefix prefix,
-        boolean includesSuspect) {
+        boolean includesSuspect,
+        boolean omitsReleased) {
     private static final long EXPIRING_WITHIN_SECONDS_MAX = TimeUnit.DAYS.toSeconds(3_660);
 
     /** Validates the criteria. Throws a {@code ProblemException} that names the invalid field. */
@@ -44,17 +46,24 @@ public record AllocationFilter(
         }
         RequestValidator.attachment(gateway, circuit);
         String pool = poolId.isEmpty() ? null : RequestValidator.pool("pool_id", poolId);
-        return new AllocationFilter(pool, gateway, circuit, expiringWithinSeconds, null, false);
+        return new AllocationFilter(pool, gateway, circuit, expiringWithinSeconds, null, false, false);
     }
 
     /** Returns this filter with the address or prefix; an empty text matches any. */
     public AllocationFilter withPrefix(String text) {
         return new AllocationFilter(
-                poolId, gateway, circuit, expiringWithinSeconds, RequestValidator.prefixFilter(text), includesSuspect);
+                poolId,
+                gateway,
+                circuit,
+                expiringWithinSeconds,
+                RequestValidator.prefixFilter(text),
+                includesSuspect,
+                omitsReleased);
     }
 
-    public AllocationFilter withSuspect(boolean isIncluded) {
-        return new AllocationFilter(poolId, gateway, circuit, expiringWithinSeconds, prefix, isIncluded);
+    public AllocationFilter withSuspect(boolean isIncluded, boolean exceptReleased) {
+        return new AllocationFilter(
+                poolId, gateway, circuit, expiringWithinSeconds, prefix, isIncluded, exceptReleased);
     }
 
     /** Returns the units of the pool that can match, or null if none can. */
@@ -87,7 +96,7 @@ public record AllocationFilter(
 
     /**
      * Returns a hash that is equal on every node. Page tokens carry it, so that they work only with their own filter.
-     * It omits {@link #includesSuspect}, because a node of an earlier release may serve the next page.
+     * It omits the criteria for suspect addresses, because a node of an earlier release may serve the next page.
      */
     int fingerprint() {
         return Objects.hash(poolId == null ? "" : poolId, gateway, circuit, expiringWithinSeconds)

@@ -11,11 +11,13 @@ import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.Suspicion;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -216,9 +218,16 @@ public class LoginRules {
      *
      * @param isNameShared the name has a lease or another suspect address
      */
-    public final SuspectClaim claimOn(Suspicion suspicion, boolean isNameShared, SessionLiveness liveness) {
+    public final SuspectClaim claimOn(FormerRow suspect, boolean isNameShared, SessionLiveness liveness) {
+        Suspicion suspicion = Objects.requireNonNull(suspect.suspicion());
         AllocationRow lease = suspicion.lease();
         LineRule rule = matcher.match(lease, isNameShared, false, liveness.withoutInference());
+        if (suspicion.isFromRelease()) {
+            // An operator may release a lease to move the line, so a new session returns only as it would after a Stop.
+            boolean returns = rule == LineRule.SAME_SESSION_ID
+                    || (rule.isSameLine() && suspect.isHeldOrQuarantined(liveness.nowMillis()));
+            return returns ? SuspectClaim.OWN_LINE : SuspectClaim.POSSIBLY_OWN;
+        }
         boolean isOnlyLine = !isNameShared && lease.holder().iaid() == 0;
         AccessLine line = lease.usage().lines().get(0);
         if (rule == LineRule.SAME_SESSION_ID

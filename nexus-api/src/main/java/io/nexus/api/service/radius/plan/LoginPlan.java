@@ -277,7 +277,7 @@ public class LoginPlan {
             if (unit.row() instanceof FormerRow ended
                     && ended.suspicion() != null
                     && ended.endedAtMillis() > latest
-                    && rules.claimOn(ended.suspicion(), isNameShared || units.size() > 1, liveness(unit))
+                    && rules.claimOn(ended, isNameShared || units.size() > 1, liveness(unit))
                             == SuspectClaim.OWN_LINE) {
                 poolId = unit.pool().spec().id();
                 latest = ended.endedAtMillis();
