@@ -24,6 +24,7 @@ final class AddressFuzzer {
                 "1:2:3:4:5:6:7:8",
                 "10.0.0.1-10.0.0.9",
                 "::1-::ff",
+                "::/80",
                 "fe80::1%eth0",
                 "[::1]:80",
                 "010.0.0.1");
@@ -37,7 +38,15 @@ final class AddressFuzzer {
         roundTrip(text, AddressText::parsePrefix, Prefix::toString);
         roundTrip(text, AddressText::parseAddressOrPrefix, Prefix::toString);
         roundTrip(text, AddressRange::parse, AddressRange::toString);
-        roundTrip(text, AddressRange::parse, AddressRange::firstToLast);
+        roundTrip(text, AddressRange::parse, AddressFuzzer::longForm);
+    }
+
+    /**
+     * A subnet such as {@code ::/80} ends with an IPv4-mapped address, so only its CIDR can be read. The parser has to keep
+     * refusing that address, because the meta group applies it to a credential's ranges.
+     */
+    private static String longForm(AddressRange range) {
+        return range.last().address().equals("::ffff:ffff:ffff") ? range.toString() : range.firstToLast();
     }
 
     private static <T> void roundTrip(String text, Function<String, Parsed<T>> parser, Function<T, String> formatter) {
