@@ -2,9 +2,11 @@ package io.nexus.statemachine.storage;
 
 import io.nexus.crdt.Position;
 import java.util.Arrays;
+import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Rows and the position they belong to. */
@@ -13,6 +15,9 @@ final class HeapRows {
 
     @Nullable
     Position position;
+
+    /** The subscriber hashes by the identity of a row's value and key, so that a search decodes only changed rows. */
+    private final Map<byte[], IdentityHashMap<byte[], OptionalLong>> hashes = new WeakHashMap<>();
 
     HeapRows(TreeMap<byte[], byte[]> rows, @Nullable Position position) {
         this.rows = rows;
@@ -39,10 +44,11 @@ final class HeapRows {
         return found;
     }
 
-    Map<byte[], byte[]> held(IndexRule rule, long hash) {
+    synchronized Map<byte[], byte[]> held(IndexRule rule, long hash) {
         TreeMap<byte[], byte[]> found = new TreeMap<>(Arrays::compareUnsigned);
         rows.forEach((key, value) -> {
-            OptionalLong actual = rule.subscriberHash(key, value);
+            OptionalLong actual = hashes.computeIfAbsent(value, decoded -> new IdentityHashMap<>(1))
+                    .computeIfAbsent(key, first -> rule.subscriberHash(key, value));
             if (actual.isPresent() && actual.getAsLong() == hash) {
                 found.put(key, value);
             }
