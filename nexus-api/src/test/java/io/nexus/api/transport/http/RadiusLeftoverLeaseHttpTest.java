@@ -170,6 +170,24 @@ class RadiusLeftoverLeaseHttpTest extends RadiusSessionTestBase {
         assertThat(line.login(ID, "again").prefix()).isEqualTo(own);
     }
 
+    /** The user name has a second device, so even level 1 does not move the prefix to the line's new BNG. */
+    @ParameterizedTest
+    @CsvSource({"3, true", "1, false"})
+    void redial_prefersItsLatestPrefix_toALeftoverAtItsFormerBng(int level, boolean getsLatest) {
+        http.cluster.router.featureLevel(level);
+        http.pool("wide", "2001:db8:100::/48", "\"prefix\":56", "\"ttl\":3600");
+        RadiusLine line = line("cpe", 1).query("pool_id=v4,wide").up();
+        String leftover = line.prefix();
+        line("cpe", 2).query("pool_id=wide").login();
+        http.cluster.passSeconds(20);
+        line.with(SECOND_BNG).with(ID, "moved").login().report("Start", "Delegated-IPv6-Prefix", "");
+        String latest = line.prefix();
+        http.cluster.passSeconds(10);
+
+        assertThat(latest).isNotEqualTo(leftover);
+        assertThat(line.login(ID, "again").prefix()).isEqualTo(getsLatest ? latest : leftover);
+    }
+
     @ParameterizedTest
     @CsvSource({"3, false", "2, true"})
     void lateDuplicateOfALogin_givesNoAddressToACloneThatReusesItsId(int level, boolean isDoubled) {

@@ -368,18 +368,22 @@ final class Invariants implements Checker, SimulatedCluster.LeaseListener {
 
     /**
      * True if the lease may seem to be at another BNG, or if the line got another lease that an earlier doubt left it or whose
-     * session it seems to continue.
+     * session it seems to continue. The basic model permits only a lease that the line has left at another BNG.
      */
     private boolean mayGetAnotherAddress(AccessLine line, Login login, Lease lease, @Nullable String given) {
         Lease other = given == null ? null : leases.get(given);
-        return isExtended
-                && (seemsAtAnotherBng(line, login, lease)
-                        || (other != null
-                                && other.isActive()
-                                && other.beganMillis < login.sentMillis()
-                                && (line.equals(other.line)
-                                        || (other.login != null
-                                                && Lookalikes.seemsToReauthenticate(login, other.login)))));
+        if (isExtended && seemsAtAnotherBng(line, login, lease)) {
+            return true;
+        }
+        if (other == null || !other.isActive() || other.beganMillis >= login.sentMillis()) {
+            return false;
+        }
+        if (!isExtended) {
+            return line.equals(other.line)
+                    && other.login != null
+                    && !other.login.bng().equals(login.bng());
+        }
+        return line.equals(other.line) || (other.login != null && Lookalikes.seemsToReauthenticate(login, other.login));
     }
 
     private static boolean seemsAtAnotherBng(AccessLine line, Login login, Lease lease) {
