@@ -61,11 +61,16 @@ final class ClockSteps {
 
     /** Returns the deadline of an overdue lease plus the steps since its last renewal. */
     long deadlineMillis(AllocationRow lease) {
-        long deadline = lease.expiresAtMillis();
+        return lease.expiresAtMillis() + skippedSince(lease.renewedAtMillis());
+    }
+
+    /** Returns the total length of the steps since this time, in milliseconds. */
+    long skippedSince(long millis) {
+        long skipped = 0;
         for (ClockRow.Step step : row.steps()) {
-            deadline += lease.renewedAtMillis() <= step.fromMillis() ? step.millis() : 0;
+            skipped += millis <= step.fromMillis() ? step.millis() : 0;
         }
-        return deadline;
+        return skipped;
     }
 
     void write(List<RowUpdate> updates) {

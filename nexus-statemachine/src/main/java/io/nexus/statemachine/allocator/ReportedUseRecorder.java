@@ -114,7 +114,7 @@ final class ReportedUseRecorder {
             }
             if (!session.isOpen()) {
                 known.add(new Period(session.fromMillis(), session.toMillis()));
-            } else if (began <= session.toMillis() && session.fromMillis() <= sent + ROUNDING_MILLIS) {
+            } else if (began <= deadlineMillis(session) && session.fromMillis() <= sent + ROUNDING_MILLIS) {
                 wasOpen = true;
                 began = Math.min(began, session.fromMillis());
                 sent = Math.max(sent, Math.min(now, session.toMillis() - leaseMillis)); // reports may be out of order
@@ -130,6 +130,14 @@ final class ReportedUseRecorder {
             boolean continues = use.to < sent || (!isStop && any(known, period -> period.to > now));
             write(use, continues ? EndReason.MOVED : isStop ? EndReason.RELEASED : EndReason.EXPIRED, skew, holder);
         }
+    }
+
+    /**
+     * Returns the end of an open period plus the {@link ClockSteps} since its last report. Acct-Session-Time does not count a
+     * step, so the session would otherwise look like a later one with the same id.
+     */
+    private long deadlineMillis(Session open) {
+        return open.toMillis() + transaction.guard().clockSteps().skippedSince(open.toMillis() - leaseMillis);
     }
 
     private long sentMillis() {

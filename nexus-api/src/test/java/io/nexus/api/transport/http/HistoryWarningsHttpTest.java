@@ -139,6 +139,22 @@ class HistoryWarningsHttpTest extends RadiusHttpTestBase {
     }
 
     @ParameterizedTest
+    @CsvSource({"310, ann", "10, ann SUSPECT"})
+    void stopAfterAClockStep_endsAForeignSession_unlessItBeganLater(String sessionSeconds, String afterwards) {
+        ann.up();
+        submit(new ExpiryCommand.SetClockOffset(1_000_000, 0));
+        advanceTo(20);
+        bob.accounting("Start");
+        advanceTo(1_020);
+        submit(new ExpiryCommand.SetClockOffset(0, 0));
+        advanceTo(1_330);
+        bob.accounting("Stop", AGE, sessionSeconds);
+        advanceTo(1_350);
+
+        assertThat(at(1_340)).containsExactly(afterwards);
+    }
+
+    @ParameterizedTest
     @CsvSource({"Stop, ''", "Interim-Update, bob"})
     void unknownSession_isNamedFromItsRealStart(String type, String afterwards) {
         advanceTo(1_000);
