@@ -104,7 +104,10 @@ final class LoginHandler {
         List<UnitState> suspects = filter(rows, unit -> unit.suspicion() != null);
         boolean hasOthers = leases.size() + suspects.size() > 1
                 || any(targets, pool -> transaction.subscribers().isCrowded(pool, holder.subscriber()));
-        transaction.suspectSelector().forLogin(suspects, unit -> claimOn(unit, holder, rules, hasOthers));
+        List<UnitState> superseded = hasOthers ? List.of() : filter(suspects, unit -> hasLaterHold(rows, unit));
+        transaction
+                .suspectSelector()
+                .forLogin(suspects, unit -> claimOn(unit, holder, rules, hasOthers || superseded.contains(unit)));
         UnitRow before = rowOf(holder, rows);
         Outcome outcome = engine.apply(command.step());
         if (!(outcome instanceof Accepted accepted)) {
@@ -137,6 +140,10 @@ final class LoginHandler {
             }
         }
         return null;
+    }
+
+    private static boolean hasLaterHold(List<UnitState> rows, UnitState suspect) {
+        return any(rows, unit -> LoginRules.isLaterHold(unit.currentRow(), Objects.requireNonNull(suspect.former())));
     }
 
     private SuspectClaim claimOn(UnitState unit, Identity holder, LoginRules rules, boolean isNameShared) {

@@ -198,6 +198,25 @@ class RadiusSuspectHttpTest extends RadiusSessionTestBase {
         assertThat(churn("p")).doesNotContain(live.ip());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"p", "both"})
+    void redialAfterAStop_getsItsHeldAddress_notTheSuspectOneOfACloneAtASilentBng(String source) {
+        http.pool("q", "10.2.0.0/29", "\"ttl\":180");
+        assertThat(http.post("/api/v1/groups", "{\"id\":\"both\",\"pools\":[\"q\",\"p\"]}")
+                        .status())
+                .isEqualTo(201);
+        RadiusLine clone = user(1, source).up();
+        RadiusLine line = user(1, source)
+                .with("NAS-Identifier", "bng-2", "NAS-IP-Address", "192.0.2.2")
+                .up();
+        String held = line.ip();
+        accountingOn(DELAY, "0");
+        pass(4, 60, line);
+        line.report("Stop");
+
+        assertThat(line.login(ID, "again").ip()).isEqualTo(held).isNotEqualTo(clone.ip());
+    }
+
     @Test
     void restart_endsALease_althoughACloneReportsAtAnotherBng() {
         RadiusLine line = user(1, "p,pd").up();

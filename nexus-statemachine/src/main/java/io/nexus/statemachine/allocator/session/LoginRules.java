@@ -13,6 +13,7 @@ import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.Suspicion;
+import io.nexus.statemachine.rows.UnitRow;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -216,7 +217,7 @@ public class LoginRules {
     /**
      * Decides how the login stands to a suspect address of its user name.
      *
-     * @param isNameShared the name has a lease or another suspect address
+     * @param isNameShared the name has a lease, another suspect address or a {@linkplain #isLaterHold later hold}
      */
     public final SuspectClaim claimOn(FormerRow suspect, boolean isNameShared, SessionLiveness liveness) {
         Suspicion suspicion = Objects.requireNonNull(suspect.suspicion());
@@ -249,6 +250,16 @@ public class LoginRules {
         return rule == LineRule.NO_PROOF || (isRelabelled && hasSameId)
                 ? SuspectClaim.POSSIBLY_OWN
                 : SuspectClaim.OTHER_LINE;
+    }
+
+    /**
+     * True if the row holds an address for the user name, whose lease ended after that of the suspect address. The name may then
+     * have two lines, and a redial more likely comes from the line that has stopped.
+     */
+    public static boolean isLaterHold(@Nullable UnitRow row, FormerRow suspect) {
+        return row instanceof FormerRow hold
+                && hold.kind().isForItsOwner()
+                && hold.endedAtMillis() > suspect.endedAtMillis();
     }
 
     /** True if the login belongs to a running session of the lease, even one that Nexus knows only from its reports. */

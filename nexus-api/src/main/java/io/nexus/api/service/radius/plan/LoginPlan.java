@@ -277,13 +277,20 @@ public class LoginPlan {
             if (unit.row() instanceof FormerRow ended
                     && ended.suspicion() != null
                     && ended.endedAtMillis() > latest
-                    && rules.claimOn(ended, isNameShared || units.size() > 1, liveness(unit))
+                    && rules.claimOn(
+                                    ended,
+                                    isNameShared || units.size() > 1 || hasLaterHold(source, ended),
+                                    liveness(unit))
                             == SuspectClaim.OWN_LINE) {
                 poolId = unit.pool().spec().id();
                 latest = ended.endedAtMillis();
             }
         }
         return poolId;
+    }
+
+    private boolean hasLaterHold(LeaseSource source, FormerRow suspect) {
+        return any(in(source, subscriber.units()), unit -> LoginRules.isLaterHold(unit.row(), suspect));
     }
 
     private boolean takesOver(LeaseSource source) {
