@@ -70,6 +70,41 @@ class RadiusDisplacedLoginHttpTest extends RadiusHttpTestBase {
         assertThat(second.access().status()).isEqualTo(200);
     }
 
+    /** Level 2 displaces no login, so its lease stays bound to the second line. */
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevel.LEVEL_2, FeatureLevel.LEVEL_3})
+    void sessionWithoutLogin_keepsTheLineWithALateStartFromTheAddress(int level) {
+        http.cluster.router.featureLevel(level);
+        RadiusLine first = loginWithoutStart().with("Framed-IP-Address", ADDRESS);
+        RadiusLine second = staticLine(2).with("Framed-IP-Address", ADDRESS).up();
+        first.accounting("Start", "Acct-Delay-Time", "40");
+        line("cpe", 2).with(ID, "F2").accounting("Start");
+        second.report("Stop");
+
+        assertThat(first.access(ID, "R1").status()).isEqualTo(409);
+    }
+
+    @Test
+    void redial_isRefusedWhileTheOtherLineHasReportedLast() {
+        RadiusLine first = loginWithoutStart().with("Framed-IP-Address", ADDRESS);
+        RadiusLine second = staticLine(2).with("Framed-IP-Address", ADDRESS).up();
+        http.cluster.passSeconds(60);
+        first.accounting("Interim-Update");
+
+        assertThat(second.access(ID, "R2").status()).as("redialled").isEqualTo(409);
+        assertThat(second.access().status()).as("authenticated again").isEqualTo(200);
+    }
+
+    @Test
+    void redial_isAcceptedAfterAnOlderReportOfTheOtherLine() {
+        RadiusLine first = loginWithoutStart().with("Framed-IP-Address", ADDRESS);
+        RadiusLine second = staticLine(2).with("Framed-IP-Address", ADDRESS).up();
+        http.cluster.passSeconds(60);
+        first.accounting("Start", "Acct-Delay-Time", "100");
+
+        assertThat(second.access(ID, "R2").status()).isEqualTo(200);
+    }
+
     @Test
     void twoLinesThatReport_areAConflict() {
         RadiusLine first = loginWithoutStart().with("Framed-IP-Address", ADDRESS);

@@ -1,5 +1,8 @@
 package io.nexus.statemachine.allocator.session;
 
+import static io.nexus.statemachine.allocator.session.Loops.all;
+import static io.nexus.statemachine.allocator.session.Loops.any;
+
 import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
@@ -9,6 +12,7 @@ import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.LeaseUsage.Binding;
 import io.nexus.statemachine.model.SessionReport;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Objects;
 
 /**
@@ -65,6 +69,24 @@ public final class DisplacedSessions {
         return line == null || isSameLine
                 ? session
                 : session.withTiming(session.timing().withTwin());
+    }
+
+    /**
+     * True if a displaced session is within its lease time, and has reported since the bound line's last login and report.
+     * Its line is then probably online, so the bound line must not redial. For example, line B takes over, and line A's Start
+     * arrives late. The Stop of B's IPv4 session returns the lease to A, because B's IPv6 session has no login of its own.
+     */
+    static boolean hasReportedLast(LeaseUsage usage, List<AccountingSession> ofBoundLine, long nowMillis) {
+        return any(
+                usage.sessions(),
+                session -> session.isDisplaced()
+                        && session.state() == State.OPEN
+                        && !session.hasLapsed(nowMillis)
+                        && all(ofBoundLine, own -> lastKnownUpMillis(own) < lastKnownUpMillis(session)));
+    }
+
+    private static long lastKnownUpMillis(AccountingSession session) {
+        return Math.max(session.loginAtMillis(), session.timing().measuredAtMillis());
     }
 
     /** Binds the lease to the line that fits the report best. A tie changes nothing. */

@@ -33,7 +33,8 @@ import java.util.List;
  * </ol>
  *
  * <p>Another MAC address or IMSI defeats every match but ABANDONED_LOGIN. Another remote id or label, and twin devices,
- * also defeat the last four proofs.
+ * also defeat the last four proofs. A {@linkplain DisplacedSessions#hasReportedLast displaced line that has reported last}
+ * defeats those four and every likely match.
  */
 @Internal
 public class LineMatcher {
@@ -105,8 +106,9 @@ public class LineMatcher {
         List<AccountingSession> users = filter(liveness.ownSessions(lease), session -> !session.isDisplaced());
         boolean isSameBng = any(users, this::isAtLoginBng)
                 && (all(users, this::isAtLoginBng) || isAttachedToLoginBng(lease, users));
-        boolean isBarredByTwin =
-                !acceptsLikely && any(users, session -> session.timing().hasTwin());
+        boolean isUsedElsewhere = DisplacedSessions.hasReportedLast(lease.usage(), users, liveness.nowMillis());
+        boolean isBarredByTwin = isUsedElsewhere
+                || (!acceptsLikely && any(users, session -> session.timing().hasTwin()));
         Use use = new Use(
                 lease,
                 lease.usage().lines().get(0),
@@ -117,7 +119,7 @@ public class LineMatcher {
                 !acceptsLikely && hasStayed(users),
                 liveness);
         for (LineRule rule : ORDER) {
-            if ((acceptsLikely || !rule.isOnlyLikely()) && applies(rule, use)) {
+            if (((acceptsLikely && !isUsedElsewhere) || !rule.isOnlyLikely()) && applies(rule, use)) {
                 return rule;
             }
         }

@@ -43,7 +43,7 @@ public enum LineRule {
     OTHER_REMOTE_ID(Verdict.OTHER),
     /** At the same BNG, NAS-Port-Id or the line label differs. */
     OTHER_PORT(Verdict.OTHER),
-    /** Two sessions that look like this line have reported the address in turns, or a line that took it over may still be up. */
+    /** Two sessions that look like this line have reported the address in turns, or another line that was granted it may still be up. */
     TWIN_DEVICES(Verdict.OTHER),
     /** Nothing shows the line. The lack of a difference does not prove a redial. */
     NO_PROOF(Verdict.OTHER),
