@@ -33,11 +33,15 @@ record ReportInterval(Kind kind, long millis) {
     /**
      * @param previous the session's entry before the report
      * @param expectedMillis the interval that the pool expects of the BNG
+     * @param keepsInterval the session's earlier measurement stays valid, and limits the interval that its deadline suggests.
+     *     A service session extends its parent's deadline, so the parent's gap could otherwise seem on time.
      */
-    static ReportInterval of(AccountingSession previous, long sentAtMillis, long expectedMillis) {
+    static ReportInterval of(
+            AccountingSession previous, long sentAtMillis, long expectedMillis, boolean keepsInterval) {
         long millis = sentAtMillis - measuredAtMillis(previous);
         long leaseMillis = previous.expiresAtMillis() - previous.seenAtMillis();
-        long expected = Math.max(expectedMillis, leaseMillis / SessionLiveness.REPORTS_PER_LEASE);
+        long limit = keepsInterval ? previous.timing().intervalMillis() : Long.MAX_VALUE;
+        long expected = Math.max(expectedMillis, Math.min(limit, leaseMillis / SessionLiveness.REPORTS_PER_LEASE));
         if (millis < MILLIS_MIN) {
             return new ReportInterval(Kind.TOO_SHORT, millis);
         }

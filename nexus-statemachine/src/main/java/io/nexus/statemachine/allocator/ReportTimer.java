@@ -136,10 +136,10 @@ final class ReportTimer implements SessionTimer {
         long interval = before.intervalMillis();
         boolean isOnTime = false;
         if (previous != null && timing.isUpdate()) {
-            ReportInterval measured = ReportInterval.of(previous, sentAt, row.expectedMillis());
+            // The time since a restored report includes the lost period, so the earlier measurement is better.
+            boolean keepsInterval = rules.tracksPath() && interval > 0 && measuredAt < lostUntilMillis;
+            ReportInterval measured = ReportInterval.of(previous, sentAt, row.expectedMillis(), keepsInterval);
             if (measured.kind() != ReportInterval.Kind.TOO_SHORT) {
-                // The time since a restored report includes the lost period, so the earlier measurement is better.
-                boolean keepsInterval = rules.tracksPath() && interval > 0 && measuredAt < lostUntilMillis;
                 measuredAt = sentAt;
                 interval = keepsInterval ? interval : measured.millis();
             }

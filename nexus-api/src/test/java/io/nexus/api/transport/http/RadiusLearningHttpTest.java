@@ -271,6 +271,23 @@ class RadiusLearningHttpTest extends RadiusHttpTestBase {
     }
 
     @Test
+    void gapAcrossTheLoss_isNoIntervalOfTheBng_afterAServiceHasExtendedItsParent() {
+        pool("rotate");
+        RadiusLine parent = user(1).up();
+        pass(2, 60, parent);
+        http.cluster.passSeconds(160);
+        loseWrites(0);
+
+        parent.report("Start", ID, "F1", "Acct-Multi-Session-Id", "S1").report(UPDATE);
+        unknown(3, "10.1.0.10").report(UPDATE);
+
+        PoolEntry pool = http.cluster.directory.byId("p");
+        AllocationRow learned = AllocationRow.decode(
+                http.cluster.store.segment(pool.segment()).get(RowKeys.allocation(pool.instance(), 10)));
+        assertThat(learned.expiresAtMillis() - learned.renewedAtMillis()).isEqualTo(180_000);
+    }
+
+    @Test
     void assumedInterval_givesWayToTheMeasuredOne() {
         http.pool("p", "10.1.0.0/28", "\"ttl\":86400");
         RadiusLine unmeasured = user(1).up();
