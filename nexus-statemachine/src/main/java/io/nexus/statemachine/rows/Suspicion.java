@@ -72,8 +72,11 @@ public record Suspicion(
         long interval = lease.usage().sessions().isEmpty() ? lease.leaseMillis() / 3 : 0;
         for (AccountingSession session : lease.usage().sessions()) {
             long longest = (session.expiresAtMillis() - session.seenAtMillis()) / 3;
+            // A service's reports move the deadline of a silent parent, which does not lengthen its interval.
+            long grantedMillis = Math.max(lease.leaseMillis(), session.expiresAtMillis() - lease.renewedAtMillis());
             SessionTiming timing = session.timing();
-            interval = Math.max(interval, timing.isMeasured() ? Math.min(longest, timing.intervalMillis()) : longest);
+            interval = Math.max(
+                    interval, Math.min(longest, timing.isMeasured() ? timing.intervalMillis() : grantedMillis / 3));
         }
         return new Suspicion(
                 cause, bng, lease, millis, Math.max(1, interval + interval / 2), hasStrictHold, queuedMillis);

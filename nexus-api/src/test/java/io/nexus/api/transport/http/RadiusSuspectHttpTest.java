@@ -301,6 +301,23 @@ class RadiusSuspectHttpTest extends RadiusSessionTestBase {
     }
 
     @Test
+    void serviceOfASilentParent_doesNotLengthenTheReservation() {
+        RadiusLine service = user(1, "p")
+                .up()
+                .with(ID, "video", "Cisco-AVPair", "parent-session-id=S1")
+                .report("Start");
+        pass(10, 60, service);
+        List<RadiusLine> others = up(4, "p");
+        accountingOn();
+        others.forEach(line -> line.login(ID, "again"));
+        http.cluster.passSeconds(89);
+
+        assertThat(newcomer("p").access().text("reason")).isEqualTo("POOL_EXHAUSTED");
+        http.cluster.passSeconds(1);
+        assertThat(newcomer("p").login().ip()).isEqualTo(service.ip());
+    }
+
+    @Test
     void realRestart_letsLinesWithoutAnIdentityIntoAFullPool() {
         List<RadiusLine> lines = Stream.generate(() -> newcomer("p")
                         .with("Calling-Station-Id", "", "NAS-Port-Id", "")
