@@ -392,16 +392,18 @@ final class ReportHandler {
     }
 
     /**
-     * True if the lease is verified after this report. A Stop may be from the lost period without saying so, and a new session
-     * that names no address may have another one.
+     * True if the lease is verified after this report. A report from before the restore or recovery verifies nothing. While
+     * the pool learns, a Stop may be that old without saying so, and a new session that names no address may have another one.
      */
     private boolean verifies(AllocationRow row, Reference reference, SessionTracker tracker) {
         LostWrites lost = pool.lostWrites();
-        if (!lost.isLearning() || (row.usage().binding() != null && !isNew(row) && !lost.isUnverified(row))) {
+        boolean precedesRepair = lost.isAvoiding() && timer.sentAtMillis() < lost.endedMillis();
+        if (!(lost.isLearning() || precedesRepair)
+                || (row.usage().binding() != null && !isNew(row) && !lost.isUnverified(row))) {
             return true;
         }
         return !report.is(Flag.STOP)
-                && timer.sentAtMillis() >= lost.endedMillis()
+                && !precedesRepair
                 && (reference == Reference.NAMED || (tracker.isListed() && !lost.isMarked(row.usage())));
     }
 

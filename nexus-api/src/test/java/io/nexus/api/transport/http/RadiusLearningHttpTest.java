@@ -12,7 +12,9 @@ import io.nexus.statemachine.model.Orphan;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.CollisionRow;
+import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.RowKeys;
+import io.nexus.statemachine.rows.UnitRow;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -147,6 +149,23 @@ class RadiusLearningHttpTest extends RadiusHttpTestBase {
 
         assertThat(RadiusLine.holder(http, address)).isEqualTo("user2");
         assertThat(ann.up().ip()).isNotEqualTo(address);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void stopAfterTheWait_leavesTheAddressSuspect_ifItPrecedesTheRepair(boolean isReplayed) {
+        pool("rotate");
+        RadiusLine restored = user(1).up();
+        loseWrites(0);
+        submit(instance -> new LearningCommand.End(instance, false));
+
+        String delay = isReplayed ? "15" : "0";
+        restored.report(UPDATE, "Acct-Delay-Time", delay).report("Stop", "Acct-Delay-Time", delay);
+
+        PoolEntry pool = http.cluster.directory.byId("p");
+        FormerRow ended = (FormerRow)
+                UnitRow.decode(http.cluster.store.segment(pool.segment()).get(RowKeys.allocation(pool.instance(), 2)));
+        assertThat(ended.suspicion() != null).isEqualTo(isReplayed);
     }
 
     @Test
