@@ -135,7 +135,7 @@ final class LoginHandler {
             if (unit.isAllocated()
                     && unit.row().holder().equals(holder)
                     && learning.distrusts(unit, featureLevel)
-                    && (reason == null || !rules.reauthenticates(reason))) {
+                    && (reason == null || !rules.reauthenticates(reason.lease().row(), reason.rule()))) {
                 return Rejections.learning(unit.pool());
             }
         }

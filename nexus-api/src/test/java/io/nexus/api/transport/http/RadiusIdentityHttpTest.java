@@ -381,6 +381,25 @@ class RadiusIdentityHttpTest extends RadiusSessionTestBase {
         assertThat(second.ip()).isEqualTo(level == FeatureLevel.LEVEL_2 ? reported : "");
     }
 
+    /** Nexus has missed the first session's Stop and the second session's login, as after a restore. */
+    @ParameterizedTest
+    @CsvSource({"2, allow, false", "3, allow, true", "3, reject, true"})
+    void reauthentication_keepsItsAddress_althoughItsLineHasAnOlderLeaseInTheGroup(
+            int level, String secondLine, boolean keeps) {
+        http.cluster.router.featureLevel(level);
+        http.pool("other", "10.1.0.0/29", "\"ttl\":3600");
+        http.post("/api/v1/groups", "{\"id\":\"group\",\"pools\":[\"v4\",\"other\"]}");
+        String query = "pool_id=group&second_line=" + secondLine;
+        String older = line("cpe", 1).query(query).up().ip();
+        http.cluster.passSeconds(120);
+        RadiusLine running = line("cpe", 1)
+                .query(query)
+                .with(ID, "next")
+                .report("Interim-Update", "Framed-IP-Address", "10.1.0.4", "Acct-Session-Time", "60");
+
+        assertThat(running.login().ip()).isEqualTo(keeps ? "10.1.0.4" : older);
+    }
+
     /** The first line's abandoned login stays listed, but the port in the lease is now one of the second BNG. */
     @Test
     void staticAddress_isRefusedToAnEqualPortOfAnotherBng() {

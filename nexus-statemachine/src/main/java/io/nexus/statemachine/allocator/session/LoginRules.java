@@ -131,7 +131,7 @@ public class LoginRules {
 
     /** The other allocator frees its address when the session ends, so only that session may keep it. */
     private boolean returnsToOtherAllocator(Lease lease, LineRule rule) {
-        return lease.isShared && !lease.isFixed && !reauthenticates(new Compared(lease, rule, true));
+        return lease.isShared && !lease.isFixed && !reauthenticates(lease.row, rule);
     }
 
     private static boolean isDisputed(Lease lease) {
@@ -263,11 +263,11 @@ public class LoginRules {
     }
 
     /** True if the login belongs to a running session of the lease, even one that Nexus knows only from its reports. */
-    public final boolean reauthenticates(Compared compared) {
-        return compared.rule == LineRule.SAME_SESSION_ID
-                || (compared.rule.isSameLine()
+    public final boolean reauthenticates(AllocationRow lease, LineRule rule) {
+        return rule == LineRule.SAME_SESSION_ID
+                || (rule.isSameLine()
                         && any(
-                                compared.lease.row.usage().sessions(),
+                                lease.usage().sessions(),
                                 session -> hasOwnId(session) && session.timing().namesAddress()));
     }
 

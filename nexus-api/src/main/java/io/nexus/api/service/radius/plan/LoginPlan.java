@@ -164,23 +164,32 @@ public class LoginPlan {
     }
 
     /**
-     * The line's lease, if another line has a lease of the same identity in another pool of the group, as after a report has
-     * reallocated its address. The group would lead the login to only one of them.
+     * Returns the line's lease if another pool of the group has a lease of the same identity, as after a report has reallocated
+     * an address. The group would lead the login to only one of them. A re-authentication must avoid any such lease, and
+     * a redial that of another line.
      */
     public @Nullable StoredUnit leaseWithSharedIdentity(LeaseSource source) {
-        if (rejectsSecondLine || source.requested() != null || source.poolIds().size() == 1) {
+        if (source.requested() != null || source.poolIds().size() == 1) {
             return null;
         }
         List<StoredUnit> leases = latestFirst(in(source, subscriber.leases()));
         for (StoredUnit own : leases) {
             if (is(LineRule::isSameLine, own)) {
                 Identity holder = own.row().holder();
-                return any(leases, other -> other.row().holder().equals(holder) && is(LineRule::isOtherLine, other))
-                        ? own
-                        : null;
+                List<StoredUnit> sharing =
+                        filter(leases, unit -> unit.row().holder().equals(holder));
+                boolean bypassesGroup = reauthenticates(own)
+                        ? sharing.size() > 1
+                        : !rejectsSecondLine && any(sharing, unit -> is(LineRule::isOtherLine, unit));
+                return bypassesGroup ? own : null;
             }
         }
         return null;
+    }
+
+    private boolean reauthenticates(StoredUnit unit) {
+        return request.featureLevel >= FeatureLevel.LEVEL_3
+                && rules.reauthenticates(Objects.requireNonNull(unit.lineLease()), match(unit));
     }
 
     /** Returns the identities to try, the most likely first. The leader rejects one that does not fit. */
