@@ -23,7 +23,7 @@ public final class QueryMapper {
                         request.getCircuitId(),
                         request.getExpiringWithinSeconds())
                 .withPrefix(request.getPrefix())
-                .withSuspect(request.getIncludeSuspect(), request.getOmitReleased());
+                .withSuspect(request.getIncludeSuspect());
     }
 
     public static ListAllocationsResponse response(Listing listing) {

@@ -43,16 +43,19 @@ class PoolShareCommandTest {
     }
 
     @Test
-    void releasedAddress_isFreeForTheOldAllocator_butSuspectInAnExport() throws IOException {
+    void releasedAddress_isPinnedAndExported_whileItIsSuspect() throws IOException {
         nexus.ok("pool create p19 --range 10.19.0.1-8 --ttl 3600");
         new Line(19, "rex", 5).report("Start");
         nexus.ok("release rex --pool p19");
 
-        assertThat(nexus.json("pool share p19 --old all").at("/old/in_use").asInt(-1))
-                .isZero();
+        assertThat(nexus.ok("pool share p19 --old all --radippool main"))
+                .contains("'10.19.0.5', '', '', '', " + PINNED);
         Path file = dir.resolve("p19.jsonl");
         nexus.ok("export --pool p19 --to", file);
         assertThat(file).content().contains("SUSPECT", "10.19.0.5");
+
+        nexus.ok("pool release-suspects p19");
+        assertThat(nexus.ok("pool share p19 --radippool main")).containsPattern("UPDATE .*'10.19.0.5'");
     }
 
     @Test

@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  * @param expiringWithinSeconds matches leases that expire within this time unless renewed; 0 for any expiry, or none
  * @param prefix matches the allocations that overlap it; null for any
  * @param includesSuspect also matches the ended lease of a suspect address, which a RADIUS session may still use
- * @param omitsReleased omits the addresses that are suspect because of a release
  */
 public record AllocationFilter(
         @Nullable String poolId,
@@ -30,8 +29,7 @@ public record AllocationFilter(
         String circuit,
         long expiringWithinSeconds,
         @Nullable Prefix prefix,
-        boolean includesSuspect,
-        boolean omitsReleased) {
+        boolean includesSuspect) {
     private static final long EXPIRING_WITHIN_SECONDS_MAX = TimeUnit.DAYS.toSeconds(3_660);
 
     /** Validates the criteria. Throws a {@code ProblemException} that names the invalid field. */
@@ -46,24 +44,17 @@ public record AllocationFilter(
         }
         RequestValidator.attachment(gateway, circuit);
         String pool = poolId.isEmpty() ? null : RequestValidator.pool("pool_id", poolId);
-        return new AllocationFilter(pool, gateway, circuit, expiringWithinSeconds, null, false, false);
+        return new AllocationFilter(pool, gateway, circuit, expiringWithinSeconds, null, false);
     }
 
     /** Returns this filter with the address or prefix; an empty text matches any. */
     public AllocationFilter withPrefix(String text) {
         return new AllocationFilter(
-                poolId,
-                gateway,
-                circuit,
-                expiringWithinSeconds,
-                RequestValidator.prefixFilter(text),
-                includesSuspect,
-                omitsReleased);
+                poolId, gateway, circuit, expiringWithinSeconds, RequestValidator.prefixFilter(text), includesSuspect);
     }
 
-    public AllocationFilter withSuspect(boolean isIncluded, boolean exceptReleased) {
-        return new AllocationFilter(
-                poolId, gateway, circuit, expiringWithinSeconds, prefix, isIncluded, exceptReleased);
+    public AllocationFilter withSuspect(boolean isIncluded) {
+        return new AllocationFilter(poolId, gateway, circuit, expiringWithinSeconds, prefix, isIncluded);
     }
 
     /** Returns the units of the pool that can match, or null if none can. */
@@ -96,7 +87,7 @@ public record AllocationFilter(
 
     /**
      * Returns a hash that is equal on every node. Page tokens carry it, so that they work only with their own filter.
-     * It omits the criteria for suspect addresses, because a node of an earlier release may serve the next page.
+     * It omits {@link #includesSuspect}, because a node of an earlier release may serve the next page.
      */
     int fingerprint() {
         return Objects.hash(poolId == null ? "" : poolId, gateway, circuit, expiringWithinSeconds)

@@ -140,9 +140,7 @@ final class PageReader {
 
         private void addIfSuspect(FormerRow former, long unit) {
             Suspicion suspicion = former.suspicion();
-            if (suspicion != null
-                    && !(filter.omitsReleased() && suspicion.isFromRelease())
-                    && filter.matches(suspicion.lease(), nowMillis)) {
+            if (suspicion != null && filter.matches(suspicion.lease(), nowMillis)) {
                 PoolEntry entry = segmentPool.entry();
                 found.add(new AllocationView(
                         suspicion.lease().toAllocation(entry, unit),

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /**
  * The addresses of a pool that no newcomer may get.
  *
- * @param leases the leases, offers and suspect addresses, by address. A share does not wait for a released address.
+ * @param leases the leases, offers and suspect addresses, by address
  * @param fixed the reserved and permanent addresses, which stay with their subscribers between sessions
  */
 record PoolUse(Map<String, Allocation> leases, Set<String> fixed) {
@@ -28,7 +28,6 @@ record PoolUse(Map<String, Allocation> leases, Set<String> fixed) {
         ListAllocationsRequest all = ListAllocationsRequest.newBuilder()
                 .setPoolId(poolId)
                 .setIncludeSuspect(true)
-                .setOmitReleased(true)
                 .setConsistency(ReadAt.OWNER.consistency())
                 .build();
         new AllocationPages(client).forEach(all, 0, lease -> {
