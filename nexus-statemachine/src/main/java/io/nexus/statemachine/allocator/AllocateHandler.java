@@ -234,8 +234,9 @@ final class AllocateHandler {
         if (!isForReports) {
             transaction.suspectSelector().taking(target);
         }
-        AllocationRow row = newRow(
-                commandId, request, pool.nextCausalLength(), request.isOffer ? offerStage(former) : Stage.ACTIVE);
+        FormerRow hold = former != null ? former : transaction.suspectSelector().releasedHold(target, request.holder);
+        AllocationRow row =
+                newRow(commandId, request, pool.nextCausalLength(), request.isOffer ? offerStage(hold) : Stage.ACTIVE);
         if (request.isOffer) {
             row = transaction.suspectSelector().rememberingSuspicion(row, target);
         }

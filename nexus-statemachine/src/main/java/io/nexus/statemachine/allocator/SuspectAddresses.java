@@ -95,7 +95,7 @@ final class SuspectAddresses {
         return infer(Suspicion.Cause.RELEASED, bng, lease.pool(), row);
     }
 
-    /** Returns the suspicion that remains however the lease ends, because it concerns another holder; usually null. */
+    /** Returns the suspicion that remains however the lease ends, because it concerns an earlier lease or another holder; usually null. */
     @Nullable
     Suspicion outlasting(UnitState lease) {
         AllocationRow row = lease.row();
@@ -105,6 +105,13 @@ final class SuspectAddresses {
         // learns.
         LostWrites lost = lease.pool().lostWrites();
         boolean mayBeOutdated = lost.isUnverified(row) && (lost.isLearning() || row.endedBy(transaction.clockMillis()));
+        if (wasSuspect
+                && !mayBeOutdated
+                && row.stage() != Stage.OFFERED
+                && row.usage().binding() == null) {
+            // Only a released address is both suspect and offered again to its API holder, whose hold now restarts.
+            return infer(Suspicion.Cause.RELEASED, Bng.named(row.attachment().gateway()), lease.pool(), row);
+        }
         Suspicion.Cause cause = wasSuspect ? Suspicion.Cause.NO_START : Suspicion.Cause.LOST_WRITES;
         Suspicion suspicion = wasSuspect || mayBeOutdated
                 ? infer(cause, Bng.named(row.attachment().gateway()), lease.pool(), row)

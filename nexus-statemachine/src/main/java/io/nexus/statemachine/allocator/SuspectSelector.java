@@ -114,10 +114,18 @@ final class SuspectSelector {
         }
     }
 
+    /** Returns the hold to which an API request returns if a release has made the holder's unit suspect; otherwise null. */
+    @Nullable
+    FormerRow releasedHold(UnitState unit, Identity holder) {
+        Suspicion suspicion = unit.suspicion();
+        return !isForLogin && suspicion != null && suspicion.isFromRelease() && returnsTo(unit, holder)
+                ? former(unit).withoutSuspicion()
+                : null;
+    }
+
     /** Marks an offer of a suspect unit, which is suspect again unless the offer is confirmed. A login marks its own entry. */
     AllocationRow rememberingSuspicion(AllocationRow offer, UnitState unit) {
-        Suspicion suspicion = unit.suspicion();
-        return isForLogin || suspicion == null || suspicion.isFromRelease()
+        return isForLogin || unit.suspicion() == null
                 ? offer
                 : offer.withUsage(
                         new LeaseUsage(null, List.of(), former(unit).endedAtMillis()),

@@ -49,7 +49,7 @@ public record Suspicion(
 
     /**
      * True if the suspicion only makes the address go last. The caller of a release expects the address to be gone, so no deletion
-     * or shrink waits for it, and the next lease or offer of the address inherits no doubt.
+     * or shrink waits for it, and the next lease of the address inherits no doubt.
      */
     public boolean isFromRelease() {
         return cause == Cause.RELEASED;

@@ -1,6 +1,7 @@
 package io.nexus.api.transport.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.v1.AllocateRequest;
@@ -39,14 +40,7 @@ class RadiusReleaseHttpTest extends RadiusHttpTestBase {
     @ValueSource(booleans = {false, true})
     void apiLease_leavesASuspectAddress_onlyWithAnImportedSession(boolean hasSession) {
         createPool(NO_HOLD);
-        AllocateRequest request = AllocateRequest.newBuilder()
-                .setPoolId("p")
-                .setSubscriberId("user1")
-                .setIp(FIRST)
-                .setGatewayId("bng-1")
-                .setRunningSession(hasSession)
-                .build();
-        http.cluster.allocations.allocate(request, LocalCluster.deadline()).join();
+        importSession(FIRST, hasSession);
         releaseFirstUser();
 
         assertThat(user(2).up().ip()).isEqualTo(hasSession ? "10.1.0.3" : FIRST);
@@ -121,15 +115,103 @@ class RadiusReleaseHttpTest extends RadiusHttpTestBase {
     @ParameterizedTest
     @ValueSource(strings = {"none", "session", "offer"})
     void deletion_doesNotWait_evenAfterAnotherUseOfTheAddress(String use) {
-        releasedSession(NO_HOLD);
+        releasedSession("\"hold_seconds\":60");
         if (use.equals("session")) {
             user(2).with("Framed-IP-Address", FIRST).report("Start").report("Stop");
         } else if (use.equals("offer")) {
-            assertThat(request("offers", "bob", FIRST)).isEqualTo(FIRST);
+            assertThat(request("offers", "user1", FIRST)).isEqualTo(FIRST);
             http.cluster.passSeconds(70);
         }
 
         assertThat(http.delete("/api/v1/pools/p").status()).isLessThan(300);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"user1", "bob"})
+    void unconfirmedOffer_leavesTheAddressSuspect(String subscriber) {
+        RadiusLine live = releasedSession(NO_HOLD);
+        assertThat(request("offers", subscriber, FIRST)).isEqualTo(FIRST);
+        http.cluster.passSeconds(70);
+
+        assertThat(user(2).up().ip()).isNotEqualTo(FIRST);
+        assertThat(live.report("Interim-Update").leased()).containsExactly(true);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void unconfirmedOfferToTheHolder_keepsItsStrictHold(int level) {
+        http.cluster.router.featureLevel(level);
+        releasedSession("\"hold_seconds\":600,\"hold_policy\":\"strict\"");
+        assertThat(request("offers", "user1", "")).isEqualTo(FIRST);
+        http.cluster.passSeconds(70);
+        http.cluster.router.reload();
+
+        assertThat(http.allocate("bob", "p", "\"ip\":\"" + FIRST + "\"").text("reason"))
+                .isEqualTo("ADDRESS_HELD");
+        assertThat(request("offers", "user1", "")).isEqualTo(FIRST);
+    }
+
+    @Test
+    void rolledBackLogin_leavesTheAddressSuspect() {
+        RadiusLine line = releasedSession(NO_HOLD);
+
+        // The login takes its former address, and then fails because the prefix pool is full.
+        IntStream.of(8, 9).forEach(number -> user(number).query("pool_id=pd").up());
+        assertThat(line.query("pool_id=p,pd").access().text("reason")).isEqualTo("POOL_EXHAUSTED");
+
+        await().untilAsserted(() ->
+                assertThat(http.get("/api/v1/explain?ip=" + FIRST).body()).contains("NO_START"));
+        assertThat(user(2).up().ip()).isNotEqualTo(FIRST);
+    }
+
+    @Test
+    void block_goesToAnotherBng_whoseLoginsSkipTheAddress() {
+        releasedSession(NO_HOLD + ",\"block_length\":29");
+        assertThat(http.post("/api/v1/pools/p/blocks/release", "{\"gateway_id\":\"bng-1\"}")
+                        .status())
+                .isEqualTo(200);
+        http.cluster.passSeconds(3_601);
+
+        assertThat(user(2).with("NAS-Identifier", "bng-2", "NAS-IP-Address", "192.0.2.2")
+                        .up()
+                        .ip())
+                .isEqualTo("10.1.0.3");
+        assertThat(http.get("/api/v1/blocks?gateway=bng-2&format=text").body()).contains("10.1.0.0/29");
+    }
+
+    @Test
+    void shrink_liftsMoreSuspicionsThanFitInOneBatch() {
+        http.pool("p", "10.1.0.0/20", "\"ttl\":180", NO_HOLD);
+        for (int i = 0; i < 1_025; i++) {
+            importSession("10.1." + (8 + i / 250) + "." + (1 + i % 250), true);
+            assertThat(http.delete("/api/v1/allocations/user1?pool_id=p").status())
+                    .isEqualTo(204);
+        }
+        assertThat(http.send("PATCH", "/api/v1/pools/p", "{\"cidr\":\"10.1.0.0/21\"}")
+                        .status())
+                .isEqualTo(200);
+
+        assertThat(tryCompleteShrink()).isFalse();
+        http.cluster.router.reload();
+        assertThat(tryCompleteShrink()).isTrue();
+    }
+
+    private boolean tryCompleteShrink() {
+        return http.cluster
+                .shrinking
+                .tryComplete(http.cluster.directory.byId("p"), LocalCluster.deadline())
+                .join();
+    }
+
+    private void importSession(String ip, boolean isRunning) {
+        AllocateRequest request = AllocateRequest.newBuilder()
+                .setPoolId("p")
+                .setSubscriberId("user1")
+                .setIp(ip)
+                .setGatewayId("bng-1")
+                .setRunningSession(isRunning)
+                .build();
+        http.cluster.allocations.allocate(request, LocalCluster.deadline()).join();
     }
 
     private void createPool(String terms) {
