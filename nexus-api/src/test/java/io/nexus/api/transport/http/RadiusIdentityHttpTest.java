@@ -360,13 +360,7 @@ class RadiusIdentityHttpTest extends RadiusSessionTestBase {
     @ValueSource(ints = {FeatureLevel.LEVEL_1, FeatureLevel.LEVEL_2})
     void linesWithOneIdentityInTwoPoolsOfAGroup_areAdmittedAgain(int level) {
         http.cluster.router.featureLevel(level);
-        int other = 0;
-        do {
-            other++;
-            http.pool("other" + other, "10.1." + other + ".0/29", "\"ttl\":3600");
-        } while (http.cluster.directory.byId("other" + other).segment()
-                != http.cluster.directory.byId("v4").segment());
-        http.post("/api/v1/groups", "{\"id\":\"group\",\"pools\":[\"v4\",\"other" + other + "\"]}");
+        int other = createGroupInOneSegment();
         String query = "pool_id=group,pd&partial_login=admit";
         String reported = "10.1." + other + ".4";
         line("cpe", 1).query("pool_id=group").up();
@@ -379,6 +373,33 @@ class RadiusIdentityHttpTest extends RadiusSessionTestBase {
 
         assertThat(second.prefix()).isNotEmpty();
         assertThat(second.ip()).isEqualTo(level == FeatureLevel.LEVEL_2 ? reported : "");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevel.LEVEL_1, FeatureLevel.LEVEL_3})
+    void redial_findsItsLease_althoughAStaticLineHasItsIdentityInAnotherPool(int level) {
+        http.cluster.router.featureLevel(level);
+        RadiusLine line = line("cpe", 1)
+                .query("pool_id=other" + createGroupInOneSegment())
+                .up();
+        String own = line.ip();
+        line("cpe", 2).query("pool_id=group").login("reply:Framed-IP-Address", "10.0.0.5");
+
+        line.query("pool_id=group,pd&partial_login=admit").login(ID, "again");
+
+        assertThat(line.ip()).isEqualTo(level == FeatureLevel.LEVEL_3 ? own : "");
+    }
+
+    /** Groups the pool v4 with a new pool of its segment, and returns the number in that pool's id. */
+    private int createGroupInOneSegment() {
+        int other = 0;
+        do {
+            other++;
+            http.pool("other" + other, "10.1." + other + ".0/29", "\"ttl\":3600");
+        } while (http.cluster.directory.byId("other" + other).segment()
+                != http.cluster.directory.byId("v4").segment());
+        http.post("/api/v1/groups", "{\"id\":\"group\",\"pools\":[\"v4\",\"other" + other + "\"]}");
+        return other;
     }
 
     /** Nexus has missed the first session's Stop and the second session's login, as after a restore. */

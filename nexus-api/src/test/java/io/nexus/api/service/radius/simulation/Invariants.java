@@ -1,6 +1,7 @@
 package io.nexus.api.service.radius.simulation;
 
 import io.nexus.api.service.radius.simulation.Violation.Kind;
+import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Reason;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -40,6 +41,9 @@ final class Invariants implements Checker, SimulatedCluster.LeaseListener {
         /** The login of the latest connection that used the lease. */
         @Nullable
         Login login;
+
+        @Nullable
+        Identity holder;
 
         long endedMillis = Long.MAX_VALUE;
 
@@ -110,6 +114,11 @@ final class Invariants implements Checker, SimulatedCluster.LeaseListener {
     @Override
     public void leaseGranted(String address, long millis) {
         refusals.leaseGranted(address, millis);
+    }
+
+    @Override
+    public void leaseHeldBy(String address, Identity holder) {
+        leases.get(address).holder = holder;
     }
 
     @Override
@@ -357,6 +366,7 @@ final class Invariants implements Checker, SimulatedCluster.LeaseListener {
                 trace.reached(lease.isActive() ? Scenario.REDIAL_WITHOUT_STOP : Scenario.REDIAL_AFTER_STOP);
             } else if (!failed
                     && !mayGetAnotherAddress(line, login, lease, addresses.get(attribute))
+                    && (isExtended || !sharesIdentity(lease, login))
                     && !lease.disputed
                     && line.equals(lease.line)
                     && ((lease.isActive() && (!lease.stopped || line.hasOwnName())) || isHeld(lease, line, login))) {
@@ -384,6 +394,15 @@ final class Invariants implements Checker, SimulatedCluster.LeaseListener {
                     && !other.login.bng().equals(login.bng());
         }
         return line.equals(other.line) || (other.login != null && Lookalikes.seemsToReauthenticate(login, other.login));
+    }
+
+    /** True if another line had a lease of this family under the same identity, in another pool of the group. */
+    private boolean sharesIdentity(Lease lease, Login login) {
+        return leases.values().stream()
+                .anyMatch(other -> other.endedMillis >= login.sentMillis()
+                        && !Objects.equals(other.line, lease.line)
+                        && Objects.equals(other.holder, lease.holder)
+                        && Answer.attributeOf(other.address).equals(Answer.attributeOf(lease.address)));
     }
 
     private static boolean seemsAtAnotherBng(AccessLine line, Login login, Lease lease) {

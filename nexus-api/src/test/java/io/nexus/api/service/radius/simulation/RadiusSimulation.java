@@ -61,7 +61,8 @@ import java.util.stream.Stream;
  *       the lease has seen a second BNG or proxy, if two of its sessions report one address, or if it gets another lease
  *       of its own. After a Stop, it may also get another one if its user name is shared, a fault hit the line, or the
  *       release has not reached every replica. In the basic model, a redial may get back a lease that its line has left
- *       at another BNG, because feature level 1 does not prefer a line's latest lease.
+ *       at another BNG, because feature level 1 does not prefer a line's latest lease. A redial in that model may also
+ *       miss its lease if another line has the same user name and IAID in another pool of the group.
  *   <li>A session may lose its address at a re-authentication if none of its reports has arrived, and another line of its
  *       user name has been granted that address as a static one. That line may be online.
  *   <li>A line's leases may outlast its last Stop after a doubt: a fault hit the line, a Stop was missing or overtook a

@@ -14,6 +14,7 @@ import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.ExpiryLimits;
+import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.rows.AllocationRow;
@@ -58,6 +59,9 @@ final class SimulatedCluster implements AutoCloseable {
 
         /** The lease has begun or was extended, and lasts this long. */
         default void leaseGranted(String address, long millis) {}
+
+        /** The pool stores the lease under this identity. */
+        default void leaseHeldBy(String address, Identity holder) {}
 
         void leaseEnded(String address);
     }
@@ -218,6 +222,7 @@ final class SimulatedCluster implements AutoCloseable {
                 if (after != null) {
                     AllocationRow row = AllocationRow.decode(update.after());
                     listener.leaseGranted(text(after.prefix()), row.expiresAtMillis() - row.renewedAtMillis());
+                    listener.leaseHeldBy(text(after.prefix()), row.holder());
                 }
             }
         });
