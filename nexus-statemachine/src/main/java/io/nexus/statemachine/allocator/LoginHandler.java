@@ -220,11 +220,13 @@ final class LoginHandler {
             PoolState pool = lease.pool();
             boolean isFixed = lease.row().type() == AllocType.PERMANENT
                     || pool.reservations().isConfigured(lease.unit());
+            boolean isContested = pool.entry().spec().isShared(pool.plan().prefix(lease.unit()))
+                    || (pool.hasCollision(lease.unit()) && pool.lostWrites().isUnverified(lease.row()));
             leases.add(new LoginRules.Lease(
                     lease.row(),
                     pool.plan().prefix(lease.unit()),
                     isFixed,
-                    pool.entry().spec().isShared(pool.plan().prefix(lease.unit())),
+                    isContested,
                     transaction.guard().liveness(pool)));
         }
         return leases;

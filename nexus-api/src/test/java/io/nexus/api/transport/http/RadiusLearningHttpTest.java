@@ -7,6 +7,7 @@ import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Orphan;
 import io.nexus.statemachine.model.PoolEntry;
@@ -20,6 +21,7 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a pool that has lost writes. Its sessions report every 60 s, and an unknown session stands for a lost login. */
@@ -47,7 +49,8 @@ class RadiusLearningHttpTest extends RadiusHttpTestBase {
                 .router
                 .submit(pool.segment(), commandId++, command.apply(pool.instance()), Long.MAX_VALUE)
                 .join();
-        assertThat(result.outcome()).isEqualTo(Outcome.Accepted.CHANGED);
+        assertThat(result.outcome())
+                .matches(outcome -> outcome instanceof Outcome.Accepted accepted && accepted.changed());
         http.cluster.router.reload();
         http.cluster.passSeconds(1);
     }
@@ -166,6 +169,24 @@ class RadiusLearningHttpTest extends RadiusHttpTestBase {
         FormerRow ended = (FormerRow)
                 UnitRow.decode(http.cluster.store.segment(pool.segment()).get(RowKeys.allocation(pool.instance(), 2)));
         assertThat(ended.suspicion() != null).isEqualTo(isReplayed);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"again, false, 10.1.0.14", "again, true, 10.1.0.2", "S1, false, 10.1.0.2"})
+    void redial_avoidsACollision_unlessItsLeaseIsVerified(String sessionId, boolean reports, String address) {
+        pool("rotate");
+        RadiusLine restored = user(1).up();
+        loseWrites(0);
+        long now = http.cluster.clockMillis.get();
+        AllocationRow lost = new AllocationRow(
+                AllocType.SESSION, 3, 1, 1, 1, Identity.of("user2"), new byte[0], now, now, now + 180_000);
+        submit(instance -> new Command.AdoptOrphans(0, List.of(new Orphan(instance, 2, lost.encode())), false));
+        submit(instance -> new LearningCommand.End(instance, false));
+        if (reports) {
+            restored.report(UPDATE);
+        }
+
+        assertThat(restored.with(ID, sessionId).login().ip()).isEqualTo(address);
     }
 
     @Test

@@ -45,10 +45,10 @@ public class LoginRules {
      * A lease of the user name.
      *
      * @param isFixed the address is permanent or reserved, so another cannot replace it
-     * @param isShared another allocator hands the address out
+     * @param isContested another allocator hands the address out, or lost writes are known to have given it to another holder
      */
     public record Lease(
-            AllocationRow row, Prefix address, boolean isFixed, boolean isShared, SessionLiveness liveness) {}
+            AllocationRow row, Prefix address, boolean isFixed, boolean isContested, SessionLiveness liveness) {}
 
     /**
      * A lease, compared with the login.
@@ -92,7 +92,7 @@ public class LoginRules {
         for (Lease lease : leases) {
             LineRule rule = matcher.match(lease.row, isNameShared, requested != null || lease.isFixed, lease.liveness);
             boolean isWanted = requested == null
-                    ? !isDisputed(lease) && !returnsToOtherAllocator(lease, rule)
+                    ? !isDisputed(lease) && !isLostAtRedial(lease, rule)
                     : requested.equals(lease.address);
             (lease.row.holder().equals(holder) ? own : others).add(new Compared(lease, rule, isWanted));
             otherLines += isOtherLineOnline(lease.row, isNameShared, lease.liveness) ? 1 : 0;
@@ -129,9 +129,9 @@ public class LoginRules {
                         .thenComparing(Compared::rule));
     }
 
-    /** The other allocator frees its address when the session ends, so only that session may keep it. */
-    private boolean returnsToOtherAllocator(Lease lease, LineRule rule) {
-        return lease.isShared && !lease.isFixed && !reauthenticates(lease.row, rule);
+    /** Only a running session keeps a contested address. Another allocator, for example, frees it when the session ends. */
+    private boolean isLostAtRedial(Lease lease, LineRule rule) {
+        return lease.isContested && !lease.isFixed && !reauthenticates(lease.row, rule);
     }
 
     private static boolean isDisputed(Lease lease) {

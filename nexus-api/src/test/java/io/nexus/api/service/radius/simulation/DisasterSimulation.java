@@ -49,8 +49,6 @@ import java.util.stream.IntStream;
  *       the MAC address of the name's previous login. After a wrong clock it may be five seconds off.
  *   <li>The history may warn about any period after a report that looks like a conflict, a wrong clock of a BNG, a replayed
  *       detail file, an earlier holder's Stop without Acct-Delay-Time, or the repair of a log with a wrong time.
- *   <li>The history may warn without an end about a <em>collision</em>: an address that the replicas of a forced recovery lease to
- *       different holders. The second holder may be online without reports, and no run dismisses a collision.
  * </ul>
  *
  * <p>The runs exclude two errors that no node can detect: a clock that is corrected while all nodes are off, and a restore
@@ -216,7 +214,6 @@ final class DisasterSimulation {
             repairs.restore(old);
         } else {
             repairs.recover(old, newer);
-            history.recovered(old, newer);
         }
         run.trace().log(null, () -> "repair ends");
         sessions.outageEnded();

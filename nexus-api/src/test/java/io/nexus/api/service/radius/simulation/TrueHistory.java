@@ -2,15 +2,9 @@ package io.nexus.api.service.radius.simulation;
 
 import io.nexus.api.service.history.HistoryEntry;
 import io.nexus.api.service.history.HistoryReader;
-import io.nexus.crdt.RowChange;
-import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.PoolEntry;
-import io.nexus.statemachine.model.Prefix;
-import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.Doubt;
 import io.nexus.statemachine.rows.LearningRow;
-import io.nexus.statemachine.rows.RowKeys;
-import io.nexus.statemachine.rows.UnitRow;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -33,7 +27,6 @@ final class TrueHistory {
     private final SimulatedCluster cluster;
     private final List<AddressUse> uses = new ArrayList<>();
     private final Set<String> disputed = new HashSet<>();
-    private final Set<Prefix> collided = new HashSet<>();
     private final Map<Integer, Long> lostFromMillisBySegment = new HashMap<>();
 
     /** The times at which each pool was seen to learn, or to watch for RADIUS packets. */
@@ -59,25 +52,6 @@ final class TrueHistory {
     void writesLost(Map<Integer, SegmentImage> images, long takenMillis) {
         images.forEach((segment, image) -> lostFromMillisBySegment.putIfAbsent(
                 segment, Math.min(takenMillis, image.position().clockMillis())));
-    }
-
-    /** Notes the collisions of a forced recovery: the addresses that two replicas lease to different holders. */
-    void recovered(Map<Integer, SegmentImage> survivors, Map<Integer, SegmentImage> newer) {
-        for (PoolEntry pool : cluster.pools()) {
-            SegmentImage survivor = survivors.get(pool.segment());
-            if (survivor == null) {
-                continue;
-            }
-            for (RowChange row : newer.get(pool.segment()).rowsOf(pool, RowKeys.ALLOCATION)) {
-                byte[] stale = survivor.rows().get(row.key());
-                if (stale != null
-                        && UnitRow.decode(stale) instanceof AllocationRow kept
-                        && UnitRow.decode(row.value()) instanceof AllocationRow lost
-                        && !kept.holder().equals(lost.holder())) {
-                    collided.add(AddressPlan.prefix(pool.spec(), RowKeys.unit(row.key())));
-                }
-            }
-        }
     }
 
     private void followLearning() {
@@ -144,10 +118,7 @@ final class TrueHistory {
                         || uses.stream().anyMatch(other -> mayStopUndated(other, use, doubt))
                         || run.model().has(Hazard.WRONG_CLOCKS)
                         || run.model().has(Hazard.DETAIL_FILES);
-            case SUSPECT ->
-                disputed.contains(use.address)
-                        || (doubt.toMillis() == Doubt.OPEN && collided.contains(SimulatedCluster.prefix(use.address)))
-                        || mayBeFromTheFuture;
+            case SUSPECT -> disputed.contains(use.address) || mayBeFromTheFuture;
         };
     }
 
