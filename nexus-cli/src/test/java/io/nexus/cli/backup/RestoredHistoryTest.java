@@ -34,6 +34,7 @@ class RestoredHistoryTest {
             lostSince = Instant.now();
             run(node, "pool", "delete", "homes");
             run(node, "restore", dir.resolve("early").toString(), "--pool", "homes");
+            assertThat(run(node, "whohad", IP, "--csv")).containsOnlyOnce("bob");
             run(node, "pool", "delete", "homes");
             run(node, "backup", dir.resolve("late").toString());
         }

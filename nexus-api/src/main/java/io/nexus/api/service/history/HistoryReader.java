@@ -23,13 +23,17 @@ import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.rows.UnitRow;
 import io.nexus.statemachine.storage.NodeStore;
 import io.nexus.statemachine.storage.SegmentStore.StoreSnapshot;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -113,11 +117,36 @@ public final class HistoryReader {
         boolean truncated =
                 found.size() > ENTRIES_MAX || reservations.size() > ENTRIES_MAX || warnings.size() > ENTRIES_MAX;
         return new StoredHistory(
-                truncate(found), truncate(reservations), truncated, segments, knownFromMillis, truncate(warnings));
+                distinct(found, HistoryReader::contentOf),
+                distinct(reservations, period -> period),
+                truncated,
+                segments,
+                knownFromMillis,
+                distinct(warnings, warning -> warning));
     }
 
-    private static <T> List<T> truncate(List<T> all) {
-        return List.copyOf(all.subList(0, Math.min(all.size(), ENTRIES_MAX)));
+    /** Truncates the list, and drops the copies that a restored pool shares with its deleted original. */
+    private static <T> List<T> distinct(List<T> all, Function<T, Object> content) {
+        Set<Object> seen = new HashSet<>();
+        return all.stream()
+                .limit(ENTRIES_MAX)
+                .filter(element -> seen.add(content.apply(element)))
+                .toList();
+    }
+
+    private static Object contentOf(HistoryEntry entry) {
+        return Arrays.asList(
+                entry.poolId(),
+                entry.space(),
+                entry.prefix(),
+                entry.holder(),
+                ByteBuffer.wrap(entry.mac()),
+                entry.attachment(),
+                entry.type(),
+                entry.fromMillis(),
+                entry.toMillis(),
+                entry.reason(),
+                entry.isReported());
     }
 
     /** Returns the start of the pool's retention period by the segment's log clock, which also drives pruning. */
