@@ -8,7 +8,8 @@ import io.nexus.cli.system.nemesis.Nemesis.Settings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -25,28 +26,26 @@ class BrokenBuildsSystemTest {
 
     @Test
     void ownerThatProvesNothing_isCaught() throws Exception {
-        assertThat(caught(BrokenBuild.STALE_OWNER, fault -> fault.name().equals("partition: one alone")))
-                .anyMatch(violation -> violation.contains("'not found' was said of a holder")
-                        || violation.contains("did not see the latest write"))
-                .anyMatch(violation -> violation.contains("not linearizable"));
+        assertCaught(
+                BrokenBuild.STALE_OWNER,
+                "partition: one alone",
+                "'not found' was said of a holder|did not see the latest write",
+                "not linearizable");
     }
 
     @Test
     void repeatsThatAreNotRecognised_areCaught() throws Exception {
-        assertThat(caught(BrokenBuild.FORGETS_REPEATS, fault -> fault.name().equals("kill -9")))
-                .anyMatch(violation -> violation.contains("an allocation was lost, its release found nothing"));
+        assertCaught(BrokenBuild.FORGETS_REPEATS, "kill -9", "an allocation was lost, its release found nothing");
     }
 
     @Test
     void syncThatIsLeftOut_isCaught() throws Exception {
-        assertThat(caught(null, fault -> fault.name().equals("power cut of all")))
-                .anyMatch(violation -> violation.contains("lost")
-                        || violation.contains("latest write")
-                        || violation.contains("not found"));
+        assertCaught(null, "power cut of all", "lost|latest write|not found");
     }
 
-    /** What the nemesis found, with these faults only; it stops at the first that shows. */
-    private static List<String> caught(@org.jspecify.annotations.Nullable BrokenBuild broken, Predicate<Fault> faults)
+    /** Repeats the fault until each of the regular expressions occurs in a violation. */
+    private static void assertCaught(
+            @org.jspecify.annotations.Nullable BrokenBuild broken, String faultName, String... expected)
             throws Exception {
         Settings settings = Settings.ofProperties();
         Path dir = Files.createTempDirectory("nexus-broken");
@@ -60,9 +59,11 @@ class BrokenBuildsSystemTest {
             if (broken == null) {
                 nemesis.lab().nodes().forEach(LabNode::leaveSyncsOut);
             }
-            List<Fault> chosen = NemesisSystemTest.all().stream().filter(faults).toList();
+            List<Fault> chosen = NemesisSystemTest.all().stream()
+                    .filter(fault -> fault.name().equals(faultName))
+                    .toList();
             try {
-                for (int i = 0; i < STEPS_MAX && !nemesis.sawSomething(); i++) {
+                for (int i = 0; i < STEPS_MAX && !showAll(nemesis.violationsSoFar(), expected); i++) {
                     nemesis.step(chosen);
                 }
                 nemesis.finish();
@@ -71,8 +72,13 @@ class BrokenBuildsSystemTest {
                 nemesis.checkHistory();
             }
         }
-        assertThat(report.violations()).isNotEmpty();
+        assertThat(report.violations()).matches(found -> showAll(found, expected), String.join(" and ", expected));
         Trees.delete(dir);
-        return report.violations();
+    }
+
+    private static boolean showAll(List<? extends String> violations, String... expected) {
+        return Stream.of(expected)
+                .allMatch(regex ->
+                        violations.stream().anyMatch(Pattern.compile(regex).asPredicate()));
     }
 }

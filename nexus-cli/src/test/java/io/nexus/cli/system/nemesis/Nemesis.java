@@ -21,7 +21,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -244,12 +243,14 @@ final class Nemesis implements AutoCloseable {
         return leader || random.nextInt(10) < 6 ? scene.owner() : lab.node(random.nextInt(lab.size()));
     }
 
-    /** True if what was recorded up to now is wrong already: the load goes on meanwhile. */
-    boolean sawSomething() {
-        Map<String, List<Op>> copy = new HashMap<>();
-        load.histories().forEach((subscriber, ops) -> copy.put(subscriber, List.copyOf(ops)));
-        return !report.violations().isEmpty()
-                || !new HistoryChecker().check(copy).isEmpty();
+    /** Returns what the checkers find in the calls so far. The load pauses, because a call in progress is not recorded yet. */
+    List<String> violationsSoFar() {
+        List<String> found = new ArrayList<>(report.violations());
+        load.whileSuspended(() -> {
+            found.addAll(new HistoryChecker().check(load.histories()));
+            found.addAll(new AddressChecker().check(load.histories(), load.addressReads()));
+        });
+        return found;
     }
 
     /** Two faults at once may each cost an election. */
