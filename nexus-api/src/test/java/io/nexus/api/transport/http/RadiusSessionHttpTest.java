@@ -60,6 +60,23 @@ final class RadiusSessionHttpTest extends RadiusSessionTestBase {
         assertThat(line.leased()).containsExactly(false);
     }
 
+    /** The prefix pool has seen one of two Stops, so the other link may still be up. */
+    @Test
+    void lateStopOfABundle_keepsTheNextLoginsNewPrefix_untilItExpires() {
+        RadiusLine bundle = line("jane", 1)
+                .with("Acct-Multi-Session-Id", "M", "Acct-Link-Count", "2")
+                .up();
+        bundle.report("Stop", ID, "L2");
+        http.cluster.passSeconds(60);
+        RadiusLine next =
+                line("jane", 1).query("pool_id=v4,pd").with(ID, "next").login();
+        bundle.report("Stop");
+
+        assertThat(next.report("Start").report("Stop").leased()).containsExactly(false, true);
+        pass(4, 1_200, line("witness", 2).query("pool_id=v4,pd").up());
+        assertThat(next.leased()).containsExactly(false, false);
+    }
+
     @Test
     void lateStop_leavesTheNextLogin_withOrWithoutItsStart() {
         RadiusLine line = line("jane", 1).login(ID, "").report("Start").login(ID, "");

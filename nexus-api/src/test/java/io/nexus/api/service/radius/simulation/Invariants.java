@@ -70,6 +70,9 @@ final class Invariants implements Checker, SimulatedCluster.LeaseListener {
     /** The connections whose static address another line was granted. */
     private final Set<Connection> displaced = new HashSet<>();
 
+    /** When each unanswered Stop of a bundle with several links arrived. Only the basic model records them. */
+    private final Map<Packet, Long> linkStops = new HashMap<>();
+
     private final boolean isExtended;
     private final HeardBngs heard;
     private final Lookalikes lookalikes;
@@ -163,6 +166,11 @@ final class Invariants implements Checker, SimulatedCluster.LeaseListener {
             return;
         }
         refusals.received(packet);
+        if (!isExtended
+                && packet.isStop()
+                && Integer.parseInt(packet.attributes().getOrDefault("Acct-Link-Count", "0")) > 1) {
+            linkStops.put(packet, loop.now());
+        }
         if (isExtended
                 && isp.admitsPartially()
                 && Vendor.POOR.contains(packet.bng().profile.vendor())) {
@@ -192,9 +200,23 @@ final class Invariants implements Checker, SimulatedCluster.LeaseListener {
                 .filter(this::isLeased)
                 .forEach(address -> leases.get(address).bngs.add(packet.bng()));
         noteTakeover(packet, answer);
+        noteStopOfEarlierBundle(packet);
         heard.answered(packet, answer);
         refusals.answered(packet, answer);
         abandoned.answered(packet, answer);
+    }
+
+    /** A lease that begins while a link's Stop is under way may count that Stop, and wait for those of the bundle's other links. */
+    private void noteStopOfEarlierBundle(Packet packet) {
+        Long receivedMillis = linkStops.remove(packet);
+        if (receivedMillis != null
+                && leases.values().stream()
+                        .anyMatch(lease -> lease.isActive()
+                                && packet.line().equals(lease.line)
+                                && lease.beganMillis >= receivedMillis
+                                && !packet.attributes().containsKey(Answer.attributeOf(lease.address)))) {
+            packet.line().disturb();
+        }
     }
 
     /** Notes that Nexus has granted a connection's static address to another line, whose BNG may never learn of it. */
