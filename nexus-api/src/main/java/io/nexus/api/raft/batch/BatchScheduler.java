@@ -28,7 +28,8 @@ import java.util.function.LongSupplier;
  * segments are waiting, {@link #shouldLingerDespiteWaiters} decides whether to linger.
  *
  * <p><b>Slow rounds.</b> If a batch takes much longer than usual, for example because its Raft group has no quorum, the
- * next round starts without it.
+ * next round starts without it. If all rounds are slow, as on a slow disk, taking turns would multiply the delay by the
+ * number of segments. A segment that has waited for long therefore joins the next round even under CPU pressure.
  *
  * <p>Thread-safe. The scheduler never holds its lock while it wakes a segment.
  */
@@ -41,6 +42,9 @@ final class BatchScheduler {
     private static final long MIN_SLOW_ROUND_NANOS = 50_000_000;
     /** The scheduler stops lingering once a segment has waited for this many times the maximum linger time. */
     private static final int MAX_WAIT_LINGER_FACTOR = 8;
+
+    /** Every round admits the segments that have waited for this many times the maximum linger time. */
+    private static final int OVERDUE_LINGER_FACTOR = 16;
     /** The number of commands that lingering must be expected to collect to justify delaying a waiting segment. */
     private static final int MIN_EXPECTED_ARRIVALS = 4;
     /** The CPU pressure above which a round admits only a limited number of segments. */
@@ -235,9 +239,13 @@ final class BatchScheduler {
      * must run the callbacks after releasing it.
      */
     private List<Runnable> startRound(long nowNanos) {
-        return startRound(
-                nowNanos,
-                cpuPressure.getAsDouble() > CPU_PRESSURE_THRESHOLD ? maxSegmentsUnderPressure : waitingSegments.size());
+        if (cpuPressure.getAsDouble() <= CPU_PRESSURE_THRESHOLD) {
+            return startRound(nowNanos, waitingSegments.size());
+        }
+        long overdue = waitingSegments.values().stream()
+                .filter(since -> nowNanos - since > OVERDUE_LINGER_FACTOR * maxLingerNanos)
+                .count();
+        return startRound(nowNanos, Math.max(maxSegmentsUnderPressure, (int) overdue));
     }
 
     private List<Runnable> startRound(long nowNanos, int maxSegments) {
