@@ -311,7 +311,8 @@ final class ReportHandler {
                         unitState,
                         row,
                         new SessionList(row.usage(), transaction.guard().liveness(pool)),
-                        reference);
+                        reference,
+                        /* isNew= */ false);
             }
         } else if (isOfEndedLease(unitState.former(), reference)) {
             if (report.is(Flag.STOP)) {
@@ -335,7 +336,8 @@ final class ReportHandler {
 
     /* --------------- a lease of the session's line --------------- */
 
-    private void track(UnitState lease, AllocationRow row, SessionList sessions, Reference reference) {
+    /** @param isNew this report has created or resumed the lease */
+    private void track(UnitState lease, AllocationRow row, SessionList sessions, Reference reference, boolean isNew) {
         long now = transaction.clockMillis();
         Binding binding = row.usage().binding();
         if (binding == null) {
@@ -351,7 +353,7 @@ final class ReportHandler {
                 || row.usage().hasImportedSession();
         SessionTracker tracker = new SessionTracker(rules, sessions, binding, command.leaseSeconds(), now);
         boolean isStop = report.is(Flag.STOP);
-        boolean verifies = verifies(row, reference, tracker);
+        boolean verifies = verifies(row, isNew, reference, tracker);
         if (isStop && tracker.isOfEarlierLogin()) {
             return;
         }
@@ -395,20 +397,16 @@ final class ReportHandler {
      * True if the lease is verified after this report. A report from before the restore or recovery verifies nothing. While
      * the pool learns, a Stop may be that old without saying so, and a new session that names no address may have another one.
      */
-    private boolean verifies(AllocationRow row, Reference reference, SessionTracker tracker) {
+    private boolean verifies(AllocationRow row, boolean isNew, Reference reference, SessionTracker tracker) {
         LostWrites lost = pool.lostWrites();
         boolean precedesRepair = lost.isAvoiding() && timer.sentAtMillis() < lost.endedMillis();
         if (!(lost.isLearning() || precedesRepair)
-                || (row.usage().binding() != null && !isNew(row) && !lost.isUnverified(row))) {
+                || (row.usage().binding() != null && !isNew && !lost.isUnverified(row))) {
             return true;
         }
         return !report.is(Flag.STOP)
                 && !precedesRepair
                 && (reference == Reference.NAMED || (tracker.isListed() && !lost.isMarked(row.usage())));
-    }
-
-    private boolean isNew(AllocationRow row) {
-        return row.seq() == transaction.seq();
     }
 
     private void extend(UnitState lease, SessionList sessions, Binding binding, long deadlineMillis, boolean verifies) {
@@ -665,7 +663,7 @@ final class ReportHandler {
             sessions.add(SessionStates.inherited(
                     "", transaction.clockMillis(), lease.row().expiresAtMillis()));
         }
-        track(lease, lease.row(), sessions, reference);
+        track(lease, lease.row(), sessions, reference, /* isNew= */ true);
     }
 
     /** Lists the other line's session, so that the address is given to no third line when its lease ends. */
