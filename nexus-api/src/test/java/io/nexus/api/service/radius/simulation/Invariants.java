@@ -181,8 +181,22 @@ final class Invariants implements Checker, SimulatedCluster.LeaseListener {
             if (lease != null
                     && (!packet.line().equals(lease.line) || packet.line().hasChangedRecently())) {
                 lease.disputed = true;
+                if (isExtended && mayJoinLeaseOfLookalike(packet, lease)) {
+                    lease.line.disturb();
+                }
             }
         }
+    }
+
+    /** True for a late Start that looks like a further session of the line that has its address now. */
+    private static boolean mayJoinLeaseOfLookalike(Packet report, Lease lease) {
+        return "Start".equals(report.attributes().get("Acct-Status-Type"))
+                && lease.isActive()
+                && lease.login != null
+                && !report.line().equals(lease.line)
+                && report.line().user().equals(lease.line.user())
+                && report.bng().equals(lease.login.bng())
+                && !lease.login.visible().identifiesLine();
     }
 
     /** The reports of a session without one address family may mean the lease of that family of any look-alike line. */

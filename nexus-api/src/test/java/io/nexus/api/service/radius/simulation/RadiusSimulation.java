@@ -71,7 +71,8 @@ import java.util.stream.Stream;
  *       ruled it out for a look-alike's. They may outlast an
  *       Accounting-On that is identical to an earlier one, that took the second proxy, or whose clock is minutes
  *       or hours off. In the basic model, it is also a doubt if a lease begins while a node processes a Stop of the line's
- *       previous bundle that names no address of that family.
+ *       previous bundle that names no address of that family. In the extended model, it is one if a login does not identify
+ *       its line, and a late Start of another line with its user name and BNG names its address.
  *   <li>An unused lease may last four lease times instead of 1.5 if its last use was soon after an outage. It has no
  *       limit if one of its packets took the second proxy, which looks like another BNG with the same names. From
  *       feature level 3 on, it has none if one of its sessions has neither shown the requested interval nor sent an
