@@ -36,6 +36,9 @@ final class BngTable {
     /** The stored rows of the BNGs that this batch has touched; empty if there is none. */
     private final Map<Bng, Optional<BngRow>> touched = new TreeMap<>();
 
+    /** The BNGs that were touched since the last {@link #recount}. */
+    private final Set<Bng> uncounted = new TreeSet<>();
+
     void load(BngRow row) {
         rows.put(row.bng(), row);
         if (row.alias() != null) {
@@ -48,7 +51,7 @@ final class BngTable {
         return rows.get(bng);
     }
 
-    /** Makes sure that the BNG has a row, whose lease count {@link #write} then corrects. */
+    /** Makes sure that the BNG has a row, whose lease count {@link #recount} then corrects. */
     BngRow touch(Bng bng, long requestedMillis, long nowMillis) {
         BngRow row = rows.get(bng);
         if (row == null) {
@@ -61,6 +64,7 @@ final class BngTable {
 
     private void put(BngRow row) {
         touched.putIfAbsent(row.bng(), Optional.ofNullable(rows.get(row.bng())));
+        uncounted.add(row.bng());
         load(row);
     }
 
@@ -237,9 +241,9 @@ final class BngTable {
                 row.paths());
     }
 
-    /** Appends the changes of this batch. A BNG without sessions in the pool loses its row. */
-    void write(int instance, BngIndex index, boolean hasPaths, List<RowUpdate> updates) {
-        touched.forEach((bng, stored) -> {
+    /** Counts the leases and sessions of the touched BNGs. A BNG without sessions in the pool loses its row. */
+    void recount(int instance, BngIndex index, boolean hasPaths) {
+        for (Bng bng : uncounted) {
             BngRow row = Invariant.present(rows.remove(bng), "a touched BNG of pool %d has no row", instance);
             withAlias.remove(bng);
             long leases = index.unitsOf(bng).getLongCardinality();
@@ -258,6 +262,14 @@ final class BngTable {
             if (next != null) {
                 load(next);
             }
+        }
+        uncounted.clear();
+    }
+
+    /** Appends the changes of this batch, after a {@link #recount}. */
+    void write(int instance, List<RowUpdate> updates) {
+        touched.forEach((bng, stored) -> {
+            BngRow next = rows.get(bng);
             if (!Objects.equals(stored.orElse(null), next)) {
                 updates.add(new RowUpdate(
                         BngRow.key(instance, bng),

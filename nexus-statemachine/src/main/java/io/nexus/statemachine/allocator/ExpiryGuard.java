@@ -251,7 +251,7 @@ final class ExpiryGuard {
 
     /* --------------- BNG rows --------------- */
 
-    /** Has the rows of the lease's BNGs created, counted again or deleted at the end of the batch. */
+    /** Has the rows of the lease's BNGs created, counted again or deleted; see {@link #endCommand}. */
     void touchBngs(PoolState pool, @Nullable UnitRow unitRow) {
         if (row != null && unitRow instanceof AllocationRow lease) {
             for (AccountingSession session : lease.usage().sessions()) {
@@ -276,10 +276,25 @@ final class ExpiryGuard {
         }
     }
 
+    /**
+     * Updates the counts in the BNG rows, so that the next command reads the same rows whether or not it shares the batch.
+     * Below feature level 3, only the end of a batch updates them.
+     */
+    void endCommand() {
+        if (tracksEvidence()) {
+            recountBngs();
+        }
+    }
+
+    private void recountBngs() {
+        touched.forEach((instance, pool) -> pool.bngTable().recount(instance, pool.bngs(), tracksEvidence()));
+    }
+
     /** Appends this batch's changes to the guard's row and the BNG rows. */
     void write(List<RowUpdate> updates) {
         clockSteps.write(updates);
-        touched.forEach((instance, pool) -> pool.bngTable().write(instance, pool.bngs(), tracksEvidence(), updates));
+        recountBngs();
+        touched.forEach((instance, pool) -> pool.bngTable().write(instance, updates));
         touched.clear();
         ExpiryGuardRow current = row;
         if (current != null && !current.equals(stored)) {

@@ -125,6 +125,7 @@ public final class SegmentEngine implements Engine {
             for (Envelope envelope : batch.commands()) {
                 outcomes.add(dispatcher.apply(envelope.commandId(), envelope.command()));
                 dispatcher.handOverDisputed();
+                state.guard.endCommand();
             }
             return new Applied(clockMillis, outcomes, dispatcher.updates());
         }

@@ -1,6 +1,7 @@
 package io.nexus.statemachine.allocator;
 
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.SeatCommand;
 import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.model.AccessLine;
@@ -8,10 +9,13 @@ import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.Heartbeat;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.ReportTiming;
 import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionReport.Flag;
 import java.util.ArrayList;
@@ -70,6 +74,73 @@ final class RandomSessionCommands {
                         session.instance, bng, oneIn(3), nowMillis - random.nextInt(3_000), random.nextInt(3));
             default -> report(session, oneIn(4) ? sessionId() : session.attempt.sessionId(), nowMillis);
         };
+    }
+
+    /** Returns the command with the random timing of feature level 2 or 3. Some reports become heartbeats. */
+    Command atLevel(int level, Command command, long nowMillis) {
+        if (command instanceof SessionCommand.Login login) {
+            LoginAttempt a = login.attempt();
+            return new SessionCommand.Login(
+                    login.step(),
+                    new LoginAttempt(
+                            a.binding(),
+                            a.bng(),
+                            a.sessionId(),
+                            a.login(),
+                            a.attempt(),
+                            a.leaseSeconds(),
+                            a.rejectsSecondLine(),
+                            level));
+        }
+        long eventMillis = random.nextBoolean() ? 0 : nowMillis + random.nextInt(-100_000, 100_000);
+        if (command instanceof SessionCommand.Report report) {
+            SessionReport r = report.report();
+            if (random.nextInt(10) == 0) {
+                return new ExpiryCommand.RelayHeartbeat(
+                        report.instance(),
+                        r.bng(),
+                        new Heartbeat(random.nextInt(9_000), 100_000, random.nextBoolean(), random.nextBoolean()));
+            }
+            ReportTiming timing = new ReportTiming(
+                            random.nextInt(4) == 0 ? random.nextInt(200_000) : 0,
+                            eventMillis,
+                            random.nextBoolean(),
+                            level)
+                    .via("n" + random.nextInt(2), random.nextBoolean());
+            SessionReport timed = new SessionReport(
+                    r.flags(),
+                    r.subscriber(),
+                    r.bng(),
+                    r.line(),
+                    r.attachment(),
+                    r.sessionId(),
+                    r.parentId(),
+                    r.login(),
+                    r.links(),
+                    r.beganAtMillis(),
+                    r.sessionKey(),
+                    timing);
+            return new SessionCommand.Report(
+                    report.instance(),
+                    timed,
+                    report.named(),
+                    report.taggedUnit(),
+                    report.namesOthers(),
+                    report.isOutdated(),
+                    report.leaseSeconds());
+        }
+        if (!(command instanceof SessionCommand.EndBngSessions end)) {
+            return command;
+        }
+        SessionCommand.EndBngSessions part = new SessionCommand.EndBngSessions(
+                end.instance(),
+                end.bng(),
+                end.isUnbound(),
+                end.restartedAtMillis(),
+                end.fromUnit(),
+                eventMillis,
+                level == FeatureLevel.LEVEL_3 && random.nextBoolean());
+        return level == FeatureLevel.LEVEL_3 && random.nextBoolean() ? new ExpiryCommand.QueueRestart(part, 1) : part;
     }
 
     /** Returns a lease that an import from a DHCP server creates, under an identity that no login would choose. */

@@ -16,11 +16,7 @@ import io.nexus.statemachine.engine.Applied;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.FeatureLevel;
-import io.nexus.statemachine.model.Heartbeat;
 import io.nexus.statemachine.model.Identity;
-import io.nexus.statemachine.model.LoginAttempt;
-import io.nexus.statemachine.model.ReportTiming;
-import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.RowKeys;
@@ -68,7 +64,7 @@ final class SessionReplicaProperties {
                 batch.add(
                         number < 20 || random.nextInt(10) == 0
                                 ? command
-                                : atLevel(level, command, random, leader.clock));
+                                : commands.atLevel(level, command, leader.clock));
             }
             List<Outcome> outcomes = apply(batch, leader, follower);
             for (int i = 0; i < batch.size(); i++) {
@@ -94,72 +90,6 @@ final class SessionReplicaProperties {
 
     private static long allocated(TestSegment segment) {
         return segment.engine.pool(1).allocated() + segment.engine.pool(2).allocated();
-    }
-
-    private static Command atLevel(int level, Command command, SplittableRandom random, long nowMillis) {
-        if (command instanceof SessionCommand.Login login) {
-            LoginAttempt a = login.attempt();
-            return new SessionCommand.Login(
-                    login.step(),
-                    new LoginAttempt(
-                            a.binding(),
-                            a.bng(),
-                            a.sessionId(),
-                            a.login(),
-                            a.attempt(),
-                            a.leaseSeconds(),
-                            a.rejectsSecondLine(),
-                            level));
-        }
-        long eventMillis = random.nextBoolean() ? 0 : nowMillis + random.nextInt(-100_000, 100_000);
-        if (command instanceof SessionCommand.Report report) {
-            SessionReport r = report.report();
-            if (random.nextInt(10) == 0) {
-                return new ExpiryCommand.RelayHeartbeat(
-                        report.instance(),
-                        r.bng(),
-                        new Heartbeat(random.nextInt(9_000), 100_000, random.nextBoolean(), random.nextBoolean()));
-            }
-            ReportTiming timing = new ReportTiming(
-                            random.nextInt(4) == 0 ? random.nextInt(200_000) : 0,
-                            eventMillis,
-                            random.nextBoolean(),
-                            level)
-                    .via("n" + random.nextInt(2), random.nextBoolean());
-            SessionReport timed = new SessionReport(
-                    r.flags(),
-                    r.subscriber(),
-                    r.bng(),
-                    r.line(),
-                    r.attachment(),
-                    r.sessionId(),
-                    r.parentId(),
-                    r.login(),
-                    r.links(),
-                    r.beganAtMillis(),
-                    r.sessionKey(),
-                    timing);
-            return new SessionCommand.Report(
-                    report.instance(),
-                    timed,
-                    report.named(),
-                    report.taggedUnit(),
-                    report.namesOthers(),
-                    report.isOutdated(),
-                    report.leaseSeconds());
-        }
-        if (!(command instanceof SessionCommand.EndBngSessions end)) {
-            return command;
-        }
-        SessionCommand.EndBngSessions part = new SessionCommand.EndBngSessions(
-                end.instance(),
-                end.bng(),
-                end.isUnbound(),
-                end.restartedAtMillis(),
-                end.fromUnit(),
-                eventMillis,
-                level == FeatureLevel.LEVEL_3 && random.nextBoolean());
-        return level == FeatureLevel.LEVEL_3 && random.nextBoolean() ? new ExpiryCommand.QueueRestart(part, 1) : part;
     }
 
     /** The follower gets the batch through the codec, as it would from the log. */
