@@ -38,6 +38,14 @@ class RadiusSimulationProperties {
                 BASIC_SEEDS);
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {920093, 920773, 921598})
+    void basicModel_holdsInRareRuns(long seed) {
+        assertThat(RadiusSimulation.run(seed, FeatureLevel.LEVEL_1, loop -> Model.BASIC, Faults::random)
+                        .violations())
+                .isEmpty();
+    }
+
     @Test
     void extendedModel_holdsAtTheHighestLevel() {
         check(
@@ -90,7 +98,7 @@ class RadiusSimulationProperties {
     @ValueSource(
             longs = {
                 101, 1128, 1163, 1167, 1256, 2154, 2161, 3135, 710022, 710197, 710358, 710366, 730248, 810014, 810094,
-                810132, 810166, 900835
+                810132, 810166, 900835, 920346, 920377, 920519, 920778, 920784, 921476
             })
     void disasterModel_holdsInRareRuns(long seed) {
         assertThat(DisasterSimulation.run(seed, FeatureLevel.HIGHEST).violations())
@@ -112,7 +120,8 @@ class RadiusSimulationProperties {
             longs = {
                 41, 313, 10059, 10293, 10361, 10412, 10507, 10590, 10598, 10634, 10888, 10970, 11040, 11097, 11125,
                 11493, 11654, 11803, 12039, 12184, 12573, 12708, 13192, 13346, 13483, 20429, 20446, 20653, 20681, 20799,
-                20841, 21133, 21221, 21460, 590249, 620138, 830245, 830365, 830487, 830492, 900035, 900079
+                20841, 21133, 21221, 21460, 590249, 620138, 830245, 830365, 830487, 830492, 900035, 900079, 920297,
+                920465, 920580, 921781
             })
     void extendedModel_holdsInRareRuns(long seed) {
         assertThat(RadiusSimulation.run(seed, FeatureLevel.HIGHEST, Model::random, Faults::random)
@@ -171,7 +180,7 @@ class RadiusSimulationProperties {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = 900763)
+    @ValueSource(longs = {900763, 910082, 920350, 921315})
     void disasterModel_holdsWithQueuedRestartsInRareRuns(long seed) {
         assertThat(DisasterSimulation.run(
                                 seed,
