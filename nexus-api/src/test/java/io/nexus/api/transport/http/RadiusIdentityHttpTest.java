@@ -390,6 +390,22 @@ class RadiusIdentityHttpTest extends RadiusSessionTestBase {
         assertThat(line.ip()).isEqualTo(level == FeatureLevel.LEVEL_3 ? own : "");
     }
 
+    @ParameterizedTest
+    @CsvSource({"3, true", "2, false"})
+    void reauthentication_keepsItsAddress_afterAFailedLoginOnAnotherPort(int level, boolean isKept) {
+        http.cluster.router.featureLevel(level);
+        line("ann", 3).query("pool_id=pd").up();
+        line("bob", 4).query("pool_id=pd").up();
+        String[] sim = {"3GPP-IMSI", "001010000000001"};
+        RadiusLine online = bare(1, sim).with("NAS-Port", "2").up();
+        String own = online.login().ip();
+        http.cluster.passSeconds(60);
+        RadiusLine failing = bare(2, sim).query("pool_id=v4,pd").with("NAS-Port", "3", "reply:Framed-IP-Address", own);
+
+        assertThat(failing.access().text("reason")).isEqualTo("POOL_EXHAUSTED");
+        assertThat(online.login().ip().equals(own)).isEqualTo(isKept);
+    }
+
     /** Groups the pool v4 with a new pool of its segment, and returns the number in that pool's id. */
     private int createGroupInOneSegment() {
         int other = 0;
