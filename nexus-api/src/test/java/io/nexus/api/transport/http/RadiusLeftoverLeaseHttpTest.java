@@ -170,6 +170,23 @@ class RadiusLeftoverLeaseHttpTest extends RadiusSessionTestBase {
         assertThat(line.login(ID, "again").prefix()).isEqualTo(own);
     }
 
+    /** The lease has an IAID from the line's former BNG. A login without a Start keeps it beyond the Stop, and then lapses. */
+    @ParameterizedTest
+    @CsvSource({"3, true", "2, false"})
+    void redialAfterAMove_getsItsLapsedLease(int level, boolean keepsAddress) {
+        http.cluster.router.featureLevel(level);
+        RadiusLine other = line("cpe", 2).up();
+        RadiusLine line = line("cpe", 1).with("Calling-Station-Id", "", "ADSL-Agent-Circuit-Id", "olt-1/1");
+        String ip = line.login(SECOND_BNG).report("Start", SECOND_BNG).ip();
+        line.login(ID, "unstarted").report("Stop", SECOND_BNG).with(ID, "moved").up();
+        pass(2, 1_200, line, other);
+        line.report("Stop");
+        pass(2, 1_200, other);
+        assertThat(RadiusLine.holder(http, ip)).isEqualTo("cpe");
+
+        assertThat(line.login(ID, "again").ip().equals(ip)).isEqualTo(keepsAddress);
+    }
+
     /** The user name has a second device, so even level 1 does not move the prefix to the line's new BNG. */
     @ParameterizedTest
     @CsvSource({"3, true", "1, false"})

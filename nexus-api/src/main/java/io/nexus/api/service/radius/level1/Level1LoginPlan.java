@@ -22,6 +22,7 @@ public final class Level1LoginPlan extends LoginPlan {
         Set<Identity> ordered = order().of(
                         source,
                         in(source, request.subscriber().units()),
+                        List.of(),
                         request.policy().rejectsSecondLine());
         ordered.add(identityFrom(request.attempt()));
         return List.copyOf(ordered);

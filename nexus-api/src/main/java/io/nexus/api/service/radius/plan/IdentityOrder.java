@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>The holders of unused imported leases that record this line.
  *   <li>The line's own IAID, if an address is held for it and the plain identity is not vacant.
  *   <li>The plain identity. Unless it has a permanent allocation, the holders of unused imported ones precede it.
+ *       The holders of the line's lapsed leases follow it if its lease is unused, and otherwise precede it too.
  *   <li>The holders of other unused imported leases.
  *   <li>The line's own IAID and its successors.
  * </ol>
@@ -48,9 +49,11 @@ public record IdentityOrder(
     /**
      * Returns a modifiable set, given the user name's leases and held addresses in the source.
      *
-     * @param needsPlainFirst skips rule 3, so that the one-line policy finds the other line's lease
+     * @param lapsed the holders of the line's leases that have not expired, although all their sessions have lapsed
+     * @param needsPlainFirst skips rule 3 and puts the plain identity before the lapsed leases, so that the one-line policy finds the other line's lease
      */
-    public Set<Identity> of(LeaseSource source, List<StoredUnit> units, boolean needsPlainFirst) {
+    public Set<Identity> of(
+            LeaseSource source, List<StoredUnit> units, List<Identity> lapsed, boolean needsPlainFirst) {
         Identity plain = Identity.of(subscriber);
         Identity own = identity.line().identity(subscriber, identity.bng(), 0);
         Set<Identity> ordered = new LinkedHashSet<>();
@@ -77,6 +80,10 @@ public record IdentityOrder(
             filter(vacant, lease -> isPermanent(lease) && ImportedLeases.isNumberedLine(lease.holder()))
                     .forEach(lease -> ordered.add(lease.holder()));
         }
+        if (isPlainVacant || needsPlainFirst) {
+            ordered.add(plain);
+        }
+        ordered.addAll(lapsed);
         ordered.add(plain);
         filter(
                         vacant,

@@ -199,6 +199,7 @@ public class LoginPlan {
         Set<Identity> ordered = order().of(
                         source,
                         latestFirst(units),
+                        holdersOfLapsedLeases(source, units),
                         rejectsSecondLine && source.poolIds().size() > 1);
         // Lines without a stable attribute all derive one IAID. A retransmission finds its lease by the login number.
         if (login != 0) {
@@ -222,6 +223,22 @@ public class LoginPlan {
             }
         }
         return new ArrayList<>(ordered);
+    }
+
+    /**
+     * Returns the holders of this line's leases whose sessions have all lapsed, the latest first. The line may no longer derive
+     * their IAIDs, for example after a move to another BNG.
+     */
+    private List<Identity> holdersOfLapsedLeases(LeaseSource source, List<StoredUnit> units) {
+        if (source.requested() != null) {
+            return List.of();
+        }
+        List<StoredUnit> lapsed = filter(
+                units,
+                unit -> is(LineRule.UNUSED::equals, unit)
+                        && rules.isOwnWhileSuspended(
+                                Objects.requireNonNull(unit.lineLease()), isNameShared, liveness(unit)));
+        return latestFirst(lapsed).stream().map(unit -> unit.row().holder()).toList();
     }
 
     protected final IdentityOrder order() {
