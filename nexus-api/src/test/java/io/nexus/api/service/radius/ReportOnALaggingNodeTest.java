@@ -3,10 +3,12 @@ package io.nexus.api.service.radius;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nexus.api.error.ProblemException;
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.radius.packet.RadiusPacket;
+import io.nexus.statemachine.command.SessionCommand;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +16,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests reports that omit an address and the Class, and whose logins the node's replica does not show yet. */
 class ReportOnALaggingNodeTest {
@@ -64,12 +68,7 @@ class ReportOnALaggingNodeTest {
 
     @Test
     void start_keepsNoPrefixOfALineThatLooksTheSame() {
-        Requests.NewPool prefixes =
-                new Requests.NewPool("pd", "2001:db8::/48", 56, "", List.of(), List.of(), "", 3_600, Map.of());
-        node.cluster
-                .pools
-                .create(prefixes, "", Idempotency.NONE, LocalCluster.deadline())
-                .join();
+        createPrefixPool();
         String first = node.login(packet(ID, "1"), "a,pd");
 
         reportBefore(
@@ -82,9 +81,48 @@ class ReportOnALaggingNodeTest {
         assertThat(node.held("cpe")).hasSize(2);
     }
 
+    @ParameterizedTest
+    @CsvSource({"3, 2", "2, 1"})
+    void repeatedStart_reachesThePrefixThatItsFirstAttemptMissed(int level, int leasesLeft) {
+        node.cluster.router.featureLevel(level);
+        createPrefixPool();
+        int failing = node.cluster.directory.byId("pd").instance();
+        RadiusPacket start = packet(TYPE, "Start", MAC, DEVICE, ID, "1", "Framed-IP-Address", "10.1.0.6");
+        reportBefore(
+                () -> {
+                    node.login(
+                            packet(MAC, DEVICE, "reply:Framed-IP-Address", "10.1.0.6"),
+                            "a,pd",
+                            "Delegated-IPv6-Prefix");
+                    node.cluster.router.fail(
+                            command -> command instanceof SessionCommand.Report report && report.instance() == failing);
+                    assertThatThrownBy(() -> report(start)).hasCauseInstanceOf(ProblemException.class);
+                    node.cluster.router.fail(command -> false);
+                },
+                start);
+
+        report(packet(TYPE, "Start", MAC, DEVICE, ID, "2", "Framed-IP-Address", "10.1.0.6"));
+        report(packet(TYPE, "Stop", MAC, DEVICE, ID, "2", "Framed-IP-Address", "10.1.0.6"));
+
+        assertThat(node.held("cpe")).hasSize(leasesLeft);
+    }
+
+    private void createPrefixPool() {
+        Requests.NewPool prefixes =
+                new Requests.NewPool("pd", "2001:db8::/48", 56, "", List.of(), List.of(), "", 3_600, Map.of());
+        node.cluster
+                .pools
+                .create(prefixes, "", Idempotency.NONE, LocalCluster.deadline())
+                .join();
+    }
+
     /** Runs the logins after the node has read its replica, which it does between its first two looks at the clock. */
     private void reportBefore(Runnable logins, RadiusPacket report) {
         node.meanwhile(() -> node.meanwhile(logins));
+        report(report);
+    }
+
+    private void report(RadiusPacket report) {
         node.accounting().report(report, "", LocalCluster.deadline()).join();
     }
 

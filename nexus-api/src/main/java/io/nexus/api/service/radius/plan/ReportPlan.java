@@ -274,9 +274,17 @@ public class ReportPlan {
         }
         LeaseMatch anchor = found.get(0);
         boolean isIncomplete = found.size() < anchor.binding().leases();
-        return anchor.isFirstReport()
+        return mayBeFirstInOtherPools(anchor)
                 ? isIncomplete || mayHaveMatchedALeftover()
                 : isIncomplete && packet.report.is(Flag.STOP);
+    }
+
+    /** From feature level 3 on, a repeated Start counts too, because its first attempt may have reached only the anchor's pool. */
+    private boolean mayBeFirstInOtherPools(LeaseMatch anchor) {
+        return anchor.isFirstReport()
+                || (packet.report.requiredFeatureLevel() >= FeatureLevel.LEVEL_3
+                        && !packet.report.is(Flag.STOP)
+                        && !Objects.requireNonNull(packet.report.timing()).isUpdate());
     }
 
     /** Returns the report for each pool in which the leaders show a lease of the user name. */
@@ -291,7 +299,7 @@ public class ReportPlan {
     /** True if a session's first report has missed a lease of its line, and a change of the remote id may be the cause. */
     public boolean mayHaveMissedByRemoteId(List<LeaseMatch> found) {
         return !found.isEmpty()
-                && found.get(0).isFirstReport()
+                && mayBeFirstInOtherPools(found.get(0))
                 && found.size() < found.get(0).binding().leases()
                 && packet.report.line().agentRemote() != 0
                 && !packet.report.is(Flag.STOP)

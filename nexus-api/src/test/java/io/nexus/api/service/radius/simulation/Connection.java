@@ -32,6 +32,7 @@ final class Connection {
     private long lastOverdueMillis;
     private boolean up = true;
     private boolean beganWithIpv6;
+    private boolean hasEarlyFailedStart;
     private int sessionsOpened;
     private int links;
     private int keepAlivesInFlight;
@@ -92,6 +93,15 @@ final class Connection {
                 .orElse(0);
         return lastOverdueMillis >= millis
                 || loop.now() - Math.max(sinceMillis, answeredMillis) > 180_000 - Bng.DRAIN_MILLIS;
+    }
+
+    void noteFailedStart() {
+        hasEarlyFailedStart |= loop.now() <= sinceMillis + run.faults().lagMillisMax();
+    }
+
+    /** True if a command of a Start failed while a replica could still lack the connection's leases. */
+    boolean hasEarlyFailedStart() {
+        return hasEarlyFailedStart;
     }
 
     boolean hasSession(String id) {

@@ -56,6 +56,9 @@ final class FaultyRouter implements CommandRouter {
             fail(answer, Reason.NO_LEADER);
         } else if (run.injects(rate, packet, Scenario.COMMAND_FAILED)) {
             log(command, "fails");
+            if (packet.isStart() && packet.line().connection() != null) {
+                packet.line().connection().noteFailedStart();
+            }
             fail(answer, Reason.NO_LEADER);
         } else if (run.injects(rate, packet, Scenario.COMMAND_UNANSWERED)) {
             log(command, "is applied without an answer");

@@ -142,7 +142,9 @@ final class Invariants implements Checker, SimulatedCluster.LeaseListener {
             lease.line.disturb(); // the pool now holds this address for the line too
         }
         AccessLine user = users.get(address);
-        if (user != null) {
+        if (user != null && !isExtended && isStopAfterMissedStart(cause, user)) {
+            user.hangUp(false);
+        } else if (user != null) {
             // The same command may pass the address to a session that has reported it.
             loop.after(0, () -> {
                 if (!(isExtended && isLeased(address) && leases.get(address).line == null)) {
@@ -150,6 +152,15 @@ final class Invariants implements Checker, SimulatedCluster.LeaseListener {
                 }
             });
         }
+    }
+
+    /** Below feature level 3, a lease may miss a repeated Start. The line's second session then claims the login and ends the lease. */
+    private static boolean isStopAfterMissedStart(@Nullable Packet cause, AccessLine user) {
+        return cause != null
+                && cause.isStop()
+                && user.equals(cause.line())
+                && !cause.bng().profile.sessionIdInLogin()
+                && user.connection().hasEarlyFailedStart();
     }
 
     private static String describe(@Nullable Packet cause) {
@@ -190,7 +201,7 @@ final class Invariants implements Checker, SimulatedCluster.LeaseListener {
 
     /** True for a late Start that looks like a further session of the line that has its address now. */
     private static boolean mayJoinLeaseOfLookalike(Packet report, Lease lease) {
-        return "Start".equals(report.attributes().get("Acct-Status-Type"))
+        return report.isStart()
                 && lease.isActive()
                 && lease.login != null
                 && !report.line().equals(lease.line)

@@ -44,6 +44,10 @@ record Packet(
         return source.equals(Bng.SECOND_PROXY);
     }
 
+    boolean isStart() {
+        return "Start".equals(attributes.get("Acct-Status-Type"));
+    }
+
     boolean isStop() {
         return "Stop".equals(attributes.get("Acct-Status-Type"));
     }

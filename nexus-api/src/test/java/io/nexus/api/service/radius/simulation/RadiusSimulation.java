@@ -53,6 +53,10 @@ import java.util.stream.Stream;
  *       the first line's Start, unless the circuit ids differ. The last cases also pass the second-line policy.
  * </ul>
  *
+ * <p>The basic model permits one defect of the closed feature levels. If a login has no session id, and a command of its
+ * Start fails while a replica may lag behind the login, another session's Stop may end a lease in use. The run then
+ * continues as if the line had gone offline without a Stop.
+ *
  * <p>The invariants that do not concern duplicate addresses have exceptions:
  *
  * <ul>
