@@ -95,6 +95,35 @@ class RadiusIdentityHttpTest extends RadiusSessionTestBase {
         assertThat(bare(3, sim).with("3GPP-NSAPI", "6").up().ip()).isNotEqualTo(ip);
     }
 
+    @ParameterizedTest
+    @CsvSource({"3, true", "2, false"})
+    void stopOfAnotherSim_doesNotEndTheSessionThatReusesItsId(int level, boolean isKept) {
+        http.cluster.router.featureLevel(level);
+        RadiusLine line = bare(1, "3GPP-IMSI", "001010000000001").up();
+
+        line.accounting("Stop", "User-Name", "earlier", "3GPP-IMSI", "001010000000002");
+
+        assertThat(line.leased()).containsExactly(isKept);
+    }
+
+    @Test
+    void replayedStartOfAnotherSim_doesNotResumeTheLeaseThatReusedItsId() {
+        RadiusLine earlier = bare(1, "User-Name", "earlier", "3GPP-IMSI", "001010000000002")
+                .up()
+                .report("Stop");
+        String ip = earlier.ip();
+        http.cluster.passSeconds(700);
+        RadiusLine line = bare(1, "3GPP-IMSI", "001010000000001", "reply:Framed-IP-Address", ip)
+                .up();
+        line.report("Stop", "Framed-IP-Address", "", "Class", line.classValue());
+        http.cluster.passSeconds(60);
+
+        earlier.accounting("Start", "Framed-IP-Address", "", "Class", earlier.classValue());
+
+        assertThat(RadiusLine.holder(http, ip)).isEmpty();
+        assertThat(line.access(ID, "again").status()).isEqualTo(200);
+    }
+
     @Test
     void sameMacAtAnotherReportingBng_getsASecondAddress() {
         RadiusLine first = bare(1, CALLER, "02:00:00:00:00:01").up();

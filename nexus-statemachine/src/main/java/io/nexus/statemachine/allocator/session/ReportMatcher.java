@@ -97,7 +97,7 @@ public class ReportMatcher {
                 case SAME_SESSION_ID ->
                     !report.sessionId().isEmpty()
                             && any(own, this::isSameSession)
-                            && (isNamed ? !line.hasOtherDevice(other) : !isContradicted);
+                            && (isNamed ? !isFromOtherDevice(line) : !isContradicted);
                 case OTHER_ADDRESS -> reference == Reference.REPLACED;
                 // The links of a bundle come over different lines.
                 case RELATED_SESSION -> any(own, this::isRelative) && (isNamed || !isContradicted);
@@ -144,6 +144,13 @@ public class ReportMatcher {
         return any(lease.usage().lines(), this::differsOnlyInRemoteId)
                 && any(lease.usage().sessions(), session -> session.isUser() && session.isAt(report.bng()))
                 && beganDuring(lease);
+    }
+
+    /** A session keeps its MAC address and its SIM, so a difference shows a reused session id. The IMSI counts from level 3. */
+    private boolean isFromOtherDevice(AccessLine line) {
+        return line.hasOtherDevice(report.line())
+                || (AccessLine.differ(line.imsi(), report.line().imsi())
+                        && report.requiredFeatureLevel() >= FeatureLevel.LEVEL_3);
     }
 
     private boolean differsOnlyInRemoteId(AccessLine line) {
