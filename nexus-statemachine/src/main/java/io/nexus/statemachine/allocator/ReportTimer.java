@@ -13,6 +13,7 @@ import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Heartbeat;
 import io.nexus.statemachine.model.ReportTiming;
+import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionTiming;
 import io.nexus.statemachine.rows.BngRow;
 import java.util.Objects;
@@ -39,6 +40,10 @@ final class ReportTimer implements SessionTimer {
     private final long nowMillis;
     private final long beganAtMillis;
     private final long lostUntilMillis;
+
+    /** The session may be a further link, a service or the IPv6 part of a connection. */
+    private final boolean mayBeSubSession;
+
     private Bng bng;
     private long requestedMillis;
     private long observedMillis;
@@ -59,6 +64,8 @@ final class ReportTimer implements SessionTimer {
         this.timing = timing;
         this.nowMillis = transaction.clockMillis();
         this.beganAtMillis = command.report().beganAtMillis();
+        this.mayBeSubSession =
+                !command.report().parentId().isEmpty() || command.report().is(SessionReport.Flag.ONLY_IPV6);
         this.bng = command.report().bng();
         this.requestedMillis = TimeUnit.SECONDS.toMillis(command.leaseSeconds()) / SessionLiveness.REPORTS_PER_LEASE;
     }
@@ -197,9 +204,11 @@ final class ReportTimer implements SessionTimer {
         boolean hasOldSessionTime = session.loginAtMillis() != 0
                 && beganAtMillis < sentAtMillis() - SessionTracker.CLOCK_SLACK_MILLIS
                 && beganAtMillis > session.loginAtMillis() + lateMillis;
-        boolean hasLostLogin = session.loginAtMillis() == 0 && pool.lostWrites().isAvoiding(); // so nothing dates it
+        // Only a login lets Acct-Session-Time expose a retransmission. In shadow mode, even main sessions have none.
+        boolean lacksLogin = session.loginAtMillis() == 0
+                && (mayBeSubSession || pool.lostWrites().isAvoiding());
         return timing.ageMillis() > ROUNDING_MILLIS
-                || (isGapShort && (hasOldTimestamp || hasOldSessionTime || hasLostLogin));
+                || (isGapShort && (hasOldTimestamp || hasOldSessionTime || lacksLogin));
     }
 
     private void record(ReportInterval measured, AccountingSession previous) {

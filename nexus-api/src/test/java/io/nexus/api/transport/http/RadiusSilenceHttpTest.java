@@ -196,6 +196,20 @@ class RadiusSilenceHttpTest extends RadiusSessionTestBase {
         assertThat(failed.leased()).containsExactly(false);
     }
 
+    @ParameterizedTest
+    @CsvSource({"3, 0", "2, 5000"})
+    void retransmissionOfASessionWithoutItsOwnLogin_showsNoInterval(int level, long observedMillis) {
+        http.cluster.router.featureLevel(level);
+        RadiusLine service = user(1).up().with(ID, "F1", "Acct-Multi-Session-Id", "S1", "Acct-Session-Time", "60");
+        pass(1, 60, service);
+        pass(3, 5, service);
+
+        int pool = http.cluster.directory.byId("short").instance();
+        assertThat(http.cluster.directory.bngsIn(pool))
+                .extracting(row -> row.observedMillis())
+                .containsExactly(observedMillis);
+    }
+
     @Test
     void outageBetweenTwoReportsOfASlowerIsp_doesNotCountForTheFasterSessions() {
         http.send(
