@@ -353,7 +353,7 @@ final class ReportHandler {
                 || row.usage().hasImportedSession();
         SessionTracker tracker = new SessionTracker(rules, sessions, binding, command.leaseSeconds(), now);
         boolean isStop = report.is(Flag.STOP);
-        boolean verifies = verifies(row, isNew, reference, tracker);
+        boolean verifies = verifies(lease.row(), isNew, reference, tracker);
         if (isStop && tracker.isOfEarlierLogin()) {
             return;
         }
