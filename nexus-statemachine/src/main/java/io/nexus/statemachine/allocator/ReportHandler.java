@@ -135,10 +135,24 @@ final class ReportHandler {
                 ? WidePrefixReports.withUnreservedUnits(pool, command.named())
                 : command.named();
         this.stopKey = report.sessionKey() + pool.instance() * GOLDEN_RATIO;
-        RecentRow.Entry stop = report.sessionKey() == 0 ? null : context.deduplicator.find(stopKey);
+        RecentRow.Entry stop = rememberedStop();
         this.hasStopped = stop != null;
         this.beganAfterStop = stop instanceof RecentRow.Refused remembered
                 && seconds(report.beganAtMillis() - SessionTracker.CLOCK_SLACK_MILLIS) - remembered.body() > 0;
+    }
+
+    /**
+     * Returns the Stop of the session id, or null. A quiet segment may never evict it, so from feature level 3 an Interim-Update
+     * disregards one that is due for eviction. A session that goes on after its Stop then gets its address back.
+     */
+    private RecentRow.@Nullable Entry rememberedStop() {
+        RecentRow.Entry stop = report.sessionKey() == 0 ? null : context.deduplicator.find(stopKey);
+        boolean isObsolete = stop instanceof RecentRow.Refused remembered
+                && report.requiredFeatureLevel() >= FeatureLevel.LEVEL_3
+                && !report.is(Flag.STOP)
+                && Objects.requireNonNull(report.timing()).isUpdate()
+                && seconds(transaction.clockMillis() - RecentCommands.RETENTION_MILLIS) - remembered.body() > 0;
+        return isObsolete ? null : stop;
     }
 
     /** Wraps around, so only differences are meaningful. */
