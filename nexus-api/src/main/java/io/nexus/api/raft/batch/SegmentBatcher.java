@@ -9,7 +9,11 @@ import io.nexus.api.raft.SubmitRefusal;
 import io.nexus.api.raft.TimestampSource;
 import io.nexus.api.raft.metrics.ConsensusMetrics;
 import io.nexus.statemachine.command.Batch;
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.Envelope;
+import io.nexus.statemachine.command.LearningCommand;
+import io.nexus.statemachine.command.RestoreCommand;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.ratis.BatchMessage;
 import java.time.Duration;
@@ -245,11 +249,22 @@ public final class SegmentBatcher {
             } else if (next.take()) {
                 batch.add(next);
                 bytes += size;
+                if (endsBatch(next)) {
+                    break;
+                }
             }
             next = queue.peek();
         }
         refused.forEach((failure, attempts) -> refuse(attempts, SubmitRefusal.of(failure)));
         return batch;
+    }
+
+    /** True if the command may make a pool distrust all rows up to its log entry, including those of later commands in it. */
+    private static boolean endsBatch(CommandAttempt attempt) {
+        Command command = DedupCommand.unwrap(attempt.envelope().command());
+        return command instanceof LearningCommand.Begin
+                || command instanceof RestoreCommand.RestoreRows
+                || command instanceof Command.AdoptOrphans;
     }
 
     private static void withdraw(CommandAttempt attempt, List<CommandAttempt> to) {

@@ -13,6 +13,7 @@ import io.nexus.api.raft.metrics.ConsensusMetrics;
 import io.nexus.statemachine.codec.CommandCodec;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Envelope;
+import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.Outcome;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -106,6 +107,18 @@ class SegmentBatcherTest {
         log.apply(1);
         proposer.run();
         assertThat(ids()).containsExactly(List.of(1L), List.of(2L, 3L, 4L), List.of(5L));
+    }
+
+    @Test
+    void batch_endsWithACommandThatRecordsLostWrites() {
+        SegmentBatcher batcher = batcher(SMALL);
+
+        batcher.offer(attempt(1));
+        batcher.offer(attempt(2, new LearningCommand.Begin(1, 7, 0, 0), Duration.ofSeconds(30), answers));
+        batcher.offer(attempt(3));
+        proposer.run();
+
+        assertThat(ids()).containsExactly(List.of(1L, 2L), List.of(3L));
     }
 
     @Test
@@ -375,7 +388,10 @@ class SegmentBatcherTest {
     }
 
     private static CommandAttempt attempt(long id, Duration time, Answers answers) {
-        Command command = command(id);
+        return attempt(id, command(id), time, answers);
+    }
+
+    private static CommandAttempt attempt(long id, Command command, Duration time, Answers answers) {
         return new CommandAttempt(
                 1,
                 new Envelope(id, command),
