@@ -39,7 +39,7 @@ class RadiusSimulationProperties {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {920093, 920773, 921598})
+    @ValueSource(longs = {920093, 920773, 921598, 921980})
     void basicModel_holdsInRareRuns(long seed) {
         assertThat(RadiusSimulation.run(seed, FeatureLevel.LEVEL_1, loop -> Model.BASIC, Faults::random)
                         .violations())
@@ -98,7 +98,7 @@ class RadiusSimulationProperties {
     @ValueSource(
             longs = {
                 101, 1128, 1163, 1167, 1256, 2154, 2161, 3135, 710022, 710197, 710358, 710366, 730248, 810014, 810094,
-                810132, 810166, 900835, 920346, 920377, 920519, 920778, 920784, 921476
+                810132, 810166, 900835, 920346, 920377, 920519, 920778, 920784, 921476, 921884
             })
     void disasterModel_holdsInRareRuns(long seed) {
         assertThat(DisasterSimulation.run(seed, FeatureLevel.HIGHEST).violations())
@@ -121,7 +121,7 @@ class RadiusSimulationProperties {
                 41, 313, 10059, 10293, 10361, 10412, 10507, 10590, 10598, 10634, 10888, 10970, 11040, 11097, 11125,
                 11493, 11654, 11803, 12039, 12184, 12573, 12708, 13192, 13346, 13483, 20429, 20446, 20653, 20681, 20799,
                 20841, 21133, 21221, 21460, 590249, 620138, 830245, 830365, 830487, 830492, 900035, 900079, 920297,
-                920465, 920580, 921781
+                920465, 920580, 921781, 921869, 921953
             })
     void extendedModel_holdsInRareRuns(long seed) {
         assertThat(RadiusSimulation.run(seed, FeatureLevel.HIGHEST, Model::random, Faults::random)
@@ -135,7 +135,9 @@ class RadiusSimulationProperties {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {10059, 10412, 10507, 830365, 830487, 830492, 900060, 900069, 900079, 900299, 900682, 900796})
+    @ValueSource(
+            longs = {10059, 10412, 10507, 830365, 830487, 830492, 900060, 900069, 900079, 900299, 900682, 900796, 921878
+            })
     void extendedModel_holdsWithQueuedRestartsInRareRuns(long seed) {
         assertThat(runWithQueuedRestarts(seed).violations()).isEmpty();
     }
