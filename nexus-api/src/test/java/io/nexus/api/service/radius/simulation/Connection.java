@@ -2,9 +2,11 @@ package io.nexus.api.service.radius.simulation;
 
 import io.nexus.statemachine.model.LeaseUsage;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -32,7 +34,7 @@ final class Connection {
     private long lastOverdueMillis;
     private boolean up = true;
     private boolean beganWithIpv6;
-    private boolean hasEarlyFailedStart;
+    private final Set<String> omittedByFailedStart = new HashSet<>();
     private int sessionsOpened;
     private int links;
     private int keepAlivesInFlight;
@@ -95,13 +97,17 @@ final class Connection {
                 || loop.now() - Math.max(sinceMillis, answeredMillis) > 180_000 - Bng.DRAIN_MILLIS;
     }
 
-    void noteFailedStart() {
-        hasEarlyFailedStart |= loop.now() <= sinceMillis + run.faults().lagMillisMax();
+    void noteFailedStart(Packet start) {
+        if (loop.now() <= sinceMillis + run.faults().lagMillisMax()) {
+            addresses.values().stream()
+                    .filter(address -> !start.addresses().containsValue(address))
+                    .forEach(omittedByFailedStart::add);
+        }
     }
 
-    /** True if a command of a Start failed while a replica could still lack the connection's leases. */
-    boolean hasEarlyFailedStart() {
-        return hasEarlyFailedStart;
+    /** True if a Start did not name the address, and one of its commands failed while a replica could still lack the lease. */
+    boolean mayHaveMissedStart(String address) {
+        return omittedByFailedStart.contains(address);
     }
 
     boolean hasSession(String id) {

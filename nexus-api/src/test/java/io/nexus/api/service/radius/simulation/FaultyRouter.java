@@ -57,7 +57,7 @@ final class FaultyRouter implements CommandRouter {
         } else if (run.injects(rate, packet, Scenario.COMMAND_FAILED)) {
             log(command, "fails");
             if (packet.isStart() && packet.line().connection() != null) {
-                packet.line().connection().noteFailedStart();
+                packet.line().connection().noteFailedStart(packet);
             }
             fail(answer, Reason.NO_LEADER);
         } else if (run.injects(rate, packet, Scenario.COMMAND_UNANSWERED)) {

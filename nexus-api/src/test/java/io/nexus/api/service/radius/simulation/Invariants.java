@@ -21,6 +21,9 @@ final class Invariants implements Checker, SimulatedCluster.LeaseListener {
     /** A redial this soon after the release is well within the pool's default hold time. */
     private static final int HELD_MILLIS = 120_000;
 
+    /** A Start that seems newer than its own Stop by more than this looks like a reuse of the session id. */
+    private static final int ID_REUSE_MILLIS = 5_000;
+
     /** The latest lease of an address. */
     private static final class Lease {
         final String address;
@@ -72,6 +75,9 @@ final class Invariants implements Checker, SimulatedCluster.LeaseListener {
 
     /** When each unanswered Stop of a bundle with several links arrived. Only the basic model records them. */
     private final Map<Packet, Long> linkStops = new HashMap<>();
+
+    /** When the first Stop of each {@link Packet#session} arrived. */
+    private final Map<String, Long> firstStopMillis = new HashMap<>();
 
     private final boolean isExtended;
     private final HeardBngs heard;
@@ -142,7 +148,7 @@ final class Invariants implements Checker, SimulatedCluster.LeaseListener {
             lease.line.disturb(); // the pool now holds this address for the line too
         }
         AccessLine user = users.get(address);
-        if (user != null && !isExtended && isStopAfterMissedStart(cause, user)) {
+        if (user != null && !isExtended && isStopAfterMissedStart(cause, user, address)) {
             user.hangUp(false);
         } else if (user != null) {
             // The same command may pass the address to a session that has reported it.
@@ -155,12 +161,12 @@ final class Invariants implements Checker, SimulatedCluster.LeaseListener {
     }
 
     /** Below feature level 3, a lease may miss a repeated Start. The line's second session then claims the login and ends the lease. */
-    private static boolean isStopAfterMissedStart(@Nullable Packet cause, AccessLine user) {
+    private static boolean isStopAfterMissedStart(@Nullable Packet cause, AccessLine user, String address) {
         return cause != null
                 && cause.isStop()
                 && user.equals(cause.line())
                 && !cause.bng().profile.sessionIdInLogin()
-                && user.connection().hasEarlyFailedStart();
+                && user.connection().mayHaveMissedStart(address);
     }
 
     private static String describe(@Nullable Packet cause) {
@@ -177,6 +183,9 @@ final class Invariants implements Checker, SimulatedCluster.LeaseListener {
             return;
         }
         refusals.received(packet);
+        if (packet.isStop()) {
+            firstStopMillis.putIfAbsent(packet.session(), loop.now());
+        }
         if (!isExtended
                 && packet.isStop()
                 && Integer.parseInt(packet.attributes().getOrDefault("Acct-Link-Count", "0")) > 1) {
@@ -200,14 +209,21 @@ final class Invariants implements Checker, SimulatedCluster.LeaseListener {
     }
 
     /** True for a late Start that looks like a further session of the line that has its address now. */
-    private static boolean mayJoinLeaseOfLookalike(Packet report, Lease lease) {
+    private boolean mayJoinLeaseOfLookalike(Packet report, Lease lease) {
         return report.isStart()
+                && seemsNewerThanItsStop(report)
                 && lease.isActive()
                 && lease.login != null
                 && !report.line().equals(lease.line)
                 && report.line().user().equals(lease.line.user())
                 && report.bng().equals(lease.login.bng())
                 && !lease.login.visible().identifiesLine();
+    }
+
+    private boolean seemsNewerThanItsStop(Packet start) {
+        Long stopMillis = firstStopMillis.get(start.session());
+        long delayMillis = 1_000 * Long.parseLong(start.attributes().getOrDefault("Acct-Delay-Time", "0"));
+        return stopMillis != null && loop.now() - delayMillis > stopMillis + ID_REUSE_MILLIS;
     }
 
     /** The reports of a session without one address family may mean the lease of that family of any look-alike line. */

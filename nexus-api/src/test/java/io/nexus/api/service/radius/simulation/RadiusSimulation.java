@@ -54,8 +54,8 @@ import java.util.stream.Stream;
  * </ul>
  *
  * <p>The basic model permits one defect of the closed feature levels. If a login has no session id, and a command of its
- * Start fails while a replica may lag behind the login, another session's Stop may end a lease in use. The run then
- * continues as if the line had gone offline without a Stop.
+ * Start fails while a replica may lag behind the login, another session's Stop may end the lease of an address
+ * that the Start did not name. The run then continues as if the line had gone offline without a Stop.
  *
  * <p>The invariants that do not concern duplicate addresses have exceptions:
  *
@@ -76,7 +76,8 @@ import java.util.stream.Stream;
  *       Accounting-On that is identical to an earlier one, that took the second proxy, or whose clock is minutes
  *       or hours off. In the basic model, it is also a doubt if a lease begins while a node processes a Stop of the line's
  *       previous bundle that names no address of that family. In the extended model, it is one if a login does not identify
- *       its line, and a late Start of another line with its user name and BNG names its address.
+ *       its line, and a late Start of another line with its user name and BNG names its address. That Start must arrive
+ *       over 5 s after its own Stop, not counting its Acct-Delay-Time.
  *   <li>An unused lease may last four lease times instead of 1.5 if its last use was soon after an outage. It has no
  *       limit if one of its packets took the second proxy, which looks like another BNG with the same names. From
  *       feature level 3 on, it has none if one of its sessions has neither shown the requested interval nor sent an
