@@ -68,7 +68,10 @@ public record SessionReport(
         RESOLVED,
         /** The node has not ruled out other sessions, so this one must not stand for a login that was not recorded. */
         HAS_SIBLINGS,
-        /** Another pool knows the session already, so a login that still waits may be a later one. */
+        /**
+         * Another pool knows the session already, or may know another session of its line, so a login that still waits may not be
+         * its own. From feature level 3, such a Stop does not prove that the address is unused.
+         */
         CONTINUED,
         /** The Class attribute names a lease of this pool's kind, in this pool or another. Needs feature level 2. */
         HAS_TAGGED_LEASE

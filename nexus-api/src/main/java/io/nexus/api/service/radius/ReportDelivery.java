@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -37,7 +38,7 @@ import java.util.concurrent.CompletableFuture;
  * <p>The {@link ReportPlan} chooses the pools for four rounds. One round is in flight at a time, so the fields need no lock.
  *
  * <ol>
- *   <li>The pools that the packet names by address or Class ({@link NamedLeases}).
+ *   <li>The pools that the packet names by address or Class ({@link NamedLeases}). A Stop may go to its IPv4 pool first.
  *   <li>The pools in which the local replica shows the line's other leases.
  *   <li>If it shows fewer than the login asked for, the pools that a linearizable lookup finds.
  *   <li>If a lease is still missing, the pools in which the line has another remote id.
@@ -124,6 +125,25 @@ final class ReportDelivery {
         SessionReport naming = context.scope().allowsRealm(Ids.realm(subscriber.id()))
                 ? plan.report()
                 : plan.report().unnamed();
+        String first = plan.poolToStopFirst(named.byPool().keySet());
+        return first == null
+                ? sendInRounds(subscriber, naming)
+                : stopFirst(first, naming).thenCompose(stop -> sendInRounds(subscriber, stop));
+    }
+
+    /**
+     * Sends the Stop to one pool, and returns its form for the other named pools. If the line may still have a session in that
+     * pool, the Stop must free no other address. A failure or a repeated Stop does not rule such a session out.
+     */
+    private CompletableFuture<SessionReport> stopFirst(String poolId, SessionReport stop) {
+        send(poolId, stop);
+        return Objects.requireNonNull(sent.get(poolId))
+                .thenApply(reported -> reported.isLate() || any(reported.matches(), LeaseMatch::isInUse))
+                .exceptionally(thrown -> true)
+                .thenApply(mayBeOnline -> mayBeOnline ? stop.continued() : stop);
+    }
+
+    private CompletableFuture<?> sendInRounds(Subscriber subscriber, SessionReport naming) {
         named.byPool().keySet().forEach(poolId -> send(poolId, naming));
         named.taggedPoolIds().forEach(poolId -> send(poolId, plan.report()));
         boolean namesAPool = !sent.isEmpty();
@@ -202,7 +222,10 @@ final class ReportDelivery {
                 .thenCompose(this::readHolder);
     }
 
-    /** A failed lookup is ignored: the lease keeps its login until a later report reaches it. */
+    /**
+     * A failed lookup is ignored, because a partial login needs answers while its other pool is unavailable. A missed lease lists
+     * the session only after a later report; {@link #stopFirst} protects it meanwhile.
+     */
     private CompletableFuture<?> sendToUnseenPools(List<LeaseMatch> found, boolean namesAPool) {
         if (!plan.mayHaveUnseenLeases(found, !sent.isEmpty(), namesAPool)) {
             return CompletableFuture.completedFuture(null);

@@ -9,6 +9,9 @@ import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.statemachine.command.SessionCommand;
+import io.nexus.statemachine.model.ExpiryLimits;
+import io.nexus.statemachine.model.PoolEntry;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +28,8 @@ class ReportOnALaggingNodeTest {
     private static final String TYPE = "Acct-Status-Type";
     private static final String MAC = "Calling-Station-Id";
     private static final String DEVICE = "02:00:00:00:00:01";
+    private static final String IPV4 = "10.1.0.6";
+    private static final String FIRST_PREFIX = "2001:db8::/56";
 
     private final RadiusNode node = new RadiusNode();
 
@@ -105,6 +110,101 @@ class ReportOnALaggingNodeTest {
         report(packet(TYPE, "Stop", MAC, DEVICE, ID, "2", "Framed-IP-Address", "10.1.0.6"));
 
         assertThat(node.held("cpe")).hasSize(leasesLeft);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "3, ipv4, suspect",
+        "3, prefix, leased",
+        "3, both, suspect",
+        "2, ipv4, free",
+        "2, prefix, leased",
+        "2, both, free"
+    })
+    void secondSessionsStop_freesAMissedPrefixOnlyBelowLevelThree(int level, String named, String state) {
+        startWithoutThePrefixPool(level);
+
+        report(session("Start", "2", named));
+        report(session("Stop", "2", named));
+
+        assertThat(prefixState()).isEqualTo(state);
+    }
+
+    @Test
+    void secondSessionsStopWithoutAStart_keepsAMissedPrefix() {
+        startWithoutThePrefixPool(3);
+
+        report(session("Stop", "2", "both"));
+
+        assertThat(prefixState()).isEqualTo("leased");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a", "pd"})
+    void secondSessionsStopThatFailsInOnePool_leavesAMissedPrefixSuspect(String poolId) {
+        startWithoutThePrefixPool(3);
+        report(session("Start", "2", "both"));
+        int segment = node.cluster.directory.byId(poolId).segment();
+
+        node.cluster.router.leaderless(segment, true);
+        assertThatThrownBy(() -> report(session("Stop", "2", "both"))).hasCauseInstanceOf(ProblemException.class);
+        node.cluster.router.leaderless(segment, false);
+        report(session("Stop", "2", "both"));
+
+        assertThat(prefixState()).isEqualTo("suspect");
+    }
+
+    @Test
+    void lastStopOfTheLine_freesAMissedPrefix() {
+        startWithoutThePrefixPool(3);
+        report(session("Start", "2", "both"));
+
+        report(session("Stop", "1", "ipv4"));
+        report(session("Stop", "2", "both"));
+
+        assertThat(prefixState()).isEqualTo("free");
+    }
+
+    /** The node acknowledges the Start of session 1 while its replica lacks the prefix, and the prefix pool has no leader. */
+    private void startWithoutThePrefixPool(int level) {
+        node.cluster.router.featureLevel(level);
+        node.cluster.router.expiryLimits(ExpiryLimits.DEFAULT.at(level, false));
+        createPrefixPool();
+        int segment = node.cluster.directory.byId("pd").segment();
+        reportBefore(
+                () -> {
+                    RadiusPacket login = packet(MAC, DEVICE, "reply:Framed-IP-Address", IPV4);
+                    assertThat(node.login(login, "a,pd", "Delegated-IPv6-Prefix"))
+                            .isEqualTo(FIRST_PREFIX);
+                    node.cluster.router.expire(); // stores the expiry limits
+                    node.cluster.router.leaderless(segment, true);
+                },
+                session("Start", "1", "ipv4"));
+        node.cluster.router.leaderless(segment, false);
+    }
+
+    private String prefixState() {
+        PoolEntry pool = node.cluster.directory.byId("pd");
+        return node.cluster
+                .allocations
+                .lineLeases()
+                .unit(pool, 0)
+                .join()
+                .filter(unit -> unit.lastLease() != null)
+                .map(unit -> unit.row().suspicion() == null ? "leased" : "suspect")
+                .orElse("free");
+    }
+
+    /** Returns a report that names "ipv4", "prefix" or "both". */
+    private static RadiusPacket session(String type, String id, String named) {
+        List<String> attributes = new ArrayList<>(List.of(TYPE, type, MAC, DEVICE, ID, id));
+        if (!named.equals("prefix")) {
+            attributes.addAll(List.of("Framed-IP-Address", IPV4));
+        }
+        if (!named.equals("ipv4")) {
+            attributes.addAll(List.of("Delegated-IPv6-Prefix", FIRST_PREFIX));
+        }
+        return packet(attributes.toArray(String[]::new));
     }
 
     private void createPrefixPool() {

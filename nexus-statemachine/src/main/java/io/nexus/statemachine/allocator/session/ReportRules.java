@@ -4,6 +4,7 @@ import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.session.ReportMatcher.Reference;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.LeaseUsage.Binding;
 import io.nexus.statemachine.model.ReportTiming;
 import io.nexus.statemachine.model.SessionReport;
@@ -96,7 +97,9 @@ public class ReportRules {
     public final boolean provesEnd(Reference reference) {
         boolean isWhole =
                 report.parentId().isEmpty() || report.parentId().equals(report.sessionId()) || report.links() > 0;
-        return reference == Reference.NAMED && isWhole && !report.is(Flag.SERVICE);
+        boolean mayLeaveUnlistedSession =
+                report.is(Flag.CONTINUED) && report.requiredFeatureLevel() >= FeatureLevel.LEVEL_3;
+        return reference == Reference.NAMED && isWhole && !report.is(Flag.SERVICE) && !mayLeaveUnlistedSession;
     }
 
     /**

@@ -14,6 +14,7 @@ import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.command.SessionCommand.Report;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.LeaseMatch;
 import io.nexus.statemachine.model.LeaseUsage;
@@ -72,6 +73,26 @@ public class ReportPlan {
     /** True if the session may use a pool that this node does not know yet. A Stop too must reach it, or its late Start would win. */
     public boolean isNewSession() {
         return packet.sessionSeconds < NEW_SESSION_SECONDS;
+    }
+
+    /**
+     * Returns the IPv4 pool that must answer a Stop before the other named pools get it, or null if all get the report at once.
+     * Without a Class, the Start of the line's other session may have reached only the IPv4 lease.
+     */
+    public @Nullable String poolToStopFirst(Set<String> namedPoolIds) {
+        if (!packet.report.is(Flag.STOP)
+                || namedPoolIds.size() < 2
+                || !packet.classAttribute.leases().isEmpty()
+                || packet.report.requiredFeatureLevel() < FeatureLevel.LEVEL_3) {
+            return null;
+        }
+        for (String poolId : namedPoolIds) {
+            PoolEntry pool = directory.byId(poolId);
+            if (pool != null && pool.spec().cidr().family() == Family.IPV4) {
+                return poolId;
+            }
+        }
+        return null;
     }
 
     /** The replica may lag, so it must not direct a Stop. A report with a Class reaches all its pools without an anchor. */
