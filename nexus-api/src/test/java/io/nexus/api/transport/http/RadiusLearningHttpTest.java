@@ -396,6 +396,20 @@ class RadiusLearningHttpTest extends RadiusHttpTestBase {
         assertThat(RadiusLine.holder(http, address)).isEqualTo("user2");
     }
 
+    @ParameterizedTest
+    @CsvSource({"5, user2", "110, user1"})
+    void reportUnderAnotherName_belongsToARestoredLoginOnlyIfItsSessionBeganThen(String sessionSeconds, String holder) {
+        pool("rotate");
+        String[] sstp = {"Calling-Station-Id", "pptpd", "NAS-Port-Id", ""};
+        String address = user(1).with(sstp).login().ip();
+        http.cluster.passSeconds(100);
+        loseWrites(0);
+
+        unknown(2, address).with(sstp).report(UPDATE, "Acct-Session-Time", sessionSeconds);
+
+        assertThat(RadiusLine.holder(http, address)).isEqualTo(holder);
+    }
+
     @Test
     void newSessionThatNamesNoAddress_verifiesNothing() {
         pool("rotate");

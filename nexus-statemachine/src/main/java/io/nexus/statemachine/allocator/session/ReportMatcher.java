@@ -33,6 +33,7 @@ import java.util.List;
 @Internal
 public class ReportMatcher {
     private static final List<ReportRule> ORDER = List.of(ReportRule.values());
+    private static final long LOGIN_TO_START_MILLIS_MAX = 60_000;
 
     protected final SessionReport report;
 
@@ -179,7 +180,8 @@ public class ReportMatcher {
     /**
      * True if the lease's sessions report under another user name, and no MAC address, circuit id or IMSI agrees. Users can
      * share all other attributes: a VPN gateway may send the Calling-Station-Id {@code pptpd} for everyone. A RADIUS server may
-     * replace a login's name, so the name shows nothing before the first report, or while a login without a session id waits.
+     * replace a login's name, so the name shows nothing before the first report, or while a login without a session id waits,
+     * unless the session began long after that login.
      * A report without a session id may come from the open session under a new name. The rule needs feature level 3.
      */
     public boolean mayBeOfOtherUser(AllocationRow lease) {
@@ -198,9 +200,18 @@ public class ReportMatcher {
         }
         List<AccountingSession> own = filter(lease.usage().sessions(), session -> session.state() != State.FOREIGN);
         String name = sentName(timing.names(), report.subscriber());
-        return any(own, session -> session.state() == State.OPEN)
-                && !any(own, session -> session.isPending() && session.id().isEmpty())
+        boolean hasReported = any(own, session -> session.state() == State.OPEN);
+        return (hasReported || any(own, AccountingSession::isPending))
+                && !any(
+                        own,
+                        session -> mayFollow(session)
+                                && (!hasReported || session.id().isEmpty()))
                 && !any(own, session -> areRelated(sentName(session.timing().names(), holder), name));
+    }
+
+    /** True if the entry is a login, and the reporting session did not begin long after it. */
+    private boolean mayFollow(AccountingSession login) {
+        return login.isPending() && report.beganAtMillis() <= login.seenAtMillis() + LOGIN_TO_START_MILLIS_MAX;
     }
 
     private static String sentName(SentNames names, String subscriber) {
