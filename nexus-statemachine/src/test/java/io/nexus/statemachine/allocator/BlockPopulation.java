@@ -19,9 +19,15 @@ import io.nexus.statemachine.model.LeaseUsage.Binding;
 import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.model.PoolOptions;
 import io.nexus.statemachine.model.PoolTerms;
+import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.ReportTiming;
+import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.rows.BlockSummaryRow;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
@@ -38,6 +44,8 @@ final class BlockPopulation {
     private final TestSegment segment = new TestSegment();
     private final List<Envelope> batch = new ArrayList<>();
     private final List<Subscriber> subscribers = new ArrayList<>();
+    private final Map<Identity, SessionReport> stops = new HashMap<>();
+    private final Map<Identity, Prefix> addresses = new HashMap<>();
     private final SplittableRandom random;
     private final int featureLevel;
     private int failed = NO_BNG;
@@ -160,22 +168,57 @@ final class BlockPopulation {
                         allocate,
                         new LoginAttempt(
                                 binding, Bng.named(gateway), "i" + id, id, id, LEASE_SECONDS, false, featureLevel)));
+                addresses.remove(subscriber.identity);
+                stops.put(
+                        subscriber.identity,
+                        new SessionReport(
+                                Set.of(SessionReport.Flag.STOP),
+                                subscriber.identity.subscriber(),
+                                Bng.named(gateway),
+                                AccessLine.UNKNOWN,
+                                at,
+                                "i" + id,
+                                "",
+                                id,
+                                0,
+                                segment.clock,
+                                id,
+                                new ReportTiming(0, 0, false, featureLevel)));
             }
         }
     }
 
+    /** A RADIUS session ends by its Stop, because a release would leave its address suspect. */
     private void disconnect(Subscriber subscriber) {
-        submit(new Command.Release(1, subscriber.identity, null));
+        SessionReport stop = stops.remove(subscriber.identity);
+        if (stop != null && !addresses.containsKey(subscriber.identity)) {
+            applyBatch();
+        }
+        Prefix address = addresses.remove(subscriber.identity);
+        submit(
+                stop == null
+                        ? new Command.Release(1, subscriber.identity, null)
+                        : new SessionCommand.Report(1, stop, List.of(address), -1, false, false, LEASE_SECONDS));
     }
 
     private void submit(Command command) {
         batch.add(new Envelope(segment.newId(), command));
     }
 
-    /** Applies the submitted commands and advances the clock. A check of all rows after each batch would be too slow. */
-    private void pass(long seconds) {
-        assertThat(segment.applyUnchecked(List.copyOf(batch)).outcomes()).noneMatch(Outcome.Rejected.class::isInstance);
+    /** A check of all rows after each batch would be too slow. */
+    private void applyBatch() {
+        for (Outcome outcome : segment.applyUnchecked(List.copyOf(batch)).outcomes()) {
+            assertThat(outcome).isNotInstanceOf(Outcome.Rejected.class);
+            if (outcome instanceof Outcome.Accepted accepted) {
+                accepted.allocations().forEach(lease -> addresses.put(lease.owner(), lease.prefix()));
+            }
+        }
         batch.clear();
+    }
+
+    /** Applies the submitted commands and advances the clock. */
+    private void pass(long seconds) {
+        applyBatch();
         segment.pass(seconds);
         segment.engine.due(segment.clock, 10_000).forEach(this::submit);
     }
