@@ -49,6 +49,7 @@ import java.util.stream.IntStream;
  *       the MAC address of the name's previous login. After a wrong clock it may be five seconds off.
  *   <li>The history may warn about any period after a report that looks like a conflict, a wrong clock of a BNG, a replayed
  *       detail file, an earlier holder's Stop without Acct-Delay-Time, or the repair of a log with a wrong time.
+ *   <li>If a forgotten login took a suspect address, the history may warn until a report resumes the lease.
  * </ul>
  *
  * <p>The runs exclude two errors that no node can detect: a clock that is corrected while all nodes are off, and a restore

@@ -118,8 +118,13 @@ final class TrueHistory {
                         || uses.stream().anyMatch(other -> mayStopUndated(other, use, doubt))
                         || run.model().has(Hazard.WRONG_CLOCKS)
                         || run.model().has(Hazard.DETAIL_FILES);
-            case SUSPECT -> disputed.contains(use.address) || mayBeFromTheFuture;
+            case SUSPECT -> disputed.contains(use.address) || mayBeFromTheFuture || wasEndedByLostLogin(doubt, use);
         };
+    }
+
+    /** The repair has brought back a suspicion that the forgotten login had ended, and a later report has ended it again. */
+    private static boolean wasEndedByLostLogin(Doubt doubt, AddressUse use) {
+        return use.forgottenMillis != 0 && doubt.fromMillis() <= use.fromMillis && doubt.toMillis() != Doubt.OPEN;
     }
 
     /** The MAC address tells apart the lines of one user name. If the login is lost, only the name in the reports remains. */
