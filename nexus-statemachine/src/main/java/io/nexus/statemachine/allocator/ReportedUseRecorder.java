@@ -52,6 +52,9 @@ final class ReportedUseRecorder {
     private final boolean isStop;
     private final boolean hasIdStopped;
 
+    /** The holder of a shared lease that the report has matched. Its name counts as the report's, which may be rewritten. */
+    private @Nullable Identity sharedHolder;
+
     private record Period(long from, long to) {}
 
     /**
@@ -78,9 +81,10 @@ final class ReportedUseRecorder {
                         session -> session.state() == AccountingSession.State.OPEN
                                 && session.seenAtMillis() >= since
                                 && session.id().equals(report.sessionId()));
-        if (lease.usage().hasDisplacedSession()
-                || LeaseDevice.showsOtherDevice(lease)
-                || any(lease.usage().sessions(), session -> session.timing().hasTwin())) {
+        boolean hasTwin =
+                any(lease.usage().sessions(), session -> session.timing().hasTwin());
+        if (hasTwin || lease.usage().hasDisplacedSession() || LeaseDevice.showsOtherDevice(lease)) {
+            sharedHolder = hasTwin ? null : lease.holder(); // twins may differ in nothing but their names
             record(null); // several lines share the lease, and its entry names only one
         } else if (!isRecorded || wasForeign(lease)) {
             record(lease.holder());
@@ -173,13 +177,10 @@ final class ReportedUseRecorder {
         boolean isOnCircuit =
                 at.circuit().isEmpty() || circuit.isEmpty() || at.circuit().equals(circuit);
         boolean isDevice = mac.length == 0 || entry.mac().length == 0 || Arrays.equals(mac, entry.mac());
+        boolean hasName = entry.holder().equals(sharedHolder)
+                || ReportMatcher.areRelated(entry.holder().subscriber(), AddressReclaimer.name(report));
         return isDevice
-                && (entry.holder().equals(holder)
-                        ? isOnCircuit || !isAtBng
-                        : isOnCircuit
-                                && isAtBng
-                                && ReportMatcher.areRelated(
-                                        entry.holder().subscriber(), AddressReclaimer.name(report)));
+                && (entry.holder().equals(holder) ? isOnCircuit || !isAtBng : isOnCircuit && isAtBng && hasName);
     }
 
     /** Cuts the known periods off both ends of the session. Returns null if nothing remains. */

@@ -248,6 +248,19 @@ class HistoryWarningsHttpTest extends RadiusHttpTestBase {
         assertThat(valuesAt(40, "mac")).containsExactly(macAfterwards);
     }
 
+    @Test
+    void rewrittenNameAfterATakeover_addsAnEntryOnlyForTheDisplacedLine() {
+        RadiusLine first = staticLine(1).login();
+        advanceTo(40);
+        staticLine(2).login().report("Start", "User-Name", "wholesale", "Framed-IP-Address", IP);
+        advanceTo(60);
+        assertThat(at(50)).containsExactly("cpe");
+        assertThat(storedNotes()).isZero();
+
+        first.accounting(UPDATE, AGE, "60", "User-Name", "wholesale", "Framed-IP-Address", IP);
+        assertThat(valuesAt(50, "mac")).containsExactlyInAnyOrder("02:aa:00:00:00:01", "02:aa:00:00:00:02");
+    }
+
     @ParameterizedTest
     @CsvSource({"p, 200", "'p,pd', 503"})
     void reportAfterATakeoverOrItsRollback_returnsTheLeaseToItsDeviceAndCircuit(String pools, int status) {
