@@ -4,6 +4,7 @@ import static io.nexus.statemachine.allocator.session.Loops.any;
 
 import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problems;
+import io.nexus.api.service.AllocationView;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.allocation.LineLeaseService;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -236,12 +238,27 @@ final class ReportDelivery {
                         null,
                         Requests.Freshness.LINEARIZABLE,
                         context.withDeadline(Futures.partialDeadline(context.deadlineNanos(), 4)))
-                .thenAccept(result ->
-                        plan.unseenLeases(report, result.allocations()).forEach(this::send))
+                .thenApply(LookupService.LookupView::allocations)
+                .exceptionallyCompose(thrown -> plan.searchesAvailableSegments(!sent.isEmpty())
+                        ? leasesInAvailableSegments(report.subscriber())
+                        : CompletableFuture.failedFuture(thrown))
+                .thenAccept(unseen -> plan.unseenLeases(report, unseen).forEach(this::send))
                 .exceptionally(thrown -> null)
                 .thenCompose(done -> matches())
                 .thenCompose(this::sendWithOtherRemoteId)
                 .exceptionally(thrown -> null);
+    }
+
+    /** Reads the local replicas after a read barrier for each segment, so that one without a leader hides no other's leases. */
+    private CompletableFuture<List<AllocationView>> leasesInAvailableSegments(String subscriber) {
+        long deadlineNanos = Futures.partialDeadline(context.deadlineNanos(), 4);
+        List<CompletableFuture<ReplicaFreshness>> barriers = context.directory().all().stream()
+                .map(PoolEntry::segment)
+                .distinct()
+                .map(segment -> pools.replicaFreshness()
+                        .await(Requests.Freshness.LINEARIZABLE, true, () -> Set.of(segment), deadlineNanos))
+                .toList();
+        return Futures.successes(barriers).thenCompose(caughtUp -> lookups.bySubscriberLocal(subscriber, context));
     }
 
     /** Reads the leases again, because a re-authentication may have changed them while the report was in flight. */

@@ -165,6 +165,20 @@ class ReportOnALaggingNodeTest {
         assertThat(prefixState()).isEqualTo("free");
     }
 
+    @ParameterizedTest
+    @CsvSource({"3, 1", "2, 0"})
+    void startWithoutAnAddress_reachesItsLeaseWhileAnotherSegmentHasNoLeader(int level, int leasesLeft) {
+        node.cluster.router.featureLevel(level);
+        node.cluster.router.leaderless(node.cluster.directory.byId("b").segment(), true);
+        reportBefore(() -> node.login(packet(MAC, DEVICE), "a"), packet(TYPE, "Start", MAC, DEVICE, ID, "1"));
+        node.cluster.router.leaderless(node.cluster.directory.byId("b").segment(), false);
+
+        report(packet(TYPE, "Start", MAC, DEVICE, ID, "2"));
+        report(packet(TYPE, "Stop", MAC, DEVICE, ID, "2"));
+
+        assertThat(node.held("cpe")).hasSize(leasesLeft);
+    }
+
     /** The node acknowledges the Start of session 1 while its replica lacks the prefix, and the prefix pool has no leader. */
     private void startWithoutThePrefixPool(int level) {
         node.cluster.router.featureLevel(level);

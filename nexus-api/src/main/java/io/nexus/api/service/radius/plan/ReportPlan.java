@@ -302,10 +302,18 @@ public class ReportPlan {
 
     /** From feature level 3 on, a repeated Start counts too, because its first attempt may have reached only the anchor's pool. */
     private boolean mayBeFirstInOtherPools(LeaseMatch anchor) {
-        return anchor.isFirstReport()
-                || (packet.report.requiredFeatureLevel() >= FeatureLevel.LEVEL_3
-                        && !packet.report.is(Flag.STOP)
-                        && !Objects.requireNonNull(packet.report.timing()).isUpdate());
+        return anchor.isFirstReport() || isStartFromLevelThree();
+    }
+
+    /** True if the node searches the available segments after a failed lookup, because no address leads a Start to its lease. */
+    public boolean searchesAvailableSegments(boolean hasReachedAPool) {
+        return !hasReachedAPool && packet.addresses.entries().isEmpty() && isStartFromLevelThree();
+    }
+
+    private boolean isStartFromLevelThree() {
+        return packet.report.requiredFeatureLevel() >= FeatureLevel.LEVEL_3
+                && !packet.report.is(Flag.STOP)
+                && !Objects.requireNonNull(packet.report.timing()).isUpdate();
     }
 
     /** Returns the report for each pool in which the leaders show a lease of the user name. */
