@@ -25,6 +25,7 @@ import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.rows.LineKeys;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -127,10 +128,16 @@ final class ReportDelivery {
         SessionReport naming = context.scope().allowsRealm(Ids.realm(subscriber.id()))
                 ? plan.report()
                 : plan.report().unnamed();
-        String first = plan.poolToStopFirst(named.byPool().keySet());
-        return first == null
-                ? sendInRounds(subscriber, naming)
-                : stopFirst(first, naming).thenCompose(stop -> sendInRounds(subscriber, stop));
+        if (!plan.isStopWithoutClass()) {
+            return sendInRounds(subscriber, naming);
+        }
+        Set<String> poolIds = named.byPool().keySet();
+        String first = plan.poolToStopFirst(poolIds);
+        return anchorsInReplica(any(subscriber.leases(), plan::listsSession) ? Set.of() : poolIds)
+                .thenCompose(anchors -> holder(subscriber, anchors))
+                .thenApply(holder -> plan.hasMissedSession(holder) ? naming.continued() : naming)
+                .thenCompose(stop -> first == null ? CompletableFuture.completedFuture(stop) : stopFirst(first, stop))
+                .thenCompose(stop -> sendInRounds(subscriber, stop));
     }
 
     /**
@@ -150,8 +157,9 @@ final class ReportDelivery {
         named.taggedPoolIds().forEach(poolId -> send(poolId, plan.report()));
         boolean namesAPool = !sent.isEmpty();
         return matches()
-                .thenCompose(
-                        anchors -> anchors.isEmpty() ? anchorsInReplica() : CompletableFuture.completedFuture(anchors))
+                .thenCompose(anchors -> anchors.isEmpty() && plan.acceptsAnchorInReplica()
+                        ? anchorsInReplica(unavailablePoolIds())
+                        : CompletableFuture.completedFuture(anchors))
                 .thenCompose(anchors -> holder(subscriber, anchors)
                         .thenCompose(holder -> awaitLeasesOfLogin(holder, anchors))
                         .thenCompose(holder -> {
@@ -178,12 +186,12 @@ final class ReportDelivery {
                 .forEach(poolId -> send(poolId, plan.report().continued()));
     }
 
-    /** Reads the named leases of the unavailable pools from the local replica; see {@link ReportPlan#anchorInReplica}. */
-    private CompletableFuture<List<LeaseMatch>> anchorsInReplica() {
+    /** Reads the named leases of these pools from the local replica; see {@link ReportPlan#anchorInReplica}. */
+    private CompletableFuture<List<LeaseMatch>> anchorsInReplica(Collection<String> poolIds) {
         List<CompletableFuture<Optional<StoredUnit>>> reads = new ArrayList<>();
-        sent.forEach((poolId, result) -> {
+        poolIds.forEach(poolId -> {
             PoolEntry pool = context.directory().byId(poolId);
-            if (pool != null && plan.acceptsAnchorInReplica() && hasFailedByOutage(result)) {
+            if (pool != null) {
                 named.firstUnit(pool).ifPresent(unit -> reads.add(leases.unit(pool, unit)));
             }
         });
@@ -191,6 +199,13 @@ final class ReportDelivery {
                 .thenApply(units -> units.stream()
                         .flatMap(unit -> unit.flatMap(plan::anchorInReplica).stream())
                         .toList());
+    }
+
+    private List<String> unavailablePoolIds() {
+        return sent.entrySet().stream()
+                .filter(entry -> hasFailedByOutage(entry.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     private static boolean hasFailedByOutage(CompletableFuture<Reported> result) {
@@ -226,7 +241,7 @@ final class ReportDelivery {
 
     /**
      * A failed lookup is ignored, because a partial login needs answers while its other pool is unavailable. A missed lease lists
-     * the session only after a later report; {@link #stopFirst} protects it meanwhile.
+     * the session only after a later report; {@link ReportPlan#hasMissedSession} and {@link #stopFirst} protect it meanwhile.
      */
     private CompletableFuture<?> sendToUnseenPools(List<LeaseMatch> found, boolean namesAPool) {
         if (!plan.mayHaveUnseenLeases(found, !sent.isEmpty(), namesAPool)) {

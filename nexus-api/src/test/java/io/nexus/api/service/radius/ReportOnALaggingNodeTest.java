@@ -130,6 +130,39 @@ class ReportOnALaggingNodeTest {
         assertThat(prefixState()).isEqualTo(state);
     }
 
+    @ParameterizedTest
+    @CsvSource({"3, suspect", "2, free"})
+    void stopThatNamesOnlyAMissedPrefix_freesItOnlyBelowLevelThree(int level, String state) {
+        startWithoutThePrefixPool(level);
+
+        report(session("Start", "2", "both"));
+        report(session("Stop", "2", "prefix"));
+
+        assertThat(prefixState()).isEqualTo(state);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, ipv4, cpe, suspect", "3, both, cpe, suspect", "3, ipv4, wholesale, suspect", "2, ipv4, cpe, free"})
+    void ipv4SessionsStop_freesAMissedAddressOnlyBelowLevelThree(int level, String named, String user, String state) {
+        startWithoutAPool(level, "a", "prefix");
+
+        report(new RadiusPacket(session("Start", "2", named).attributes(), user, "bng-1", 0));
+        report(new RadiusPacket(session("Stop", "2", named).attributes(), user, "bng-1", 0));
+
+        assertThat(state("a", 6)).isEqualTo(state);
+    }
+
+    @Test
+    void lastStopOfTheLine_freesAMissedAddress() {
+        startWithoutAPool(3, "a", "prefix");
+        report(session("Start", "2", "ipv4"));
+
+        report(session("Stop", "1", "prefix"));
+        report(session("Stop", "2", "ipv4"));
+
+        assertThat(state("a", 6)).isEqualTo("free");
+    }
+
     @Test
     void secondSessionsStopWithoutAStart_keepsAMissedPrefix() {
         startWithoutThePrefixPool(3);
@@ -179,12 +212,16 @@ class ReportOnALaggingNodeTest {
         assertThat(node.held("cpe")).hasSize(leasesLeft);
     }
 
-    /** The node acknowledges the Start of session 1 while its replica lacks the prefix, and the prefix pool has no leader. */
     private void startWithoutThePrefixPool(int level) {
+        startWithoutAPool(level, "pd", "ipv4");
+    }
+
+    /** The node acknowledges the Start of session 1 while its replica lacks the line's lease in a pool that has no leader. */
+    private void startWithoutAPool(int level, String poolId, String named) {
         node.cluster.router.featureLevel(level);
         node.cluster.router.expiryLimits(ExpiryLimits.DEFAULT.at(level, false));
         createPrefixPool();
-        int segment = node.cluster.directory.byId("pd").segment();
+        int segment = node.cluster.directory.byId(poolId).segment();
         reportBefore(
                 () -> {
                     RadiusPacket login = packet(MAC, DEVICE, "reply:Framed-IP-Address", IPV4);
@@ -193,16 +230,20 @@ class ReportOnALaggingNodeTest {
                     node.cluster.router.expire(); // stores the expiry limits
                     node.cluster.router.leaderless(segment, true);
                 },
-                session("Start", "1", "ipv4"));
+                session("Start", "1", named));
         node.cluster.router.leaderless(segment, false);
     }
 
     private String prefixState() {
-        PoolEntry pool = node.cluster.directory.byId("pd");
+        return state("pd", 0);
+    }
+
+    private String state(String poolId, long number) {
+        PoolEntry pool = node.cluster.directory.byId(poolId);
         return node.cluster
                 .allocations
                 .lineLeases()
-                .unit(pool, 0)
+                .unit(pool, number)
                 .join()
                 .filter(unit -> unit.lastLease() != null)
                 .map(unit -> unit.row().suspicion() == null ? "leased" : "suspect")

@@ -76,14 +76,11 @@ public class ReportPlan {
     }
 
     /**
-     * Returns the IPv4 pool that must answer a Stop before the other named pools get it, or null if all get the report at once.
-     * Without a Class, the Start of the line's other session may have reached only the IPv4 lease.
+     * Returns the IPv4 pool that must answer a Stop without Class before the other named pools get it, or null if all get it at once.
+     * The Start of the line's other session may have reached only the IPv4 lease.
      */
     public @Nullable String poolToStopFirst(Set<String> namedPoolIds) {
-        if (!packet.report.is(Flag.STOP)
-                || namedPoolIds.size() < 2
-                || !packet.classAttribute.leases().isEmpty()
-                || packet.report.requiredFeatureLevel() < FeatureLevel.LEVEL_3) {
+        if (namedPoolIds.size() < 2) {
             return null;
         }
         for (String poolId : namedPoolIds) {
@@ -93,6 +90,43 @@ public class ReportPlan {
             }
         }
         return null;
+    }
+
+    /** False below feature level 3, which treats all Stops alike. */
+    public boolean isStopWithoutClass() {
+        return packet.report.is(Flag.STOP)
+                && packet.classAttribute.leases().isEmpty()
+                && packet.report.requiredFeatureLevel() >= FeatureLevel.LEVEL_3;
+    }
+
+    /**
+     * True if another session of the line has missed a lease that the packet names. For example, the prefix's lease lists the IPv6
+     * session, but no IPv4 lease does, because that pool had no leader when the session started.
+     */
+    public boolean hasMissedSession(Subscriber holder) {
+        ReportMatcher matcher = new ReportMatcher(packet.report);
+        List<StoredUnit> ofLine = filter(holder.leases(), unit -> {
+            LeaseUsage.Binding binding = usageOf(unit).binding();
+            return binding != null && binding.leases() > 1 && !binding.line().isContradictedBy(packet.report.line());
+        });
+        List<StoredUnit> named =
+                filter(ofLine, unit -> packet.addresses.namesKindOf(unit.pool().spec()));
+        return ofLine.stream()
+                .flatMap(unit -> usageOf(unit).sessions().stream())
+                .filter(session -> session.isReporting() && session.isAt(packet.report.bng()))
+                .filter(session -> !matcher.isSameSession(session))
+                .anyMatch(session -> any(named, unit -> !isListedInKindOf(unit.pool(), holder, session.id())));
+    }
+
+    private static boolean isListedInKindOf(PoolEntry pool, Subscriber holder, String sessionId) {
+        return any(
+                holder.leases(),
+                unit -> areOfOneKind(pool, unit.pool())
+                        && any(usageOf(unit).sessions(), session -> session.id().equals(sessionId)));
+    }
+
+    private static LeaseUsage usageOf(StoredUnit lease) {
+        return Objects.requireNonNull(lease.lineLease()).usage();
     }
 
     /** The replica may lag, so it must not direct a Stop. A report with a Class reaches all its pools without an anchor. */
@@ -182,13 +216,11 @@ public class ReportPlan {
         List<StoredUnit> alike = filter(
                 holder.leases(),
                 unit -> !packet.addresses.namesKindOf(unit.pool().spec())
-                        && any(
-                                Objects.requireNonNull(unit.lineLease()).usage().lines(),
-                                line -> !line.isContradictedBy(anchor.line())));
+                        && any(usageOf(unit).lines(), line -> !line.isContradictedBy(anchor.line())));
         return filter(alike, unit -> {
             List<StoredUnit> ofKind = filter(alike, other -> areOfOneKind(unit.pool(), other.pool()));
             return ofKind.size() > 1
-                    && Objects.requireNonNull(unit.lineLease()).usage().lines().contains(anchor.line())
+                    && usageOf(unit).lines().contains(anchor.line())
                     && filter(ofKind, this::isAtReportingBng).equals(List.of(unit));
         });
     }
@@ -210,7 +242,7 @@ public class ReportPlan {
         Set<String> poolsOfLine = new HashSet<>();
         AccessLine reported = packet.report.line();
         for (StoredUnit unit : holder.leases()) {
-            LeaseUsage usage = Objects.requireNonNull(unit.lineLease()).usage();
+            LeaseUsage usage = usageOf(unit);
             for (AccessLine line : usage.lines()) {
                 SessionReport report = reportFor(line, anchors);
                 if (report == null && new ReportMatcher(packet.report).hasOnlyNewRemoteId(line, usage.sessions())) {
@@ -258,7 +290,7 @@ public class ReportPlan {
                 || AccessLine.agree(line.agentCircuit(), reported.agentCircuit());
     }
 
-    private boolean listsSession(StoredUnit unit) {
+    public boolean listsSession(StoredUnit unit) {
         return any(
                 Objects.requireNonNull(unit.lastLease()).usage().sessions(),
                 new ReportMatcher(packet.report)::isSameSession);
@@ -344,7 +376,7 @@ public class ReportPlan {
         AccessLine reported = packet.report.line();
         List<StoredUnit> reached = filter(holder.leases(), this::listsSession);
         for (StoredUnit unit : holder.leases()) {
-            LeaseUsage usage = Objects.requireNonNull(unit.lineLease()).usage();
+            LeaseUsage usage = usageOf(unit);
             LeaseUsage.Binding binding = usage.binding();
             if (binding != null
                     && AccessLine.differ(binding.line().agentRemote(), reported.agentRemote())
