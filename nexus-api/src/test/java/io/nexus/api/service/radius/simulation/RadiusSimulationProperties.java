@@ -26,7 +26,7 @@ class RadiusSimulationProperties {
     private static final int BASIC_SEEDS = 17;
 
     private static final int EXTENDED_SEEDS = 11;
-    private static final int IMPATIENT_SEEDS = 12;
+    private static final int IMPATIENT_SEEDS = 15;
     private static final int DISASTER_SEEDS = 12;
     private static final int QUEUE_SEEDS = 6;
 
