@@ -11,6 +11,7 @@ import io.nexus.api.service.allocation.LineLeaseService;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.service.radius.packet.Subscriber;
+import io.nexus.api.service.radius.plan.MissedSessions;
 import io.nexus.api.service.radius.plan.NamedLeases;
 import io.nexus.api.service.radius.plan.ReportPlan;
 import io.nexus.api.service.radius.report.ReportObserver;
@@ -135,7 +136,8 @@ final class ReportDelivery {
         String first = plan.poolToStopFirst(poolIds);
         return anchorsInReplica(any(subscriber.leases(), plan::listsSession) ? Set.of() : poolIds)
                 .thenCompose(anchors -> holder(subscriber, anchors))
-                .thenApply(holder -> plan.hasMissedSession(holder) ? naming.continued() : naming)
+                .thenApply(holder ->
+                        new MissedSessions(plan.report(), holder).existIn(named) ? naming.continued() : naming)
                 .thenCompose(stop -> first == null ? CompletableFuture.completedFuture(stop) : stopFirst(first, stop))
                 .thenCompose(stop -> sendInRounds(subscriber, stop));
     }
@@ -241,7 +243,7 @@ final class ReportDelivery {
 
     /**
      * A failed lookup is ignored, because a partial login needs answers while its other pool is unavailable. A missed lease lists
-     * the session only after a later report; {@link ReportPlan#hasMissedSession} and {@link #stopFirst} protect it meanwhile.
+     * the session only after a later report; {@link MissedSessions} and {@link #stopFirst} protect it meanwhile.
      */
     private CompletableFuture<?> sendToUnseenPools(List<LeaseMatch> found, boolean namesAPool) {
         if (!plan.mayHaveUnseenLeases(found, !sent.isEmpty(), namesAPool)) {

@@ -27,6 +27,8 @@ class ReportOnALaggingNodeTest {
     private static final String ID = "Acct-Session-Id";
     private static final String TYPE = "Acct-Status-Type";
     private static final String MAC = "Calling-Station-Id";
+    private static final String CIRCUIT = "ADSL-Agent-Circuit-Id";
+    private static final String REMOTE = "ADSL-Agent-Remote-Id";
     private static final String DEVICE = "02:00:00:00:00:01";
     private static final String IPV4 = "10.1.0.6";
     private static final String FIRST_PREFIX = "2001:db8::/56";
@@ -153,6 +155,52 @@ class ReportOnALaggingNodeTest {
     }
 
     @Test
+    void renamedStopWithoutAStart_leavesAMissedAddressSuspect() {
+        startWithoutAPool(3, "a", "prefix", ID, "2");
+
+        report(new RadiusPacket(session("Stop", "2", "ipv4").attributes(), "wholesale", "bng-1", 0));
+
+        assertThat(state("a", 6)).isEqualTo("suspect");
+    }
+
+    @Test
+    void stopWithANewRemoteId_leavesAMissedAddressSuspect() {
+        startWithoutAPool(3, "a", "prefix", CIRCUIT, "c1", REMOTE, "old");
+        report(session("Start", "2", "ipv4"));
+
+        report(with(session("Stop", "2", "ipv4"), CIRCUIT, "c1", REMOTE, "new"));
+
+        assertThat(state("a", 6)).isEqualTo("suspect");
+    }
+
+    /** The other lease is a leftover of the line, or belongs to another line with the same session id. */
+    @ParameterizedTest
+    @CsvSource({DEVICE + ", bng-1", "02:00:00:00:00:09, bng-2"})
+    void otherIpv4LeaseOfTheName_hidesNoMissedSession(String mac, String bng) {
+        node.login(packet(MAC, mac, ID, "1", "NAS-Identifier", bng), "b");
+        startWithoutAPool(3, "a", "prefix");
+
+        report(session("Start", "2", "ipv4"));
+        report(session("Stop", "2", "ipv4"));
+
+        assertThat(state("a", 6)).isEqualTo("suspect");
+    }
+
+    @Test
+    void missedSessionOnAnotherPort_keepsNoAddressOfTheStop() {
+        createPrefixPool();
+        RadiusPacket own = packet("NAS-Port", "1");
+        node.login(with(own, "reply:Framed-IP-Address", IPV4), "a,pd", "Class");
+        RadiusPacket other = packet("NAS-Port", "2", ID, "2");
+        String address = node.login(other, "a,pd");
+        report(with(other, TYPE, "Start", "Framed-IP-Address", address, "Delegated-IPv6-Prefix", "2001:db8:1::/56"));
+
+        report(with(own, TYPE, "Stop", ID, "1", "Framed-IP-Address", IPV4, "Delegated-IPv6-Prefix", FIRST_PREFIX));
+
+        assertThat(List.of(state("a", 6), prefixState())).containsOnly("free");
+    }
+
+    @Test
     void lastStopOfTheLine_freesAMissedAddress() {
         startWithoutAPool(3, "a", "prefix");
         report(session("Start", "2", "ipv4"));
@@ -217,14 +265,14 @@ class ReportOnALaggingNodeTest {
     }
 
     /** The node acknowledges the Start of session 1 while its replica lacks the line's lease in a pool that has no leader. */
-    private void startWithoutAPool(int level, String poolId, String named) {
+    private void startWithoutAPool(int level, String poolId, String named, String... loginAttributes) {
         node.cluster.router.featureLevel(level);
         node.cluster.router.expiryLimits(ExpiryLimits.DEFAULT.at(level, false));
         createPrefixPool();
         int segment = node.cluster.directory.byId(poolId).segment();
         reportBefore(
                 () -> {
-                    RadiusPacket login = packet(MAC, DEVICE, "reply:Framed-IP-Address", IPV4);
+                    RadiusPacket login = with(packet(MAC, DEVICE, "reply:Framed-IP-Address", IPV4), loginAttributes);
                     assertThat(node.login(login, "a,pd", "Delegated-IPv6-Prefix"))
                             .isEqualTo(FIRST_PREFIX);
                     node.cluster.router.expire(); // stores the expiry limits
@@ -282,10 +330,15 @@ class ReportOnALaggingNodeTest {
     }
 
     private static RadiusPacket packet(String... namesAndValues) {
-        Map<String, List<String>> attributes = new HashMap<>(Map.of("NAS-Identifier", List.of("bng-1")));
+        return with(new RadiusPacket(Map.of("NAS-Identifier", List.of("bng-1")), "cpe", "bng-1", 0), namesAndValues);
+    }
+
+    private static RadiusPacket with(RadiusPacket packet, String... namesAndValues) {
+        Map<String, List<String>> attributes = new HashMap<>(packet.attributes());
         for (int i = 0; i < namesAndValues.length; i += 2) {
             attributes.put(namesAndValues[i], List.of(namesAndValues[i + 1]));
         }
-        return new RadiusPacket(attributes, "cpe", "bng-1", 0);
+        return new RadiusPacket(
+                attributes, "cpe", attributes.get("NAS-Identifier").get(0), 0);
     }
 }

@@ -99,33 +99,7 @@ public class ReportPlan {
                 && packet.report.requiredFeatureLevel() >= FeatureLevel.LEVEL_3;
     }
 
-    /**
-     * True if another session of the line has missed a lease that the packet names. For example, the prefix's lease lists the IPv6
-     * session, but no IPv4 lease does, because that pool had no leader when the session started.
-     */
-    public boolean hasMissedSession(Subscriber holder) {
-        ReportMatcher matcher = new ReportMatcher(packet.report);
-        List<StoredUnit> ofLine = filter(holder.leases(), unit -> {
-            LeaseUsage.Binding binding = usageOf(unit).binding();
-            return binding != null && binding.leases() > 1 && !binding.line().isContradictedBy(packet.report.line());
-        });
-        List<StoredUnit> named =
-                filter(ofLine, unit -> packet.addresses.namesKindOf(unit.pool().spec()));
-        return ofLine.stream()
-                .flatMap(unit -> usageOf(unit).sessions().stream())
-                .filter(session -> session.isReporting() && session.isAt(packet.report.bng()))
-                .filter(session -> !matcher.isSameSession(session))
-                .anyMatch(session -> any(named, unit -> !isListedInKindOf(unit.pool(), holder, session.id())));
-    }
-
-    private static boolean isListedInKindOf(PoolEntry pool, Subscriber holder, String sessionId) {
-        return any(
-                holder.leases(),
-                unit -> areOfOneKind(pool, unit.pool())
-                        && any(usageOf(unit).sessions(), session -> session.id().equals(sessionId)));
-    }
-
-    private static LeaseUsage usageOf(StoredUnit lease) {
+    static LeaseUsage usageOf(StoredUnit lease) {
         return Objects.requireNonNull(lease.lineLease()).usage();
     }
 
@@ -151,6 +125,9 @@ public class ReportPlan {
         if (holder.equals(packet.report.subscriber())
                 || !matcher.match(lease, ReportMatcher.Reference.NAMED).matches()) {
             return Optional.empty();
+        }
+        if (packet.report.is(Flag.STOP)) { // its Start may be lost, and the anchor only leads to MissedSessions
+            return Optional.of(new LeaseMatch(holder, binding, 0, false, true));
         }
         return lease.usage().sessions().stream()
                 .filter(session -> session.isReporting() && !session.isDisplaced() && matcher.isSameSession(session))
@@ -462,7 +439,7 @@ public class ReportPlan {
         return pool == null || other == null || areOfOneKind(pool, other);
     }
 
-    private static boolean areOfOneKind(PoolEntry pool, PoolEntry other) {
+    static boolean areOfOneKind(PoolEntry pool, PoolEntry other) {
         return RadiusAttribute.of(pool.spec()) == RadiusAttribute.of(other.spec());
     }
 

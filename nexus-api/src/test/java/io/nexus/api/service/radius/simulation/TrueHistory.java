@@ -123,8 +123,10 @@ final class TrueHistory {
     }
 
     /** The repair has brought back a suspicion that the forgotten login had ended, and a later report has ended it again. */
-    private static boolean wasEndedByLostLogin(Doubt doubt, AddressUse use) {
-        return use.forgottenMillis != 0 && doubt.fromMillis() <= use.fromMillis && doubt.toMillis() != Doubt.OPEN;
+    private boolean wasEndedByLostLogin(Doubt doubt, AddressUse use) {
+        return use.forgottenMillis != 0
+                && doubt.fromMillis() <= use.fromMillis
+                && doubt.toMillis() <= Math.min(use.knownMillis, loop.now()) + CLOCK_SLACK_MILLIS;
     }
 
     /** The MAC address tells apart the lines of one user name. If the login is lost, only the name in the reports remains. */
