@@ -11,6 +11,7 @@ import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.rows.AllocationRow;
 import java.util.List;
@@ -103,7 +104,8 @@ public class LineMatcher {
 
     protected LineRule matchInUse(
             AllocationRow lease, boolean isNameShared, boolean acceptsLikely, SessionLiveness liveness) {
-        List<AccountingSession> users = filter(liveness.ownSessions(lease), session -> !session.isDisplaced());
+        List<AccountingSession> users = filter(
+                liveness.ownSessions(lease), session -> !session.isDisplaced() && !isOfEndedBundle(session, lease));
         boolean isSameBng = any(users, this::isAtLoginBng)
                 && (all(users, this::isAtLoginBng) || isAttachedToLoginBng(lease, users));
         boolean isUsedElsewhere = DisplacedSessions.hasReportedLast(lease.usage(), users, liveness.nowMillis());
@@ -124,6 +126,14 @@ public class LineMatcher {
             }
         }
         return LineRule.NO_PROOF;
+    }
+
+    /** The links of an ended bundle stay listed while another BNG has the lease in use, but do not show where its line is. */
+    private boolean isOfEndedBundle(AccountingSession session, AllocationRow lease) {
+        return login.featureLevel() >= FeatureLevel.LEVEL_3
+                && session.state() == AccountingSession.State.STOPPED
+                && session.links() > 0
+                && !lease.usage().isInUse(other -> other.isAt(session.bng()));
     }
 
     private boolean applies(LineRule rule, Use use) {
