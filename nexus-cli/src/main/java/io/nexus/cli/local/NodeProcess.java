@@ -169,9 +169,9 @@ public final class NodeProcess {
         return Math.max(3, environment.getOrDefault("NEXUS_PEERS", "").split(",", -1).length);
     }
 
-    /** Returns the process that the pid file names, if it is alive and still a Nexus node. */
+    /** Returns the process that the pid file names, if it is alive and still this node. */
     public Optional<ProcessHandle> handle() {
-        return pid().flatMap(ProcessHandle::of).filter(ProcessHandle::isAlive).filter(NodeProcess::isNexus);
+        return pid().flatMap(ProcessHandle::of).filter(ProcessHandle::isAlive).filter(this::isThisNode);
     }
 
     public boolean running() {
@@ -263,9 +263,23 @@ public final class NodeProcess {
         }
     }
 
-    /** Guards against signalling an unrelated process that has reused the process id. */
-    private static boolean isNexus(ProcessHandle process) {
-        return process.info().commandLine().map(line -> line.contains("nexus")).orElse(true);
+    /**
+     * Guards against signalling a process that has reused the process id, such as another node or one of its threads. Either link
+     * is enough, because a starting JVM briefly changes its working directory, and a user may delete the log.
+     */
+    private boolean isThisNode(ProcessHandle process) {
+        Path proc = Path.of("/proc", Long.toString(process.pid()));
+        return process.info().commandLine().map(line -> line.contains("nexus")).orElse(true)
+                && (mayLeadTo(proc.resolve("cwd"), dir) || mayLeadTo(proc.resolve("fd/1"), log()));
+    }
+
+    /** A link that is missing or unreadable rules nothing out. */
+    private static boolean mayLeadTo(Path link, Path target) {
+        try {
+            return Files.isSameFile(link, target);
+        } catch (IOException e) {
+            return !Files.exists(link);
+        }
     }
 
     private Path pidFile() {
