@@ -227,7 +227,7 @@ public class LineMatcher {
             boolean isCurrent = !isSuperseded(session, users)
                     || (isSameCircuit
                             && (line.isSameButForRemoteId(other) || hasReportedSinceAllLogins(session, users)))
-                    || isReportingOnLoginCircuit(session, use);
+                    || isReportingOnLoginLine(session, use);
             if (isSameRequest && isCurrent && session.isUser() && session.isAt(login.bng())) {
                 return mayBeLine && !mayBeIdOfOtherLine(line, users);
             }
@@ -235,11 +235,18 @@ public class LineMatcher {
         return false;
     }
 
-    /** Without a MAC address, a session outlasts a later login only if all else agrees and it has reported on time since. */
-    private boolean isReportingOnLoginCircuit(AccountingSession session, Use use) {
+    /**
+     * With only a circuit id or only a MAC address, a session outlasts a later login only if all else agrees and it has reported
+     * on time since. A clone's report can list a session too, so a MAC address counts only for a session that has logged in.
+     */
+    private boolean isReportingOnLoginLine(AccountingSession session, Use use) {
+        boolean isOwnDevice = session.loginAtMillis() != 0
+                && use.line.hasSameDevice(login.line())
+                && !use.line.isContradictedBy(login.line());
+        boolean isOwnCircuit = agree(use.line.agentCircuit(), login.line().agentCircuit())
+                && use.line.isSameButForRemoteId(login.line());
         return session.timing().isMeasured() // never below feature level 3
-                && agree(use.line.agentCircuit(), login.line().agentCircuit())
-                && use.line.isSameButForRemoteId(login.line())
+                && (isOwnDevice || isOwnCircuit)
                 && hasReportedSinceAllLogins(session, use.users);
     }
 
