@@ -63,7 +63,9 @@ record Fault(
         /** Its victim leads the segment of the measured pool. */
         HITS_LEADER,
         /** Its victim is a follower in that segment. */
-        HITS_FOLLOWER
+        HITS_FOLLOWER,
+        /** It disturbs every link, so that a quorum without a spare voter can lose its leader again and again. */
+        DEGRADES_ALL_LINKS
     }
 
     enum Layer {

@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 /** A cluster under load, to which faults are done, and whose whole history is checked in the end. One thread. */
 @SuppressWarnings("try")
 final class Nemesis implements AutoCloseable {
+    /** Allows for TCP's backoff and an election. */
+    private static final Duration RESUME_AFTER_LOSS = Duration.ofSeconds(15);
+
     static final String POOL = "nemesis-main";
     private static final String SMALL_POOL = "nemesis-small";
     private static final String LEASE_POOL = "nemesis-leases";
@@ -220,6 +223,13 @@ final class Nemesis implements AutoCloseable {
         back.sort(Comparator.comparing(fault -> fault.layer() != Fault.Layer.NETWORK));
         for (Fault fault : back) {
             fault.heal().on(scene, victim);
+            if (fault.has(Fault.Trait.DEGRADES_ALL_LINKS) && !victim.process().running()) {
+                // TCP's retransmissions outlast the election timeout, so the limit starts when the links are repaired.
+                limit = Patience.of(RESUME_AFTER_LOSS).plusNanos(System.nanoTime() - now);
+                load.pauses().mark();
+                resumed = Scene.await(
+                        Patience.of(RESUME_AFTER_LOSS), () -> load.pauses().firstMillis() > 0);
+            }
         }
         lab.nodes().forEach(scene::bringBack);
         scene.letLoadRun(1000);

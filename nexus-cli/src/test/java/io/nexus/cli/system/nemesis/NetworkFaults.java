@@ -37,7 +37,8 @@ final class NetworkFaults {
                 fault("partition: majority ring", 5, RESUME_ONE_WAY, (nodes, victim) -> Shape.ring(nodes)),
                 fault("one-way: hears nobody", 2, RESUME_ONE_WAY, Shape::deaf),
                 fault("one-way: heard by nobody", 2, RESUME_ONE_WAY, Shape::mute),
-                fault("20 % loss, 200 ms delay", 2, RESUME_LOSSY, (nodes, victim) -> lossy(nodes)));
+                fault("20 % loss, 200 ms delay", 2, RESUME_LOSSY, (nodes, victim) -> lossy(nodes))
+                        .with(Fault.Trait.DEGRADES_ALL_LINKS));
     }
 
     static Shape lossy(int nodes) {
