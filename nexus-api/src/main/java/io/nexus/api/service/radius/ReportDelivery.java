@@ -137,7 +137,7 @@ final class ReportDelivery {
         return anchorsInReplica(any(subscriber.leases(), plan::listsSession) ? Set.of() : poolIds)
                 .thenCompose(anchors -> holder(subscriber, anchors))
                 .thenApply(holder ->
-                        new MissedSessions(plan.report(), holder).existIn(named) ? naming.continued() : naming)
+                        new MissedSessions(plan.report(), holder, named).exist() ? naming.continued() : naming)
                 .thenCompose(stop -> first == null ? CompletableFuture.completedFuture(stop) : stopFirst(first, stop))
                 .thenCompose(stop -> sendInRounds(subscriber, stop));
     }

@@ -187,6 +187,24 @@ class ReportOnALaggingNodeTest {
     }
 
     @Test
+    void stopWithAnotherPortThanItsLogin_keepsAMissedAddress() {
+        createPrefixPool();
+        int segment = node.cluster.directory.byId("a").segment();
+        RadiusPacket line = packet("NAS-Port-Id", "eth1", "NAS-Port", "2");
+        reportBefore(
+                () -> {
+                    node.login(with(line, "NAS-Port", "1", "reply:Framed-IP-Address", IPV4), "a,pd", "Class");
+                    node.cluster.router.leaderless(segment, true);
+                },
+                with(line, TYPE, "Start", ID, "1", "Delegated-IPv6-Prefix", FIRST_PREFIX));
+        node.cluster.router.leaderless(segment, false);
+
+        report(with(line, TYPE, "Stop", ID, "2", "Framed-IP-Address", IPV4));
+
+        assertThat(state("a", 6)).isEqualTo("leased");
+    }
+
+    @Test
     void missedSessionOnAnotherPort_keepsNoAddressOfTheStop() {
         createPrefixPool();
         RadiusPacket own = packet("NAS-Port", "1");

@@ -236,8 +236,8 @@ public class LineMatcher {
     }
 
     /**
-     * With only a circuit id or only a MAC address, a session outlasts a later login only if all else agrees and it has reported
-     * on time since. A clone's report can list a session too, so a MAC address counts only for a session that has logged in.
+     * With only a circuit id or only a MAC address, a session outlasts a later login if it has reported on time since. A circuit id
+     * needs equal ports too. A clone's report can list a session too, so a MAC address counts only for a session that has logged in.
      */
     private boolean isReportingOnLoginLine(AccountingSession session, Use use) {
         boolean isOwnDevice = session.loginAtMillis() != 0

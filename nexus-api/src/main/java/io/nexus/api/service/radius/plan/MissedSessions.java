@@ -21,20 +21,22 @@ import java.util.List;
 public final class MissedSessions {
     private final SessionReport stop;
     private final ReportMatcher matcher;
+    private final List<StoredUnit> namedLeases;
     private final List<StoredUnit> leasesOfLine;
 
-    public MissedSessions(SessionReport stop, Subscriber holder) {
+    public MissedSessions(SessionReport stop, Subscriber holder, NamedLeases named) {
         this.stop = stop;
         this.matcher = new ReportMatcher(stop);
+        this.namedLeases = filter(
+                holder.leases(),
+                lease -> any(
+                        named.byPool().getOrDefault(lease.pool().spec().id(), List.of()), lease.prefix()::overlaps));
         this.leasesOfLine = filter(holder.leases(), this::mayBeOfLine);
     }
 
     /** True if a lease that the Stop names by address lacks another session of the line. */
-    public boolean existIn(NamedLeases named) {
-        return any(
-                leasesOfLine,
-                lease -> any(named.byPool().getOrDefault(lease.pool().spec().id(), List.of()), lease.prefix()::overlaps)
-                        && lacksSession(lease));
+    public boolean exist() {
+        return any(namedLeases, lease -> mayBeOfLine(lease) && lacksSession(lease));
     }
 
     private boolean mayBeOfLine(StoredUnit lease) {
@@ -45,7 +47,7 @@ public final class MissedSessions {
         AccessLine line = binding.line();
         return line.isConfirmedBy(stop.line())
                 || any(usageOf(lease).sessions(), matcher::isSameSession)
-                || (line.agentCircuit() != 0 && line.isSameButForRemoteId(stop.line()))
+                || any(namedLeases, named -> any(usageOf(named).lines(), line::isSameButForRemoteId))
                 || (!line.isContradictedBy(stop.line())
                         && !AccessLine.differ(line.nasPort(), stop.line().nasPort()));
     }
