@@ -15,6 +15,7 @@ import io.nexus.api.v1.LookupResponse;
 import io.nexus.api.v1.Pool;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand;
+import io.nexus.statemachine.command.StaticCommand;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.rows.RowKeys;
 import java.time.Duration;
@@ -27,10 +28,13 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Single retry scenarios through the gRPC endpoints and the client library. */
 final class RetryCasesTest {
     private static final String S_IN_G = "subscriber_id: 's' pool_id: 'g' ";
+    private static final String STATIC_OF_S = "pool_id: 'b' ip: '10.0.1.2' subscriber_id: 's' static_origin: 'file'";
     private static final String CREATE_Z = "spec { id: 'z' cidr: '10.9.0.0/24' } ";
 
     private final RetryCluster nexus = new RetryCluster();
@@ -229,6 +233,40 @@ final class RetryCasesTest {
         assertThat(nexus.call("Release", S_IN_G + "request_id: 'x'").reason()).isEqualTo("NO_SUCH_ALLOCATION");
 
         assertThat(held("s")).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Release, b", "Release, g", "ReleaseAll, ''", "ReleaseAll, g"})
+    void releaseRetried_keepsALaterStaticAddress(String rpc, String poolId) {
+        groupWithAFullHome();
+        String release = "subscriber_id: 's' pool_id: '" + poolId + "' request_id: ";
+        assertThat(nexus.call(rpc, release + "'none'").reason()).isEqualTo("NO_SUCH_ALLOCATION");
+        nexus.succeed("Allocate", S_IN_G);
+        nexus.succeed(rpc, release + "'lease'");
+        nexus.succeed("Reserve", STATIC_OF_S);
+        nexus.succeed(rpc, release + "'static'");
+        assertThat(cluster.directory.staticsOf("s")).isEmpty();
+        nexus.succeed("Reserve", STATIC_OF_S);
+
+        for (String id : List.of("'none'", "'lease'", "'static'")) {
+            nexus.call(rpc, release + id);
+            assertThat(cluster.directory.staticsOf("s")).as(id).hasSize(1);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Release, b", "Release, g", "ReleaseAll, ''"})
+    void releaseThatFailedAtItsStaticAddress_isFinishedByItsRetry(String rpc, String poolId) {
+        groupWithAFullHome();
+        nexus.succeed("Reserve", STATIC_OF_S);
+        String release = "subscriber_id: 's' pool_id: '" + poolId + "' request_id: 'x' ";
+        cluster.router.fail(command -> DedupCommand.unwrap(command) instanceof StaticCommand.End);
+        assertThat(nexus.call(rpc, release).isSuccess()).isFalse();
+        cluster.router.fail(command -> false);
+
+        nexus.succeed(rpc, release + "retry_age_ms: 5");
+
+        assertThat(cluster.directory.staticsOf("s")).isEmpty();
     }
 
     @Test

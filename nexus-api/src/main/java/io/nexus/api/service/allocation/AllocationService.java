@@ -33,7 +33,9 @@ import io.nexus.crdt.Token;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.LastResort;
 import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +45,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -271,26 +272,44 @@ public final class AllocationService {
                     || spec.unusedSince() != 0
                     || !spec.bng().isEmpty()
                     || !spec.identity().equals(Identity.of(subscriber));
-            CompletableFuture<Released> leases = release(spec, context);
-            return namesOneLease ? leases : withStatics(leases, subscriber, spec.poolId(), spec.ip(), context);
+            if (namesOneLease) {
+                return release(spec, context);
+            }
+            StaticRelease statics =
+                    lineLeases().statics().release(subscriber, spec.poolId(), spec.ip(), spec.idempotency(), context);
+            return withStatics(
+                    pin(statics, spec, context).thenCompose(pinned -> release(spec, context)), statics, subscriber);
         });
+    }
+
+    private static CompletableFuture<?> pin(StaticRelease statics, ReleaseSpec spec, CallContext context) {
+        GroupEntry group = context.resolver().localGroup(spec.poolId());
+        if (group != null) {
+            return statics.pinBefore(group.home(), () -> PoolGroupCalls.lookupId(spec, context));
+        }
+        PoolEntry pool = context.directory().byId(spec.poolId());
+        return pool == null
+                ? CompletableFuture.completedFuture(null)
+                : statics.pinBefore(pool.segment(), () -> commandId(spec, context));
+    }
+
+    private static long commandId(ReleaseSpec spec, CallContext context) {
+        return context.ids()
+                .of(
+                        spec.kind(),
+                        spec.identity().subscriber(),
+                        spec.idempotency().requestId());
     }
 
     /** Also releases the static addresses that have no lease. The response lists them if the subscriber had no allocation. */
     private CompletableFuture<Released> withStatics(
-            CompletableFuture<Released> leases,
-            String subscriber,
-            @Nullable String poolId,
-            String ip,
-            CallContext context) {
-        Supplier<CompletableFuture<List<PoolCommands.Result>>> statics =
-                () -> lineLeases().statics().release(subscriber, poolId, ip, context);
+            CompletableFuture<Released> leases, StaticRelease statics, String subscriber) {
         return Futures.either(
                 leases,
-                released -> statics.get().thenApply(ended -> released),
+                released -> statics.end().thenApply(ended -> released),
                 problem -> problem.reason() != Reason.NO_SUCH_ALLOCATION
                         ? leases
-                        : statics.get().thenApply(ended -> {
+                        : statics.end().thenApply(ended -> {
                             Released released = released(ended, subscriber);
                             if (released.views().isEmpty()) {
                                 throw problem.exception();
@@ -307,7 +326,7 @@ public final class AllocationService {
         String poolId = spec.poolId();
         String subscriber = spec.identity().subscriber();
         Idempotency idempotency = spec.idempotency();
-        long commandId = context.ids().of(spec.kind(), subscriber, idempotency.requestId());
+        long commandId = commandId(spec, context);
         Function<Identity, CompletableFuture<PoolCommands.Result>> release = holder -> context.resolveGroup(poolId)
                 .thenCompose(group -> group.isPresent()
                         ? groupCalls.release(group.get(), holder, spec, commandId, context)
@@ -334,6 +353,7 @@ public final class AllocationService {
                             subscriber,
                             poolId,
                             all -> withoutGroupOffers(all, poolId, context),
+                            /* statics= */ null,
                             idempotency,
                             context)
                     .thenCompose(allocations -> submitForEach(
@@ -363,8 +383,9 @@ public final class AllocationService {
      */
     public CompletableFuture<Released> releaseAll(
             String subscriber, @Nullable String poolId, Idempotency idempotency, CallContext context) {
+        StaticRelease statics = lineLeases().statics().release(subscriber, poolId, "", idempotency, context);
         CompletableFuture<Released> leases =
-                guarded(() -> findTargets("release all", subscriber, poolId, all -> all, idempotency, context)
+                guarded(() -> findTargets("release all", subscriber, poolId, all -> all, statics, idempotency, context)
                         .thenCompose(allocations -> MultiSegmentChange.all(allocations.stream()
                                 .map(allocation -> emptyIfGone(commands.submit(
                                         allocation.poolId(),
@@ -379,7 +400,7 @@ public final class AllocationService {
                                         context)))
                                 .toList()))
                         .thenApply(all -> released(all, subscriber)));
-        return withStatics(leases, subscriber, poolId, "", context);
+        return withStatics(leases, statics, subscriber);
     }
 
     private Released released(List<PoolCommands.Result> all, String subscriber) {
@@ -418,12 +439,16 @@ public final class AllocationService {
             String subscriber,
             @Nullable String poolId,
             UnaryOperator<List<Allocation>> select,
+            @Nullable StaticRelease statics,
             Idempotency idempotency,
             CallContext context) {
         String id = RequestValidator.subscriber(subscriber);
         String pool = poolId == null ? null : RequestValidator.pool("pool_id", poolId);
         long pinId = context.ids().of(kind + " in " + (pool == null ? "" : pool), id, idempotency.requestId());
         return lookups.bySubscriber(id, pool, ReadConsistency.LINEARIZABLE, context)
+                .thenCompose(answer -> statics == null
+                        ? CompletableFuture.completedFuture(answer)
+                        : statics.pinBefore(META_SEGMENT, () -> pinId).thenApply(pinned -> answer))
                 .thenCompose(answer -> {
                     List<Allocation> selected = select.apply(answer.allocations());
                     return pins.retain(META_SEGMENT, pinId, idempotency, selected, TargetPins::key, context)

@@ -74,11 +74,22 @@ final class PoolGroupCalls {
             requireBoundAddress(spec.ip(), pool, binding);
             return spec.command(pool, holder, binding.generation());
         };
-        Idempotency idempotency = spec.idempotency();
+        return apply(
+                group,
+                holder,
+                new CallIds(spec.idempotency(), commandId, lookupId(spec, context), true),
+                factory,
+                context);
+    }
+
+    /** Returns the id of a release's first command, which reads the binding in the home segment. */
+    static long lookupId(ReleaseSpec spec, CallContext context) {
         // The literal is hashed into the command id, so it must never change.
-        long lookupId =
-                context.ids().of("seat to " + spec.kind(), spec.identity().subscriber(), idempotency.requestId());
-        return apply(group, holder, new CallIds(idempotency, commandId, lookupId, true), factory, context);
+        return context.ids()
+                .of(
+                        "seat to " + spec.kind(),
+                        spec.identity().subscriber(),
+                        spec.idempotency().requestId());
     }
 
     /**

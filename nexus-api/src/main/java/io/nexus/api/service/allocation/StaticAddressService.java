@@ -1,6 +1,7 @@
 package io.nexus.api.service.allocation;
 
 import io.nexus.api.common.concurrent.Futures;
+import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.access.CallContext;
@@ -135,22 +136,25 @@ public final class StaticAddressService {
     }
 
     /**
-     * Ends the subscriber's static addresses that have no lease.
+     * Prepares the release of the subscriber's static addresses.
      *
      * @param poolId a pool or pool group; null for all pools
      * @param ip empty for any address
      */
-    CompletableFuture<List<PoolCommands.Result>> release(
-            String subscriber, @Nullable String poolId, String ip, CallContext context) {
+    StaticRelease release(
+            String subscriber, @Nullable String poolId, String ip, Idempotency idempotency, CallContext context) {
+        return new StaticRelease(access, () -> select(subscriber, poolId, ip, context), idempotency, context);
+    }
+
+    private List<StaticAddress> select(String subscriber, @Nullable String poolId, String ip, CallContext context) {
         GroupEntry group = poolId == null ? null : context.resolver().localGroup(poolId);
         Predicate<String> isSelected = id -> poolId == null
                 || id.equals(poolId)
                 || (group != null && group.pools().contains(id));
-        return Futures.all(of(subscriber, context).stream()
+        return of(subscriber, context).stream()
                 .filter(address -> isSelected.test(address.pool().spec().id()))
                 .filter(address -> ip.isEmpty() || address.prefix().contains(RequestValidator.address(ip)))
-                .map(address -> end(address, StaticCommand.Cause.RELEASE, context))
-                .toList());
+                .toList();
     }
 
     private CompletableFuture<PoolCommands.Result> submit(

@@ -1,0 +1,94 @@
+package io.nexus.api.service.allocation;
+
+import io.nexus.api.common.concurrent.Futures;
+import io.nexus.api.service.CommandIds;
+import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.allocation.StaticAddressService.StaticAddress;
+import io.nexus.api.service.pool.PoolCommands;
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.StaticCommand;
+import io.nexus.statemachine.model.PoolEntry;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ends a subscriber's static addresses that have no lease, as the last step of one release call. A retry covers only those that
+ * its first attempt found. A subscriber without static addresses costs no command. Never blocks.
+ */
+final class StaticRelease {
+    private final PoolGroupAccess access;
+    private final Supplier<List<StaticAddress>> addresses;
+    private final Idempotency idempotency;
+    private final CallContext context;
+
+    /** The addresses that a call with a request id may end, and the id of their pin. */
+    private volatile @Nullable Selection selection;
+
+    private record Selection(List<StaticAddress> addresses, long pinId) {}
+
+    StaticRelease(
+            PoolGroupAccess access,
+            Supplier<List<StaticAddress>> addresses,
+            Idempotency idempotency,
+            CallContext context) {
+        this.access = access;
+        this.addresses = addresses;
+        this.idempotency = idempotency;
+        this.context = context;
+    }
+
+    /**
+     * Pins the addresses. This must precede the call's first command. If the segment knows that command but has no pin, an earlier
+     * attempt has therefore found no address.
+     */
+    CompletableFuture<?> pinBefore(int segment, LongSupplier firstCommand) {
+        List<StaticAddress> found = idempotency.requestId() == null ? List.of() : addresses.get();
+        if (found.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        long firstCommandId = firstCommand.getAsLong();
+        TargetPins pins = new TargetPins(access.router());
+        long pinId = context.ids().of("release statics", Long.toString(firstCommandId), idempotency.requestId());
+        List<Long> keys = found.stream().map(StaticRelease::key).toList();
+        return pins.isKnown(segment, firstCommandId, idempotency, context)
+                .thenCompose(isRetry -> pins.pin(segment, pinId, idempotency, isRetry ? List.of() : keys, context))
+                .thenAccept(pinned -> selection = new Selection(
+                        found.stream()
+                                .filter(address -> pinned.contains(key(address)))
+                                .toList(),
+                        pinId));
+    }
+
+    CompletableFuture<List<PoolCommands.Result>> end() {
+        Selection pinned = selection;
+        if (pinned != null) {
+            return end(pinned.addresses, address -> CommandIds.after(pinned.pinId + key(address)));
+        }
+        return end(
+                idempotency.requestId() == null ? addresses.get() : List.of(),
+                address -> context.ids().next());
+    }
+
+    private CompletableFuture<List<PoolCommands.Result>> end(
+            List<StaticAddress> selected, ToLongFunction<StaticAddress> commandId) {
+        return Futures.all(selected.stream()
+                .map(address -> end(address, commandId.applyAsLong(address)))
+                .toList());
+    }
+
+    private CompletableFuture<PoolCommands.Result> end(StaticAddress address, long commandId) {
+        Function<PoolEntry, Command> command = pool -> new StaticCommand.End(
+                pool.instance(), address.prefix(), address.subscriber(), StaticCommand.Cause.RELEASE);
+        return access.commands().submitOnce(address.pool().spec().id(), commandId, idempotency, command, context);
+    }
+
+    private static long key(StaticAddress address) {
+        return TargetPins.key(address.pool().instance(), 0, address.unit());
+    }
+}
