@@ -260,6 +260,8 @@ final class RetryCasesTest {
         groupWithAFullHome();
         nexus.succeed("Reserve", STATIC_OF_S);
         String release = "subscriber_id: 's' pool_id: '" + poolId + "' request_id: 'x' ";
+        cluster.router.fail(command -> DedupCommand.unwrap(command) instanceof DedupCommand.Pin);
+        assertThat(nexus.call(rpc, release).isSuccess()).isFalse();
         cluster.router.fail(command -> DedupCommand.unwrap(command) instanceof StaticCommand.End);
         assertThat(nexus.call(rpc, release).isSuccess()).isFalse();
         cluster.router.fail(command -> false);

@@ -1,12 +1,18 @@
 package io.nexus.api.service.allocation;
 
 import io.nexus.api.common.concurrent.Futures;
+import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.Outcomes;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.allocation.StaticAddressService.StaticAddress;
 import io.nexus.api.service.pool.PoolCommands;
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.DedupCommand;
+import io.nexus.statemachine.command.DedupCommand.Pin;
+import io.nexus.statemachine.command.DedupCommand.Retry;
+import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.StaticCommand;
 import io.nexus.statemachine.model.PoolEntry;
 import java.util.List;
@@ -45,7 +51,7 @@ final class StaticRelease {
 
     /**
      * Pins the addresses. This must precede the call's first command. If the segment knows that command but has no pin, an earlier
-     * attempt has therefore found no address.
+     * attempt has therefore found no address. Unlike {@link TargetPins}, the call fails if it cannot pin.
      */
     CompletableFuture<?> pinBefore(int segment, LongSupplier firstCommand) {
         List<StaticAddress> found = idempotency.requestId() == null ? List.of() : addresses.get();
@@ -53,11 +59,15 @@ final class StaticRelease {
             return CompletableFuture.completedFuture(null);
         }
         long firstCommandId = firstCommand.getAsLong();
-        TargetPins pins = new TargetPins(access.router());
+        CommandRouter router = access.router();
         long pinId = context.ids().of("release statics", Long.toString(firstCommandId), idempotency.requestId());
         List<Long> keys = found.stream().map(StaticRelease::key).toList();
-        return pins.isKnown(segment, firstCommandId, idempotency, context)
-                .thenCompose(isRetry -> pins.pin(segment, pinId, idempotency, isRetry ? List.of() : keys, context))
+        // Only a known command id passes as a retry beyond the window.
+        Command probe = new Retry(new Pin(List.of()), DedupCommand.WINDOW_MILLIS_MAX);
+        return router.submit(segment, firstCommandId, probe, context)
+                .thenApply(known -> new Pin(known.outcome() instanceof Outcome.Pinned ? List.of() : keys))
+                .thenCompose(pin -> router.submit(segment, pinId, idempotency.once(router, pin), context))
+                .thenApply(result -> ((Outcome.Pinned) Outcomes.accepted(result)).targets())
                 .thenAccept(pinned -> selection = new Selection(
                         found.stream()
                                 .filter(address -> pinned.contains(key(address)))

@@ -46,21 +46,6 @@ public record TargetPins(CommandRouter router) {
         return ((long) instance << 32 | generation) * GOLDEN_RATIO + unit;
     }
 
-    /** True if the Raft group remembers the command id. The probe is a retry beyond the window, which only a known id passes. */
-    CompletableFuture<Boolean> isKnown(int segment, long commandId, Idempotency idempotency, CallContext context) {
-        DedupCommand probe = new DedupCommand.Retry(new DedupCommand.Pin(List.of()), DedupCommand.WINDOW_MILLIS_MAX);
-        return Futures.either(
-                router.submit(
-                        segment,
-                        commandId,
-                        probe,
-                        context.withDeadline(deadline(idempotency, context.deadlineNanos()))),
-                result -> CompletableFuture.completedFuture(result.outcome() instanceof Outcome.Pinned),
-                problem -> maySkip(idempotency, problem)
-                        ? CompletableFuture.completedFuture(false)
-                        : CompletableFuture.failedFuture(problem.exception()));
-    }
-
     /** Returns those of the targets that the first attempt had too. */
     public <T> CompletableFuture<List<T>> retain(
             int segment,
