@@ -14,6 +14,7 @@ import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.CountersRow;
 import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.PoolRow;
+import io.nexus.statemachine.rows.ReservationRow;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.storage.NodeStore;
 import java.util.ArrayList;
@@ -158,8 +159,8 @@ public final class LocalDirectory implements PoolDirectory {
     }
 
     @Override
-    public @Nullable String staticHolder(PoolUnit unit) {
-        return statics == null || hidesStaticHolders.getAsBoolean() ? null : statics.staticHolder(unit);
+    public @Nullable ReservationRow staticAt(PoolUnit unit) {
+        return statics == null || hidesStaticHolders.getAsBoolean() ? null : statics.staticAt(unit);
     }
 
     @Override

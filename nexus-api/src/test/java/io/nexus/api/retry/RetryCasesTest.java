@@ -260,7 +260,7 @@ final class RetryCasesTest {
         groupWithAFullHome();
         nexus.succeed("Reserve", STATIC_OF_S);
         String release = "subscriber_id: 's' pool_id: '" + poolId + "' request_id: 'x' ";
-        cluster.router.fail(command -> DedupCommand.unwrap(command) instanceof DedupCommand.Pin);
+        cluster.router.fail(command -> command instanceof DedupCommand.Pin || command instanceof StaticCommand.End);
         assertThat(nexus.call(rpc, release).isSuccess()).isFalse();
         cluster.router.fail(command -> DedupCommand.unwrap(command) instanceof StaticCommand.End);
         assertThat(nexus.call(rpc, release).isSuccess()).isFalse();
@@ -269,6 +269,54 @@ final class RetryCasesTest {
         nexus.succeed(rpc, release + "retry_age_ms: 5");
 
         assertThat(cluster.directory.staticsOf("s")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Release, b", "Release, g", "ReleaseAll, ''"})
+    void releaseThatFailedAtItsStaticAddress_keepsALaterReservationOfThatAddress(String rpc, String poolId) {
+        groupWithAFullHome();
+        nexus.succeed("Reserve", STATIC_OF_S);
+        String release = "subscriber_id: 's' pool_id: '" + poolId + "' request_id: ";
+        cluster.router.fail(command -> command instanceof StaticCommand.End);
+        assertThat(nexus.call(rpc, release + "'x'").isSuccess()).isFalse();
+        cluster.router.fail(command -> false);
+        List<Command> applied = new CopyOnWriteArrayList<>();
+        cluster.router.listen((command, outcome) -> {
+            cluster.directory.learn(command, outcome);
+            applied.add(command);
+        });
+        nexus.succeed(rpc, release + "'y'");
+        cluster.passSeconds(1);
+        nexus.succeed("Reserve", STATIC_OF_S);
+
+        nexus.call(rpc, release + "'x' retry_age_ms: 1000");
+        // A node whose replica still shows the first reservation sends the same command as before.
+        Command stale = applied.stream()
+                .filter(StaticCommand.End.class::isInstance)
+                .findFirst()
+                .orElseThrow();
+        cluster.router
+                .submit(cluster.directory.byId("b").segment(), 1, stale, LocalCluster.deadlineNanos())
+                .join();
+
+        assertThat(cluster.directory.staticsOf("s")).hasSize(1);
+    }
+
+    @Test
+    void releaseAllThatRanWithoutTheMetaGroup_keepsLaterAddressesAtItsRetry() {
+        groupWithAFullHome();
+        nexus.succeed("Allocate", "subscriber_id: 'first' pool_id: 'b'");
+        String release = "subscriber_id: 'first' request_id: 'x' ";
+        cluster.router.leaderless(0, true);
+        nexus.succeed("ReleaseAll", release);
+        cluster.router.leaderless(0, false);
+        nexus.succeed("Allocate", "subscriber_id: 'first' pool_id: 'a'");
+        nexus.succeed("Reserve", STATIC_OF_S.replace("'s'", "'first'"));
+
+        nexus.call("ReleaseAll", release + "retry_age_ms: 5");
+
+        assertThat(held("first")).hasSize(1);
+        assertThat(cluster.directory.staticsOf("first")).hasSize(1);
     }
 
     @Test

@@ -83,6 +83,9 @@ record StaticHandler(BatchTransaction transaction, ReserveHandler reserveHandler
     }
 
     private Outcome end(StaticCommand.End command, UnitState unit, ReservationRow row) {
+        if (row.sinceMillis() != command.sinceMillis()) {
+            return Accepted.UNCHANGED;
+        }
         if (command.cause() != StaticCommand.Cause.REPLY && unit.isAllocated()) {
             transaction.statics().noteUse(unit);
             return Accepted.UNCHANGED;

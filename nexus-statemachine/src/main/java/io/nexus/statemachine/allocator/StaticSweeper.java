@@ -39,7 +39,11 @@ final class StaticSweeper {
             if (pool != null) {
                 Prefix prefix = AddressPlan.prefix(PoolRow.decode(pool).entry().spec(), RowKeys.unit(key));
                 due.add(new StaticCommand.End(
-                        RowKeys.instance(key), prefix, row.claimant().name(), StaticCommand.Cause.LAPSE));
+                        RowKeys.instance(key),
+                        prefix,
+                        row.claimant().name(),
+                        row.sinceMillis(),
+                        StaticCommand.Cause.LAPSE));
             }
             next = key.clone();
             return ++seen < ROWS_PER_SLICE;

@@ -18,8 +18,8 @@ final class StaticCommandCodec {
         } else if (command instanceof StaticCommand.Move move) {
             writeHead(writer, MOVE, move).string(move.successor());
         } else {
-            writeHead(writer, END, command)
-                    .u8(((StaticCommand.End) command).cause().ordinal());
+            StaticCommand.End end = (StaticCommand.End) command;
+            writeHead(writer, END, end).vint(end.sinceMillis()).u8(end.cause().ordinal());
         }
     }
 
@@ -35,7 +35,9 @@ final class StaticCommandCodec {
         return switch (type) {
             case ADD -> new StaticCommand.Add(instance, prefix, subscriber, oneOf(StaticOrigin.values(), reader));
             case MOVE -> new StaticCommand.Move(instance, prefix, subscriber, reader.string());
-            default -> new StaticCommand.End(instance, prefix, subscriber, oneOf(StaticCommand.Cause.values(), reader));
+            default ->
+                new StaticCommand.End(
+                        instance, prefix, subscriber, reader.vint(), oneOf(StaticCommand.Cause.values(), reader));
         };
     }
 

@@ -26,8 +26,13 @@ public sealed interface StaticCommand extends Command.Further {
     /** Gives the address to another name. The proposer checks that both names belong to one tenant. */
     record Move(int instance, Prefix prefix, String subscriber, String successor) implements StaticCommand {}
 
-    /** Returns the address to dynamic use. A running session keeps its lease. */
-    record End(int instance, Prefix prefix, String subscriber, Cause cause) implements StaticCommand {}
+    /**
+     * Returns the address to dynamic use. A running session keeps its lease.
+     *
+     * @param sinceMillis when the name got the address; a later reservation of the same address stays
+     */
+    record End(int instance, Prefix prefix, String subscriber, long sinceMillis, Cause cause)
+            implements StaticCommand {}
 
     /** Why a static address ends. The order of the constants is part of the log format. */
     enum Cause {

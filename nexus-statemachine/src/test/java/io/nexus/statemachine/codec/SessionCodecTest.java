@@ -209,7 +209,7 @@ final class SessionCodecTest {
                 "8f" + HEX.formatHex(CommandCodec.encode(release)).substring(4) + "0000000000000007");
         assertBytes(new StaticCommand.Add(1, address, "a", StaticOrigin.FILE), "8801200a000005016101");
         assertBytes(new StaticCommand.Move(1, address, "a", "b"), "8901200a00000501610162");
-        assertBytes(new StaticCommand.End(1, address, "a", StaticCommand.Cause.LAPSE), "8a01200a000005016102");
+        assertBytes(new StaticCommand.End(1, address, "a", 7, StaticCommand.Cause.LAPSE), "8a01200a00000501610702");
         assertBytes(new ExpiryCommand.DoubtRestart(1, BNG), "7b01" + BNG_BYTES);
         assertBytes(
                 new ExpiryCommand.QueueRestart(new SessionCommand.EndBngSessions(1, BNG, false, 2, 3, 4, true), 5),

@@ -9,6 +9,7 @@ import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.LearningRow;
+import io.nexus.statemachine.rows.ReservationRow;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -104,8 +105,8 @@ record ScopedPoolDirectory(PoolDirectory directory, Scope scope) implements Pool
     }
 
     @Override
-    public @Nullable String staticHolder(PoolUnit unit) {
-        return byInstance(unit.instance()) == null ? null : directory.staticHolder(unit);
+    public @Nullable ReservationRow staticAt(PoolUnit unit) {
+        return byInstance(unit.instance()) == null ? null : directory.staticAt(unit);
     }
 
     @Override

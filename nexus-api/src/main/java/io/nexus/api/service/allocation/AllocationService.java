@@ -1,7 +1,6 @@
 package io.nexus.api.service.allocation;
 
 import static io.nexus.api.common.concurrent.Futures.guarded;
-import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
 import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problem;
@@ -38,7 +37,9 @@ import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -446,23 +447,25 @@ public final class AllocationService {
         String pool = poolId == null ? null : RequestValidator.pool("pool_id", poolId);
         long pinId = context.ids().of(kind + " in " + (pool == null ? "" : pool), id, idempotency.requestId());
         return lookups.bySubscriber(id, pool, ReadConsistency.LINEARIZABLE, context)
-                .thenCompose(answer -> statics == null
-                        ? CompletableFuture.completedFuture(answer)
-                        : statics.pinBefore(META_SEGMENT, () -> pinId).thenApply(pinned -> answer))
                 .thenCompose(answer -> {
                     List<Allocation> selected = select.apply(answer.allocations());
-                    return pins.retain(META_SEGMENT, pinId, idempotency, selected, TargetPins::key, context)
-                            .thenApply(pinned -> {
-                                if (answer.allocations().isEmpty() || (pinned.isEmpty() && !selected.isEmpty())) {
-                                    throw Problem.of(
-                                                    Reason.NO_SUCH_ALLOCATION,
-                                                    "Subscriber %s holds no allocation%s.",
-                                                    id,
-                                                    selected.isEmpty() ? "" : " that the first attempt found")
-                                            .exception();
-                                }
-                                return pinned;
-                            });
+                    Function<Map<Long, Integer>, CompletableFuture<List<Long>>> pin =
+                            others -> pins.pinBulk(pinId, idempotency, selected, others, context);
+                    return (statics == null ? pin.apply(Map.of()) : statics.pinWith(pinId, pin)).thenApply(keys -> {
+                        Set<Long> first = new HashSet<>(keys);
+                        List<Allocation> pinned = selected.stream()
+                                .filter(allocation -> first.contains(TargetPins.key(allocation)))
+                                .toList();
+                        if (answer.allocations().isEmpty() || (pinned.isEmpty() && !selected.isEmpty())) {
+                            throw Problem.of(
+                                            Reason.NO_SUCH_ALLOCATION,
+                                            "Subscriber %s holds no allocation%s.",
+                                            id,
+                                            selected.isEmpty() ? "" : " that the first attempt found")
+                                    .exception();
+                        }
+                        return pinned;
+                    });
                 });
     }
 

@@ -18,6 +18,7 @@ import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.IspEntry;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.rows.ReservationRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -41,8 +42,12 @@ public final class StaticAddressService {
         void moved(PoolEntry pool, Prefix address, String successor);
     }
 
-    /** A static address, and the user name that has it. */
-    public record StaticAddress(PoolEntry pool, long unit, String subscriber) {
+    /** A static address, the user name that has it, and since when. */
+    public record StaticAddress(PoolEntry pool, long unit, String subscriber, long sinceMillis) {
+        Command end(PoolEntry current, StaticCommand.Cause cause) {
+            return new StaticCommand.End(current.instance(), prefix(), subscriber, sinceMillis, cause);
+        }
+
         public Prefix prefix() {
             return AddressPlan.prefix(pool.spec(), unit);
         }
@@ -63,8 +68,9 @@ public final class StaticAddressService {
         for (String spelling : Ids.spellings(subscriber)) {
             for (PoolDirectory.PoolUnit unit : context.directory().staticsOf(spelling)) {
                 PoolEntry pool = context.directory().byInstance(unit.instance());
-                if (pool != null) {
-                    found.add(new StaticAddress(pool, unit.unit(), spelling));
+                ReservationRow row = context.directory().staticAt(unit);
+                if (pool != null && row != null) {
+                    found.add(new StaticAddress(pool, unit.unit(), spelling, row.sinceMillis()));
                 }
             }
         }
@@ -78,10 +84,14 @@ public final class StaticAddressService {
             return null;
         }
         long unit = AddressPlan.unitContaining(pool.spec(), prefix).orElse(-1);
-        String holder = context.directory().staticHolder(new PoolDirectory.PoolUnit(pool.instance(), unit));
-        return holder == null || holder.equals(successor) || !haveSameTenant(holder, successor, poolId, context)
+        ReservationRow row = context.directory().staticAt(new PoolDirectory.PoolUnit(pool.instance(), unit));
+        if (row == null) {
+            return null;
+        }
+        String holder = row.claimant().name();
+        return holder.equals(successor) || !haveSameTenant(holder, successor, poolId, context)
                 ? null
-                : new StaticAddress(pool, unit, holder);
+                : new StaticAddress(pool, unit, holder, row.sinceMillis());
     }
 
     /**
@@ -129,10 +139,7 @@ public final class StaticAddressService {
 
     public CompletableFuture<PoolCommands.Result> end(
             StaticAddress address, StaticCommand.Cause cause, CallContext context) {
-        return submit(
-                address,
-                pool -> new StaticCommand.End(pool.instance(), address.prefix(), address.subscriber(), cause),
-                context);
+        return submit(address, pool -> address.end(pool, cause), context);
     }
 
     /**

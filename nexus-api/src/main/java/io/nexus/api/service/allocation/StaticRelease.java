@@ -15,7 +15,9 @@ import io.nexus.statemachine.command.DedupCommand.Retry;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.StaticCommand;
 import io.nexus.statemachine.model.PoolEntry;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -33,7 +35,7 @@ final class StaticRelease {
     private final Idempotency idempotency;
     private final CallContext context;
 
-    /** The addresses that a call with a request id may end, and the id of their pin. */
+    /** The addresses that the call may end, and the id of their pin. */
     private volatile @Nullable Selection selection;
 
     private record Selection(List<StaticAddress> addresses, long pinId) {}
@@ -50,29 +52,44 @@ final class StaticRelease {
     }
 
     /**
-     * Pins the addresses. This must precede the call's first command. If the segment knows that command but has no pin, an earlier
+     * Pins the addresses by the given function, which may add other targets, and returns its result.
+     *
+     * @param pin takes the segment of each address by its key, and yields the keys of the first attempt
+     */
+    CompletableFuture<List<Long>> pinWith(long pinId, Function<Map<Long, Integer>, CompletableFuture<List<Long>>> pin) {
+        List<StaticAddress> found = addresses.get();
+        Map<Long, Integer> segments = new HashMap<>();
+        found.forEach(address -> segments.put(key(address), address.pool().segment()));
+        return pin.apply(segments).thenApply(pinned -> {
+            selection = new Selection(
+                    found.stream()
+                            .filter(address -> pinned.contains(key(address)))
+                            .toList(),
+                    pinId);
+            return pinned;
+        });
+    }
+
+    /**
+     * Pins the addresses by themselves. This must precede the call's first command. If the segment knows that command but has no pin, an earlier
      * attempt has therefore found no address. Unlike {@link TargetPins}, the call fails if it cannot pin.
      */
     CompletableFuture<?> pinBefore(int segment, LongSupplier firstCommand) {
-        List<StaticAddress> found = idempotency.requestId() == null ? List.of() : addresses.get();
-        if (found.isEmpty()) {
+        if (idempotency.requestId() == null || addresses.get().isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
         long firstCommandId = firstCommand.getAsLong();
         CommandRouter router = access.router();
         long pinId = context.ids().of("release statics", Long.toString(firstCommandId), idempotency.requestId());
-        List<Long> keys = found.stream().map(StaticRelease::key).toList();
         // Only a known command id passes as a retry beyond the window.
         Command probe = new Retry(new Pin(List.of()), DedupCommand.WINDOW_MILLIS_MAX);
-        return router.submit(segment, firstCommandId, probe, context)
-                .thenApply(known -> new Pin(known.outcome() instanceof Outcome.Pinned ? List.of() : keys))
-                .thenCompose(pin -> router.submit(segment, pinId, idempotency.once(router, pin), context))
-                .thenApply(result -> ((Outcome.Pinned) Outcomes.accepted(result)).targets())
-                .thenAccept(pinned -> selection = new Selection(
-                        found.stream()
-                                .filter(address -> pinned.contains(key(address)))
-                                .toList(),
-                        pinId));
+        return pinWith(
+                pinId,
+                found -> router.submit(segment, firstCommandId, probe, context)
+                        .thenApply(known -> new Pin(
+                                known.outcome() instanceof Outcome.Pinned ? List.of() : List.copyOf(found.keySet())))
+                        .thenCompose(pin -> router.submit(segment, pinId, idempotency.once(router, pin), context))
+                        .thenApply(result -> ((Outcome.Pinned) Outcomes.accepted(result)).targets()));
     }
 
     CompletableFuture<List<PoolCommands.Result>> end() {
@@ -93,12 +110,12 @@ final class StaticRelease {
     }
 
     private CompletableFuture<PoolCommands.Result> end(StaticAddress address, long commandId) {
-        Function<PoolEntry, Command> command = pool -> new StaticCommand.End(
-                pool.instance(), address.prefix(), address.subscriber(), StaticCommand.Cause.RELEASE);
+        Function<PoolEntry, Command> command = pool -> address.end(pool, StaticCommand.Cause.RELEASE);
         return access.commands().submitOnce(address.pool().spec().id(), commandId, idempotency, command, context);
     }
 
+    /** A later reservation of the same address has another key. */
     private static long key(StaticAddress address) {
-        return TargetPins.key(address.pool().instance(), 0, address.unit());
+        return TargetPins.key(address.pool().instance(), 0, address.unit()) ^ Long.reverse(address.sinceMillis());
     }
 }

@@ -1,5 +1,7 @@
 package io.nexus.api.service.allocation;
 
+import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
+
 import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.StatusTable;
@@ -10,11 +12,16 @@ import io.nexus.api.service.access.CallContext;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.PoolEntry;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /**
  * Keeps a retry to the targets of its first attempt. A call that first looks up what to change, such as the release of
@@ -66,6 +73,55 @@ public record TargetPins(CommandRouter router) {
     /** Returns the values that the first attempt passed. */
     public CompletableFuture<List<Long>> pin(
             int segment, long commandId, Idempotency idempotency, List<Long> values, CallContext context) {
+        return pin(segment, commandId, idempotency, values, () -> CompletableFuture.completedFuture(values), context);
+    }
+
+    /**
+     * Pins the targets of a subscriber's bulk call in the meta group, and returns those of the first attempt. If that group is
+     * unavailable, a first attempt pins them in each segment that has a pool. A retry with an age therefore asks its targets' segments too.
+     *
+     * @param others the segment of each further target by its key
+     */
+    CompletableFuture<List<Long>> pinBulk(
+            long commandId,
+            Idempotency idempotency,
+            List<Allocation> allocations,
+            Map<Long, Integer> others,
+            CallContext context) {
+        Map<Long, Integer> segmentsByKey = new HashMap<>(others);
+        for (Allocation allocation : allocations) {
+            PoolEntry pool = context.directory().byInstance(allocation.instance());
+            segmentsByKey.put(key(allocation), pool == null ? META_SEGMENT : pool.segment());
+        }
+        List<Long> keys = List.copyOf(segmentsByKey.keySet());
+        Supplier<CompletableFuture<List<Long>>> inAllSegments = () -> pinInEach(
+                context.directory().all().stream().map(PoolEntry::segment), commandId, idempotency, keys, context);
+        return pin(META_SEGMENT, commandId, idempotency, keys, inAllSegments, context)
+                .thenCompose(pinned -> idempotency.isRetry()
+                        ? pinInEach(segmentsByKey.values().stream(), commandId, idempotency, pinned, context)
+                        : CompletableFuture.completedFuture(pinned));
+    }
+
+    /** Returns the keys that the pins of all these segments have. */
+    private CompletableFuture<List<Long>> pinInEach(
+            Stream<Integer> segments, long commandId, Idempotency idempotency, List<Long> keys, CallContext context) {
+        return Futures.all(segments.distinct()
+                        .map(segment -> pin(segment, commandId, idempotency, keys, context))
+                        .toList())
+                .thenApply(pins -> {
+                    Set<Long> common = new HashSet<>(keys);
+                    pins.forEach(pinned -> common.retainAll(new HashSet<>(pinned)));
+                    return List.copyOf(common);
+                });
+    }
+
+    private CompletableFuture<List<Long>> pin(
+            int segment,
+            long commandId,
+            Idempotency idempotency,
+            List<Long> values,
+            Supplier<CompletableFuture<List<Long>>> ifSkipped,
+            CallContext context) {
         if (!idempotency.hasReceipts(router)) {
             return CompletableFuture.completedFuture(values);
         }
@@ -77,7 +133,7 @@ public record TargetPins(CommandRouter router) {
                         context.withDeadline(deadline(idempotency, context.deadlineNanos()))),
                 result -> CompletableFuture.completedFuture(((Outcome.Pinned) Outcomes.accepted(result)).targets()),
                 problem -> maySkip(idempotency, problem)
-                        ? CompletableFuture.completedFuture(values)
+                        ? ifSkipped.get()
                         : CompletableFuture.failedFuture(problem.exception()));
     }
 }

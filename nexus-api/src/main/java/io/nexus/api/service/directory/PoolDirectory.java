@@ -10,6 +10,7 @@ import io.nexus.statemachine.model.SplitMarks;
 import io.nexus.statemachine.rows.BlockSummaryRow;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.LearningRow;
+import io.nexus.statemachine.rows.ReservationRow;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -124,8 +125,8 @@ public interface PoolDirectory {
         return List.of();
     }
 
-    /** Returns the user name whose static address this is, or null. */
-    default @Nullable String staticHolder(PoolUnit unit) {
+    /** Returns the unit's reservation if it is a static address, or else null. */
+    default @Nullable ReservationRow staticAt(PoolUnit unit) {
         return null;
     }
 

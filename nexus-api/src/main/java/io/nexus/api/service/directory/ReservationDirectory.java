@@ -18,9 +18,9 @@ final class ReservationDirectory {
     private final Map<Claimant, Set<PoolUnit>> units = new ConcurrentHashMap<>();
 
     @Nullable
-    String staticHolder(PoolUnit unit) {
+    ReservationRow staticAt(PoolUnit unit) {
         ReservationRow row = rows.get(unit);
-        return row == null || row.origin() == null ? null : row.claimant().name();
+        return row == null || row.origin() == null ? null : row;
     }
 
     List<PoolUnit> staticsOf(String subscriber) {

@@ -20,6 +20,7 @@ import io.nexus.statemachine.rows.CountersRow;
 import io.nexus.statemachine.rows.CutoffsRow;
 import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.PoolRow;
+import io.nexus.statemachine.rows.ReservationRow;
 import io.nexus.statemachine.rows.RestorationRow;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.rows.UnitRow;
@@ -250,8 +251,8 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     }
 
     @Override
-    public @Nullable String staticHolder(PoolUnit unit) {
-        return reservations.staticHolder(unit);
+    public @Nullable ReservationRow staticAt(PoolUnit unit) {
+        return reservations.staticAt(unit);
     }
 
     @Override
