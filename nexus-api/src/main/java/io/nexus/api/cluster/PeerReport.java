@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param leaderships the segments for which the peer has confirmed its leadership
  * @param replicas the peer's replica of each segment
  * @param endedCredentials the ids of the credentials that the peer knows to be recently revoked or expired
- * @param dropsReports the peer has recently failed to commit a RADIUS Interim-Update
+ * @param dropsReports the peer has recently dropped a RADIUS report
  * @param loading the peer is still loading its segments after a start, so it should not lead
  */
 public record PeerReport(

@@ -103,7 +103,7 @@ public final class RaftSubsystem implements AutoCloseable {
      * @param topology supplies the current topology, or null while it is unknown
      * @param alive returns whether a node responds to this node's heartbeats
      * @param mayLead returns false for a node that is drained or still loading its segments
-     * @param dropsReports returns whether a node has recently failed to commit a RADIUS Interim-Update
+     * @param dropsReports returns whether a node has recently dropped a RADIUS report
      * @param fatal ends the process
      * @param timestamps supplies the timestamps of the entries that this node proposes
      * @param random generates the ids of internal commands and the retry jitter; must be thread-safe
@@ -410,7 +410,7 @@ public final class RaftSubsystem implements AutoCloseable {
     }
 
     /** A node that is out of touch or overloaded may be acknowledging RADIUS reports that no leader sees. */
-    private static boolean mayMissReports(Dependencies dependencies) {
+    static boolean mayMissReports(Dependencies dependencies) {
         ClusterPlan plan = dependencies.topology.get();
         return plan != null
                 && plan.nodes().stream()

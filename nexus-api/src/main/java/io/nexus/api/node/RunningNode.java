@@ -150,7 +150,8 @@ final class RunningNode implements AutoCloseable {
         listeners = newListeners(waiters);
         feedEndpoint = new FeedEndpoint(hub, () -> clusterId, setup.fanOut());
 
-        raft = new RaftSubsystem(raftSetup(), raftDependencies(), setup.raftLimits());
+        RaftSubsystem.Dependencies dependencies = raftDependencies();
+        raft = new RaftSubsystem(raftSetup(), dependencies, setup.raftLimits());
         raft.groups().diskStalls().watch(base.bootstrap().marks()::syncsInProgress);
         LocalState state = new LocalState(self, raft.groups(), store, repairs, System::nanoTime);
         WriterHandoff handoff = new WriterHandoff(raft.groups(), this::feed, this::incarnationReconciler, repairs);
@@ -160,6 +161,7 @@ final class RunningNode implements AutoCloseable {
         base.searchIndex().pauseUnder(raft::cpuPressure);
         membership.reportEndedCredentials(base.fence()::recentlyEnded);
         membership.announceDroppedReports(base.droppedReports()::isAnyRecent);
+        base.droppedReports().watchCluster(() -> RaftSubsystem.mayMissReports(dependencies));
         membership.announceLoading(preloader::isLoading);
         view = membership.view();
         recovery = newRecoveryContext(handoff);

@@ -104,6 +104,7 @@ final class ExpiryGuard {
                         || (previousMillis < graceEnds && graceEnds < overdue)
                         || expiry.anyBetween(previousMillis, overdue, this::hasLease));
         if (isOutage) {
+            row = current.unheardSince(previousMillis);
             startGrace(previousMillis);
         } else if (graceEnds != 0 && graceEnds <= clockMillis) {
             row = current.withOutage(current.outageBeganMillis(), current.outageEndedMillis(), 0);
@@ -159,7 +160,7 @@ final class ExpiryGuard {
             return;
         }
         ExpiryLimits limits = command instanceof ExpiryCommand.SetLimits set ? set.limits() : ExpiryLimits.DEFAULT;
-        row = new ExpiryGuardRow(limits.at(level, limits.isSuspended()));
+        row = new ExpiryGuardRow(limits.at(level, false));
         if (expiry.anyBetween(0, nowMillis - PROPOSAL_MILLIS_MAX, this::hasLease)) {
             startGrace(0); // they come from a backup, or the segment has had an outage that it could not record
         }

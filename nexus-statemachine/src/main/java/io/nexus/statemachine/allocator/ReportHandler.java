@@ -514,13 +514,21 @@ final class ReportHandler {
 
     /** Returns null if no session may use the address. A Stop that proves its own end leaves only the rest of an earlier doubt. */
     private @Nullable Suspicion suspicionAfterStop(AllocationRow before, LeaseUsage after, Reference reference) {
-        boolean provesEnd = rules.provesEnd(reference);
+        boolean provesEnd = provesEnd(before, reference);
         Suspicion suspicion = provesEnd && !isInDoubt(after)
                 ? null
                 : transaction.suspects().infer(Suspicion.Cause.PARTIAL_STOP, report.bng(), pool, before);
         return suspicion != null && provesEnd
                 ? suspicion.shortenedBy(transaction.clockMillis() - after.inferredAtMillis())
                 : suspicion;
+    }
+
+    /** A Class attribute leads a Start to its lease on any node, so only a BNG that sends none can have an unlisted session. */
+    private boolean provesEnd(AllocationRow lease, Reference reference) {
+        long leaseMillis = command.leaseSeconds() * MILLIS_PER_SECOND;
+        return rules.provesEnd(reference)
+                && (report.is(Flag.HAS_TAGGED_LEASE)
+                        || !transaction.guard().liveness(pool).mayHaveMissedStart(lease, leaseMillis));
     }
 
     private boolean isInDoubt(LeaseUsage usage) {
@@ -566,9 +574,10 @@ final class ReportHandler {
     }
 
     private void stopSuspect(UnitState unit, Reference reference) {
-        LeaseUsage usage = Objects.requireNonNull(unit.suspicion()).lease().usage();
+        AllocationRow ended = Objects.requireNonNull(unit.suspicion()).lease();
+        LeaseUsage usage = ended.usage();
         Binding binding = usage.binding();
-        if (binding == null || hasStopped || !rules.provesEnd(reference)) {
+        if (binding == null || hasStopped || !provesEnd(ended, reference)) {
             return;
         }
         SessionList sessions =

@@ -5,6 +5,7 @@ import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.FeatureLevel;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Value of a segment's EXPIRY_GUARD row. The segment's first command of feature level 2 creates the row. From then on, the
@@ -12,26 +13,50 @@ import io.nexus.statemachine.model.FeatureLevel;
  *
  * <pre>
  * | version | silence limit | grace | outage began | outage ended | grace ends |          vints, in ms
- * version 2, of feature level 3, adds | is suspended: bool | resumed at |
+ * version 2, of feature level 3, adds | is suspended: bool | resumed at | unheard since |
  * </pre>
  *
  * @param outageBeganMillis the last log entry before the segment's latest outage
  * @param outageEndedMillis the first log entry after that outage; 0 if the segment has had none
  * @param graceEndsMillis until when the leases that ran out during the outage are kept; 0 once that time is over
  * @param resumedMillis when the latest suspension of expiry by silence ended; 0 if there was none
+ * @param unheardSinceMillis when the latest <em>unheard period</em> began, in which a node may have acknowledged reports that the
+ *     segment never got; 0 if there was none. It is an outage or a suspension, or several that are less than a day apart.
  */
 @Internal
 public record ExpiryGuardRow(
-        ExpiryLimits limits, long outageBeganMillis, long outageEndedMillis, long graceEndsMillis, long resumedMillis) {
+        ExpiryLimits limits,
+        long outageBeganMillis,
+        long outageEndedMillis,
+        long graceEndsMillis,
+        long resumedMillis,
+        long unheardSinceMillis) {
     private static final int VERSION = 1;
     private static final int VERSION_LEVEL_3 = 2;
 
+    /** A session whose Start was missed needs this long at most to report again. */
+    private static final long UNHEARD_PAUSE_MILLIS_MAX = TimeUnit.DAYS.toMillis(1);
+
     public ExpiryGuardRow(ExpiryLimits limits) {
-        this(limits, 0, 0, 0, 0);
+        this(limits, 0, 0, 0, 0, 0);
     }
 
     public ExpiryGuardRow withOutage(long beganMillis, long endedMillis, long graceEnds) {
-        return new ExpiryGuardRow(limits, beganMillis, endedMillis, graceEnds, resumedMillis);
+        return new ExpiryGuardRow(limits, beganMillis, endedMillis, graceEnds, resumedMillis, unheardSinceMillis);
+    }
+
+    /** Begins an unheard period, or continues a recent one. Feature level 2 records none. */
+    public ExpiryGuardRow unheardSince(long millis) {
+        boolean continues = unheardSinceMillis != 0 && millis - unheardUntilMillis(millis) < UNHEARD_PAUSE_MILLIS_MAX;
+        return continues || limits.featureLevel() < FeatureLevel.LEVEL_3
+                ? this
+                : new ExpiryGuardRow(
+                        limits, outageBeganMillis, outageEndedMillis, graceEndsMillis, resumedMillis, millis);
+    }
+
+    /** Returns the end of the latest unheard period, or the given time if it goes on. */
+    public long unheardUntilMillis(long nowMillis) {
+        return limits.isSuspended() ? nowMillis : Math.max(resumedMillis, outageEndedMillis);
     }
 
     /** Returns the row with other limits. Its feature level never goes down, although a leader may lag. */
@@ -40,7 +65,11 @@ public record ExpiryGuardRow(
                 ? given.at(limits.featureLevel(), limits.isSuspended())
                 : given;
         long resumed = limits.isSuspended() && !next.isSuspended() ? nowMillis : resumedMillis;
-        return new ExpiryGuardRow(next, outageBeganMillis, outageEndedMillis, graceEndsMillis, resumed);
+        long unheardSince = unheardSinceMillis;
+        if (next.isSuspended()) {
+            unheardSince = unheardSinceMillis == 0 ? nowMillis : unheardSince(nowMillis).unheardSinceMillis;
+        }
+        return new ExpiryGuardRow(next, outageBeganMillis, outageEndedMillis, graceEndsMillis, resumed, unheardSince);
     }
 
     public byte[] encode() {
@@ -52,7 +81,10 @@ public record ExpiryGuardRow(
                 .vint(outageBeganMillis)
                 .vint(outageEndedMillis)
                 .vint(graceEndsMillis);
-        return (isLevel2 ? out : out.bool(limits.isSuspended()).vint(resumedMillis)).toByteArray();
+        return (isLevel2
+                        ? out
+                        : out.bool(limits.isSuspended()).vint(resumedMillis).vint(unheardSinceMillis))
+                .toByteArray();
     }
 
     /** Throws {@link io.nexus.statemachine.codec.MalformedBytes} or IllegalArgumentException if the value is invalid. */
@@ -67,8 +99,9 @@ public record ExpiryGuardRow(
         long ended = in.vint();
         long graceEnds = in.vint();
         ExpiryGuardRow row = version == VERSION
-                ? new ExpiryGuardRow(limits, began, ended, graceEnds, 0)
-                : new ExpiryGuardRow(limits.at(FeatureLevel.LEVEL_3, in.bool()), began, ended, graceEnds, in.vint());
+                ? new ExpiryGuardRow(limits, began, ended, graceEnds, 0, 0)
+                : new ExpiryGuardRow(
+                        limits.at(FeatureLevel.LEVEL_3, in.bool()), began, ended, graceEnds, in.vint(), in.vint());
         in.end();
         return row;
     }

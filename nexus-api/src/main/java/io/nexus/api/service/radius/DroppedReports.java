@@ -1,12 +1,16 @@
 package io.nexus.api.service.radius;
 
+import io.nexus.api.error.Problems;
+import io.nexus.api.error.StatusTable;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Remembers that this node has <em>dropped</em> an Interim-Update: the node will not commit it, although the BNG may have
- * a response from this node or from FreeRADIUS. The session then looks silent to the cluster. The node's heartbeat replies
- * therefore announce a recent drop, and each leader suspends expiry by silence, as it does for a node that is down. Thread-safe.
+ * Remembers that this node has <em>dropped</em> a Start or Interim-Update: the report may not reach all leases of its session,
+ * although the BNG may have a response from this node or from FreeRADIUS. The session then looks silent to the cluster, or is
+ * unknown. The node's heartbeat replies therefore announce a recent drop, and each leader suspends expiry by silence, as it does
+ * for a node that is down. Thread-safe.
  */
 public final class DroppedReports {
     /** A segment has this long to elect a leader and to commit the suspension. */
@@ -14,6 +18,7 @@ public final class DroppedReports {
 
     private final LongSupplier nanos;
     private volatile long announcedUntilNanos;
+    private volatile BooleanSupplier inCluster = this::isAnyRecent;
 
     public DroppedReports(LongSupplier nanos) {
         this.nanos = nanos;
@@ -24,7 +29,24 @@ public final class DroppedReports {
         announcedUntilNanos = nanos.getAsLong() + ANNOUNCEMENT.toNanos();
     }
 
+    /** Only a fault of the cluster counts. A caller could otherwise suspend other tenants' expiry with an invalid report. */
+    void recordFailure(Throwable thrown) {
+        if (StatusTable.row(Problems.of(thrown).reason()).http() >= 500) {
+            record();
+        }
+    }
+
     public boolean isAnyRecent() {
         return nanos.getAsLong() - announcedUntilNanos < 0;
+    }
+
+    /** Sets the source of {@link #mayAnyNodeDrop}. */
+    public void watchCluster(BooleanSupplier mayAnyNodeDrop) {
+        inCluster = mayAnyNodeDrop;
+    }
+
+    /** True if this node sees a reason for the leaders to suspend expiry: a member has a recent drop or is out of touch. */
+    boolean mayAnyNodeDrop() {
+        return inCluster.getAsBoolean();
     }
 }

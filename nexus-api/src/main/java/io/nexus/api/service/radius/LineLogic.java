@@ -61,6 +61,7 @@ final class LineLogic implements SessionLogic {
     private final RadiusSessions records;
     private final BngRestarts restarts;
     private final RadiusCounters counters;
+    private final DroppedReports dropped;
 
     LineLogic(
             LineLeaseService leases,
@@ -68,7 +69,9 @@ final class LineLogic implements SessionLogic {
             PoolService pools,
             RadiusSessions records,
             InstantSource clock,
-            RadiusCounters counters) {
+            RadiusCounters counters,
+            DroppedReports dropped) {
+        this.dropped = dropped;
         this.counters = counters;
         this.leases = leases;
         this.lookups = lookups;
@@ -162,7 +165,7 @@ final class LineLogic implements SessionLogic {
             if (disproved != null) {
                 restarts.doubt(disproved, context);
             }
-            return new ReportDelivery(leases, lookups, pools, records, plan, named, observer, context)
+            return new ReportDelivery(leases, lookups, pools, records, dropped, plan, named, observer, context)
                     .deliver(subscriber, space)
                     .thenCompose(outcomes -> finish(packet, identity, report, outcomes, showsOtherSession, context));
         }));

@@ -2,8 +2,6 @@ package io.nexus.api.service.radius;
 
 import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problem;
-import io.nexus.api.error.Problems;
-import io.nexus.api.error.StatusTable;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.service.radius.session.SessionLogic;
@@ -15,11 +13,9 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class RadiusAccounting {
     private final RadiusLevels levels;
-    private final DroppedReports dropped;
 
-    public RadiusAccounting(RadiusLevels levels, DroppedReports dropped) {
+    public RadiusAccounting(RadiusLevels levels) {
         this.levels = levels;
-        this.dropped = dropped;
     }
 
     /**
@@ -36,8 +32,7 @@ public final class RadiusAccounting {
             RadiusPacket packet, String space, boolean ignoresRestarts, CallContext context) {
         SessionLogic logic = levels.current(context);
         return switch (packet.text("Acct-Status-Type")) {
-            case "Start", "1" -> logic.report(packet, false, space, context);
-            case "Interim-Update", "Alive", "3" -> interimUpdate(logic, packet, space, context);
+            case "Start", "1", "Interim-Update", "Alive", "3" -> startOrUpdate(logic, packet, space, context);
             case "Stop", "2" -> logic.report(packet, true, space, context);
             case "Accounting-On", "7", "Accounting-Off", "8" ->
                 !ignoresRestarts && packet.isWholeBngRestart()
@@ -48,19 +43,14 @@ public final class RadiusAccounting {
         };
     }
 
-    private CompletableFuture<Void> interimUpdate(
+    private CompletableFuture<Void> startOrUpdate(
             SessionLogic logic, RadiusPacket packet, String space, CallContext context) {
         return Futures.guarded(() -> logic.report(packet, false, space, context))
                 .whenComplete((done, thrown) -> {
-                    if (thrown != null && isFaultOfCluster(Problems.of(thrown))) {
-                        dropped.record();
+                    if (thrown != null) {
+                        dropped().recordFailure(thrown);
                     }
                 });
-    }
-
-    /** A caller must not be able to suspend the expiry of other tenants' sessions with an invalid report. */
-    private static boolean isFaultOfCluster(Problem failure) {
-        return StatusTable.row(failure.reason()).http() >= 500;
     }
 
     private CompletableFuture<Void> restart(SessionLogic logic, RadiusPacket packet, CallContext context) {
@@ -75,6 +65,6 @@ public final class RadiusAccounting {
 
     /** Returns the record of drops. A transport adds the Interim-Updates that it never passes to {@link #report}. */
     public DroppedReports dropped() {
-        return dropped;
+        return levels.dropped();
     }
 }

@@ -21,6 +21,7 @@ public final class RadiusLevels {
     private final UncommittedReports uncommitted;
     private final ReplicaFreshness replicas;
     private final LoginObserver observer;
+    private final DroppedReports dropped;
 
     public RadiusLevels(
             AllocationService allocations,
@@ -29,13 +30,15 @@ public final class RadiusLevels {
             BngReleaseService bngReleases,
             RadiusSessions records,
             InstantSource clock,
-            RadiusCounters counters) {
+            RadiusCounters counters,
+            DroppedReports dropped) {
+        this.dropped = dropped;
         this.leases = allocations.lineLeases();
         this.replicas = pools.replicaFreshness();
         this.observer = new LoginObserver(counters.allocators());
         this.uncommitted = new UncommittedReports(leases, pools);
         this.baseLevel = new BaseLevelLogic(allocations, lookups, pools, bngReleases, records, clock);
-        this.lines = new LineLogic(leases, lookups, pools, records, clock, counters);
+        this.lines = new LineLogic(leases, lookups, pools, records, clock, counters, dropped);
     }
 
     /** Throws UPGRADE_REQUIRED for a limited caller at level 0, which uses session records that all tenants share. */
@@ -46,6 +49,10 @@ public final class RadiusLevels {
 
     UncommittedReports uncommitted() {
         return uncommitted;
+    }
+
+    DroppedReports dropped() {
+        return dropped;
     }
 
     ReplicaFreshness replicas() {

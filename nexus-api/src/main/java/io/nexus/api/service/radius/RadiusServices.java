@@ -24,8 +24,8 @@ public record RadiusServices(RadiusAccess access, RadiusAccounting accounting) {
             RadiusCounters counters,
             DroppedReports dropped) {
         RadiusLevels levels = new RadiusLevels(
-                allocations, lookups, pools, bngReleases, new RadiusSessions(records, clock), clock, counters);
+                allocations, lookups, pools, bngReleases, new RadiusSessions(records, clock), clock, counters, dropped);
         return new RadiusServices(
-                new RadiusAccess(allocations, pools, catalogue, levels), new RadiusAccounting(levels, dropped));
+                new RadiusAccess(allocations, pools, catalogue, levels), new RadiusAccounting(levels));
     }
 }

@@ -55,6 +55,7 @@ final class ReportDelivery {
     private final LookupService lookups;
     private final PoolService pools;
     private final RadiusSessions records;
+    private final DroppedReports dropped;
     private final ReportPlan plan;
     private final NamedLeases named;
     private final ReportObserver observer;
@@ -69,6 +70,7 @@ final class ReportDelivery {
             LookupService lookups,
             PoolService pools,
             RadiusSessions records,
+            DroppedReports dropped,
             ReportPlan plan,
             NamedLeases named,
             ReportObserver observer,
@@ -77,6 +79,7 @@ final class ReportDelivery {
         this.lookups = lookups;
         this.pools = pools;
         this.records = records;
+        this.dropped = dropped;
         this.plan = plan;
         this.named = named;
         this.observer = observer;
@@ -137,9 +140,20 @@ final class ReportDelivery {
         return anchorsInReplica(any(subscriber.leases(), plan::listsSession) ? Set.of() : poolIds)
                 .thenCompose(anchors -> holder(subscriber, anchors))
                 .thenApply(holder ->
-                        new MissedSessions(plan.report(), holder, named).exist() ? naming.continued() : naming)
+                        new MissedSessions(plan.report(), holder, named).exist() || mayPrecedeSuspension(poolIds)
+                                ? naming.continued()
+                                : naming)
                 .thenCompose(stop -> first == null ? CompletableFuture.completedFuture(stop) : stopFirst(first, stop))
                 .thenCompose(stop -> sendInRounds(subscriber, stop));
+    }
+
+    /** True if a Start may have been dropped, and a pool's leader may not know yet, as just after its election. */
+    private boolean mayPrecedeSuspension(Set<String> poolIds) {
+        return dropped.mayAnyNodeDrop()
+                && any(poolIds, poolId -> {
+                    PoolEntry pool = context.directory().byId(poolId);
+                    return pool != null && !pools.replicaFreshness().isExpirySuspended(pool.segment());
+                });
     }
 
     /**
@@ -159,7 +173,7 @@ final class ReportDelivery {
         named.taggedPoolIds().forEach(poolId -> send(poolId, plan.report()));
         boolean namesAPool = !sent.isEmpty();
         return matches()
-                .thenCompose(anchors -> anchors.isEmpty() && plan.acceptsAnchorInReplica()
+                .thenCompose(anchors -> anchors.isEmpty() && plan.isStartOrUpdateWithoutClass()
                         ? anchorsInReplica(unavailablePoolIds())
                         : CompletableFuture.completedFuture(anchors))
                 .thenCompose(anchors -> holder(subscriber, anchors)
@@ -188,7 +202,7 @@ final class ReportDelivery {
                 .forEach(poolId -> send(poolId, plan.report().continued()));
     }
 
-    /** Reads the named leases of these pools from the local replica; see {@link ReportPlan#anchorInReplica}. */
+    /** Reads the named leases of these pools from the local replica, which may lag and so must not direct a Stop. */
     private CompletableFuture<List<LeaseMatch>> anchorsInReplica(Collection<String> poolIds) {
         List<CompletableFuture<Optional<StoredUnit>>> reads = new ArrayList<>();
         poolIds.forEach(poolId -> {
@@ -242,8 +256,9 @@ final class ReportDelivery {
     }
 
     /**
-     * A failed lookup is ignored, because a partial login needs answers while its other pool is unavailable. A missed lease lists
-     * the session only after a later report; {@link MissedSessions} and {@link #stopFirst} protect it meanwhile.
+     * A failed lookup does not fail the report, because a partial login needs answers while its other pool is unavailable. A missed
+     * lease lists the session only after a later report. Meanwhile, {@link DroppedReports}, {@link MissedSessions} and
+     * {@link #stopFirst} protect it.
      */
     private CompletableFuture<?> sendToUnseenPools(List<LeaseMatch> found, boolean namesAPool) {
         if (!plan.mayHaveUnseenLeases(found, !sent.isEmpty(), namesAPool)) {
@@ -256,6 +271,11 @@ final class ReportDelivery {
                         Requests.Freshness.LINEARIZABLE,
                         context.withDeadline(Futures.partialDeadline(context.deadlineNanos(), 4)))
                 .thenApply(LookupService.LookupView::allocations)
+                .whenComplete((unseen, thrown) -> {
+                    if (thrown != null && plan.isStartOrUpdateWithoutClass()) {
+                        dropped.recordFailure(thrown);
+                    }
+                })
                 .exceptionallyCompose(thrown -> plan.searchesAvailableSegments(!sent.isEmpty())
                         ? leasesInAvailableSegments(report.subscriber())
                         : CompletableFuture.failedFuture(thrown))

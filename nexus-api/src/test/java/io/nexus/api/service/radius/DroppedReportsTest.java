@@ -36,9 +36,10 @@ final class DroppedReportsTest {
         "Interim-Update, OUTCOME_UNKNOWN,   true",
         "Interim-Update, INVARIANT_BROKEN,  true",
         "Interim-Update, PERMISSION_DENIED, false",
-        "Start,          OVERLOADED,        false"
+        "Start,          OVERLOADED,        true",
+        "Stop,           OVERLOADED,        false"
     })
-    void interimUpdateThatTheClusterFailsToCommit_isADrop(String type, Reason failure, boolean isDrop) {
+    void startOrUpdateThatTheClusterFailsToCommit_isADrop(String type, Reason failure, boolean isDrop) {
         try (RadiusNode node = new RadiusNode()) {
             node.createPool("homes", "10.1.0.0/28", 3_600);
             node.cluster.router.fail(command -> true, failure);

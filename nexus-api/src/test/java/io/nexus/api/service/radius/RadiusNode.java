@@ -11,6 +11,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** What answers RADIUS, over a cluster in the heap whose time the test passes. */
@@ -21,13 +22,14 @@ final class RadiusNode implements AutoCloseable {
         meanwhile.getAndSet(() -> {}).run();
         return Instant.ofEpochMilli(cluster.clockMillis.get());
     };
+    final DroppedReports dropped = new DroppedReports(() -> TimeUnit.MILLISECONDS.toNanos(cluster.clockMillis.get()));
     final RadiusSessions sessions = new RadiusSessions(cluster.records, clock);
     private final RadiusAccess access =
             new RadiusAccess(cluster.allocations, cluster.pools, cluster.catalogue, levels());
 
     /** Of this node, or of another one, as far as it matters: each call makes one. */
     RadiusAccounting accounting() {
-        return new RadiusAccounting(levels(), new DroppedReports(() -> 0));
+        return new RadiusAccounting(levels());
     }
 
     private RadiusLevels levels() {
@@ -38,7 +40,8 @@ final class RadiusNode implements AutoCloseable {
                 cluster.gateways,
                 sessions,
                 clock,
-                cluster.radiusCounters);
+                cluster.radiusCounters,
+                dropped);
     }
 
     /** Happens when this node looks at its clock the next time. */

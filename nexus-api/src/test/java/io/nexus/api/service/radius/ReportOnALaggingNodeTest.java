@@ -8,6 +8,7 @@ import io.nexus.api.local.LocalCluster;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.radius.packet.RadiusPacket;
+import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.PoolEntry;
@@ -278,12 +279,108 @@ class ReportOnALaggingNodeTest {
         assertThat(node.held("cpe")).hasSize(leasesLeft);
     }
 
+    /** No lease lists session 1. The leader has committed the suspension, or has just been elected. */
+    @ParameterizedTest
+    @CsvSource({"3, true, suspect", "3, false, suspect", "2, true, free"})
+    void startThatReachedNoLease_letsNoStopFreeTheAddressFromLevelThree(int level, boolean isSuspended, String state) {
+        startWithoutAnyLease(level);
+        suspendExpiry(level, isSuspended);
+
+        report(session("Start", "2", "ipv4"));
+        report(session("Stop", "2", "ipv4"));
+
+        assertThat(state("a", 6)).isEqualTo(state);
+    }
+
+    /** The pool's lease time is 3,600 s. */
+    @ParameterizedTest
+    @CsvSource({"3500, suspect", "3700, free"})
+    void missedSession_hasALeaseTimeAfterTheSuspensionToReport(int seconds, String state) {
+        startWithoutAnyLease(3);
+        suspendExpiry(3, true);
+        pass(180);
+        suspendExpiry(3, false);
+        pass(60);
+        suspendExpiry(3, true); // a further suspension continues the period
+        suspendExpiry(3, false);
+        report(session("Start", "2", "ipv4"));
+        pass(seconds);
+
+        report(session("Stop", "2", "ipv4"));
+
+        assertThat(state("a", 6)).isEqualTo(state);
+    }
+
+    @Test
+    void outageThatOutlastsTheAnnouncement_leavesAMissedAddressSuspect() {
+        startWithoutAnyLease(3);
+        node.cluster.clockMillis.addAndGet(1_200_000);
+
+        report(session("Start", "2", "ipv4"));
+        report(session("Stop", "2", "ipv4"));
+
+        assertThat(state("a", 6)).isEqualTo("suspect");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"500, false, suspect", "700, false, free", "0, true, free", "-1, false, free"})
+    void suspension_concernsOnlyStopsWithoutClassOfLoginsAroundIt(int leadSeconds, boolean hasClass, String state) {
+        node.login(packet(MAC, "02:00:00:00:00:09", "reply:Framed-IP-Address", "10.1.0.5"), "a", "Class");
+        suspendExpiry(3, false);
+        if (leadSeconds < 0) {
+            suspendExpiry(3, true);
+            suspendExpiry(3, false);
+            pass(1);
+        }
+        String tag = node.login(packet(MAC, DEVICE, "reply:Framed-IP-Address", IPV4), "a", "Class");
+        report(session("Start", "1", "ipv4"));
+        pass(leadSeconds);
+        suspendExpiry(3, leadSeconds >= 0);
+
+        report(hasClass ? with(session("Stop", "1", "ipv4"), "Class", tag) : session("Stop", "1", "ipv4"));
+
+        assertThat(state("a", 6)).isEqualTo(state);
+    }
+
+    /** The node acknowledges a Start with a prefix from the BNG, while its replica lacks the IPv4 lease and that pool has no leader. */
+    private void startWithoutAnyLease(int level) {
+        node.cluster.router.featureLevel(level);
+        int segment = node.cluster.directory.byId("a").segment();
+        reportBefore(
+                () -> {
+                    node.login(packet(MAC, DEVICE, "reply:Framed-IP-Address", IPV4), "a", "Class");
+                    suspendExpiry(level, false);
+                    node.cluster.router.leaderless(segment, true);
+                },
+                packet(TYPE, "Start", MAC, DEVICE, ID, "1", "Delegated-IPv6-Prefix", "2001:db8:ffff::/56"));
+        node.cluster.router.leaderless(segment, false);
+        assertThat(node.dropped.isAnyRecent()).isEqualTo(level == 3);
+    }
+
+    private void suspendExpiry(int level, boolean isSuspended) {
+        node.cluster.router.expiryLimits(ExpiryLimits.DEFAULT.at(level, isSuspended));
+        node.cluster.router.expire();
+    }
+
+    /** Lets time pass without a gap in the log, which would be an outage. */
+    private void pass(int seconds) {
+        int segment = node.cluster.directory.byId("a").segment();
+        for (int left = seconds; left > 0; left -= 60) {
+            node.cluster.clockMillis.addAndGet(Math.min(left, 60) * 1_000L);
+            node.cluster
+                    .router
+                    .submit(segment, 0, new Command.Tick(), LocalCluster.deadlineNanos())
+                    .join();
+        }
+    }
+
     private void startWithoutThePrefixPool(int level) {
         startWithoutAPool(level, "pd", "ipv4");
     }
 
     /** The node acknowledges the Start of session 1 while its replica lacks the line's lease in a pool that has no leader. */
     private void startWithoutAPool(int level, String poolId, String named, String... loginAttributes) {
+        node.dropped.watchCluster(() -> false); // the Stops reach another node before the next heartbeat
         node.cluster.router.featureLevel(level);
         node.cluster.router.expiryLimits(ExpiryLimits.DEFAULT.at(level, false));
         createPrefixPool();

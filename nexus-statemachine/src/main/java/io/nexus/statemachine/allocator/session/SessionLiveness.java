@@ -1,5 +1,6 @@
 package io.nexus.statemachine.allocator.session;
 
+import static io.nexus.statemachine.allocator.session.Loops.any;
 import static io.nexus.statemachine.allocator.session.Loops.filter;
 
 import io.nexus.crdt.Internal;
@@ -15,6 +16,7 @@ import io.nexus.statemachine.rows.ExpiryGuardRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +37,9 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public class SessionLiveness {
     public static final int REPORTS_PER_LEASE = 3;
+
+    /** A replica may lack a login this long before an unheard period begins. */
+    private static final long LAG_MILLIS_MAX = 600_000;
 
     private final long nowMillis;
     private final ExpiryGuardRow guard;
@@ -82,6 +87,20 @@ public class SessionLiveness {
     public boolean isInDoubt(LeaseUsage usage) {
         return usage.inferredAtMillis() != 0
                 && nowMillis - usage.inferredAtMillis() < guard.limits().silenceMillis();
+    }
+
+    /**
+     * True if a session of the lease may be up without being listed. A node whose replica lacked the lease may have acknowledged
+     * the Start in an {@linkplain ExpiryGuardRow unheard period}. The session has a lease time after that period to report again.
+     */
+    public boolean mayHaveMissedStart(AllocationRow lease, long leaseMillis) {
+        long untilMillis = guard.unheardUntilMillis(nowMillis);
+        LongPredicate mayBeUnseen =
+                millis -> guard.unheardSinceMillis() - LAG_MILLIS_MAX <= millis && millis <= untilMillis;
+        return guard.unheardSinceMillis() != 0
+                && nowMillis - untilMillis < leaseMillis
+                && (mayBeUnseen.test(lease.allocatedAtMillis())
+                        || any(lease.usage().sessions(), session -> mayBeUnseen.test(session.loginAtMillis())));
     }
 
     /** Returns when a doubt began that lasts until this time. */

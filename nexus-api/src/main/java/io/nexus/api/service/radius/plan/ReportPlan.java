@@ -103,8 +103,8 @@ public class ReportPlan {
         return Objects.requireNonNull(lease.lineLease()).usage();
     }
 
-    /** The replica may lag, so it must not direct a Stop. A report with a Class reaches all its pools without an anchor. */
-    public boolean acceptsAnchorInReplica() {
+    /** False below feature level 3. A report with a Class reaches all its pools without an anchor or a lookup. */
+    public boolean isStartOrUpdateWithoutClass() {
         return packet.report.requiredFeatureLevel() >= FeatureLevel.LEVEL_3
                 && !packet.report.is(Flag.STOP)
                 && packet.classAttribute.leases().isEmpty();

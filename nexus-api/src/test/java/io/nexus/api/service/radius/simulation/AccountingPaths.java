@@ -1,5 +1,6 @@
 package io.nexus.api.service.radius.simulation;
 
+import io.nexus.statemachine.model.PoolEntry;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -24,6 +25,7 @@ final class AccountingPaths {
     private final Map<AccessLine, Double> lossByLine = new HashMap<>();
     private int failedPath = NONE;
     private long failureMillis;
+    private long failoverEndsMillis;
     /** The cut-off node to which the BNGs have moved the sessions of the next path. */
     private int failoverPath = NONE;
 
@@ -82,6 +84,21 @@ final class AccountingPaths {
         }
     }
 
+    /** The leaders of some or all of the login's pools fail before the Start arrives. */
+    private void maybeFailOver(Packet login, Answer answer) {
+        if (!run.model().hasFailovers() || login.line().isRetired() || !loop.chance(0.4)) {
+            return;
+        }
+        int millis = loop.between(500, 3_000);
+        for (String address : answer.addresses().values()) {
+            PoolEntry pool = cluster.poolOf(address);
+            if (pool != null && loop.chance(0.8)) {
+                failoverEndsMillis = Math.max(failoverEndsMillis, loop.now() + millis);
+                outages.failOver(pool.segment(), millis);
+            }
+        }
+    }
+
     private int anyPath() {
         return loop.between(0, endpoints.size() - 1);
     }
@@ -101,6 +118,11 @@ final class AccountingPaths {
                 .thenAccept(answer -> loop.after(0, packet, () -> {
                     run.trace().answered(packet, answer);
                     checker.answered(packet, answer);
+                    if (packet.isAccessRequest()) {
+                        maybeFailOver(packet, answer);
+                    } else if (receivedMillis <= failoverEndsMillis && !answer.isTransient()) {
+                        checker.answeredWithoutALeader(packet);
+                    }
                     SimulatedNode node = cluster.nodes().get(path);
                     if (!answer.isTransient()) {
                         bng.accept(answer);

@@ -66,6 +66,9 @@ record BngProfile(
 
     static BngProfile random(Run run) {
         EventLoop loop = run.loop();
+        if (run.model().hasFailovers() && loop.chance(0.7)) {
+            return withUnnamedPrefix(run);
+        }
         boolean isPoor = run.meets(Hazard.POOR_IDENTITIES, 0.75);
         Vendor vendor = loop.oneOf(isPoor ? Vendor.POOR : Vendor.WIRELINE);
         Sessions sessions = isPoor || run.meets(Hazard.REUSED_SESSION_IDS, 0.6)
@@ -90,6 +93,26 @@ record BngProfile(
                 loop.chance(0.8),
                 run.meets(Hazard.OWN_INTERVALS, 0.7) ? loop.oneOf(List.of(30, 150, 200, 330)) : 0,
                 sessions == Sessions.SINGLE && run.model().has(Hazard.REUSED_SESSION_IDS));
+    }
+
+    /** Only the user name leads the Start of this BNG's IPv6 session to its leases. */
+    private static BngProfile withUnnamedPrefix(Run run) {
+        EventLoop loop = run.loop();
+        Vendor vendor = loop.oneOf(Vendor.WIRELINE);
+        return new BngProfile(
+                vendor,
+                Sessions.PER_FAMILY,
+                Addresses.IPV4_ONLY,
+                UserName.AS_LOGIN,
+                /* sessionIdInLogin= */ loop.chance(0.2),
+                /* echoesClass= */ false,
+                /* delayTime= */ loop.chance(0.6),
+                /* eventTimestamp= */ loop.chance(0.5),
+                /* circuitId= */ loop.chance(0.4),
+                nasPort(run, vendor),
+                /* accountingOn= */ true,
+                /* ownIntervalSeconds= */ 0,
+                /* reusesSessionIds= */ false);
     }
 
     private static NasPort nasPort(Run run, Vendor vendor) {

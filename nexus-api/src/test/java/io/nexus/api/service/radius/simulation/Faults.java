@@ -21,10 +21,15 @@ record Faults(
         boolean recordsReplicate) {
     static final int TRANSIT_MILLIS_MAX = 8_000;
     static final int COMMAND_DELAY_MILLIS_MAX = 1_500;
+    private static final int LAG_MILLIS_MAX = 3_000;
     static final Faults NONE = new Faults(0, 0, 0, 0, 0, true);
 
+    Faults withLongestLag() {
+        return new Faults(delay, loss, duplication, commandFailure, LAG_MILLIS_MAX, recordsReplicate);
+    }
+
     static Faults random(EventLoop loop) {
-        int lag = loop.oneOf(List.of(0, 50, 3_000));
+        int lag = loop.oneOf(List.of(0, 50, LAG_MILLIS_MAX));
         boolean records = loop.chance(0.5);
         return switch (loop.between(0, 4)) {
             case 0 -> new Faults(0, 0, 0, 0, lag, records);

@@ -13,6 +13,7 @@ import java.util.function.Function;
  *   <li>One after another, paths fail and nodes are cut off. A cut-off node acknowledges the reports that it may.
  *   <li>A line may lose any number of reports in a row.
  *   <li>The nodes write no session records.
+ *   <li>With {@linkplain Model#withFailovers failovers}, the nodes announce their dropped reports in heartbeats.
  * </ul>
  *
  * <p>{@link RunningSessions} checks these invariants:
@@ -21,7 +22,8 @@ import java.util.function.Function;
  *   <li>Whatever is lost, no other line gets an address in use while its pool or group has a free or softly held one. A
  *       request for a static address is served, and {@link Lookalikes} remain excluded.
  *   <li>A lease in use ends only after unlimited loss, after an Accounting-On, or while none of its running
- *       sessions has committed a report with the line's remote id.
+ *       sessions has committed a report with the line's remote id. If a node has answered a session's first report during a failover,
+ *       the lease may also end, but its address must become suspect.
  *       A failed path, a cut-off node or a long interval therefore causes no duplicate even in a full pool.
  *   <li>With the same exceptions, a node answers each Interim-Update of a session whose first report has reached its replica.
  *   <li>After a real restart, every line that was online gets back in at its first attempt. The one-line policy may still
@@ -60,8 +62,16 @@ final class ImpatientSimulation {
 
     static RadiusSimulation.Result run(long seed, int featureLevel, Function<EventLoop, Model> model) {
         EventLoop loop = new EventLoop(seed);
+        Faults faults = Faults.random(loop);
+        Isp isp = Isp.random(loop, true);
+        Model chosen = model.apply(loop);
         Run run = new Run(
-                featureLevel, loop, new Trace(loop), Faults.random(loop), Isp.random(loop, true), model.apply(loop));
+                featureLevel,
+                loop,
+                new Trace(loop),
+                chosen.hasFailovers() ? faults.withLongestLag() : faults,
+                isp,
+                chosen);
         Outages outages = new Outages(run);
         PoolSettings settings = PoolSettings.random(loop);
         try (SimulatedCluster cluster = new SimulatedCluster(run, outages)) {
@@ -78,6 +88,9 @@ final class ImpatientSimulation {
     private void runTraffic() {
         int end = run.model().trafficMillis();
         cluster.detectFailures();
+        if (run.model().hasFailovers()) {
+            cluster.exchangeHeartbeats();
+        }
         for (AccessLine line : topology.lines) {
             line.dialLater();
             if (loop.chance(0.3)) {

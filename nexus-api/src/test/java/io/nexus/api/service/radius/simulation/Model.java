@@ -11,13 +11,19 @@ import java.util.stream.Stream;
  * and the disaster model extend it further; see {@link ImpatientSimulation} and {@link DisasterSimulation}.
  *
  * @param queuesRestarts the segments queue every restart, as they do for a BNG with thousands of leases
+ * @param hasFailovers leaders often fail just after a login, which the replicas then lack, and few BNGs send a Class attribute
  */
 record Model(
-        boolean isExtended, boolean isImpatient, boolean hasDisasters, Set<Hazard> hazards, boolean queuesRestarts) {
-    static final Model BASIC = new Model(false, false, false, Set.of(), false);
+        boolean isExtended,
+        boolean isImpatient,
+        boolean hasDisasters,
+        Set<Hazard> hazards,
+        boolean queuesRestarts,
+        boolean hasFailovers) {
+    static final Model BASIC = new Model(false, false, false, Set.of(), false, false);
 
     static Model extended(Hazard... hazards) {
-        return new Model(true, false, false, new TreeSet<>(List.of(hazards)), false);
+        return new Model(true, false, false, new TreeSet<>(List.of(hazards)), false, false);
     }
 
     /** Runs differ in their hazards, because one hazard can hide the effect of another. */
@@ -31,18 +37,23 @@ record Model(
     static Model impatient(EventLoop loop) {
         Set<Hazard> hazards = new TreeSet<>(List.of(Hazard.values()));
         hazards.removeIf(hazard -> hazard == Hazard.SECOND_PROXY || hazard == Hazard.DETAIL_FILES || loop.chance(0.7));
-        return new Model(true, true, false, hazards, false);
+        return new Model(true, true, false, hazards, false, false);
     }
 
     /** The disasters of this model bring their own outages. */
     static Model withDisasters(EventLoop loop) {
         Set<Hazard> hazards = new TreeSet<>(List.of(Hazard.values()));
         hazards.removeIf(hazard -> hazard == Hazard.OUTAGES || loop.chance(0.8));
-        return new Model(true, false, true, hazards, false);
+        return new Model(true, false, true, hazards, false, false);
     }
 
     Model withQueuedRestarts() {
-        return new Model(isExtended, isImpatient, hasDisasters, hazards, true);
+        return new Model(isExtended, isImpatient, hasDisasters, hazards, true, hasFailovers);
+    }
+
+    /** Only the {@link ImpatientSimulation} has failovers. */
+    Model withFailovers() {
+        return new Model(isExtended, isImpatient, hasDisasters, hazards, queuesRestarts, true);
     }
 
     /** True if new subscribers replace old ones, and a rejected line waits up to two minutes. */

@@ -81,6 +81,11 @@ final class Outages {
         }
     }
 
+    /** The segment has no leader from now on, for this long. */
+    void failOver(int segment, long millis) {
+        add(new Outage(Component.SEGMENT, segment, null, loop.now(), loop.now() + millis), false);
+    }
+
     /** These segments have no leader until the next call. */
     void setLostSegments(Set<Integer> segments) {
         lostSegments.clear();

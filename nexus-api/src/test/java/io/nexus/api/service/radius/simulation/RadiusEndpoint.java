@@ -7,7 +7,6 @@ import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.pool.IspService;
-import io.nexus.api.service.radius.DroppedReports;
 import io.nexus.api.service.radius.LoginOptions;
 import io.nexus.api.service.radius.RadiusAccess;
 import io.nexus.api.service.radius.RadiusAccounting;
@@ -70,9 +69,10 @@ final class RadiusEndpoint {
                 node.gateways,
                 sessions,
                 clock,
-                new RadiusCounters(clock, () -> 0));
+                new RadiusCounters(clock, () -> 0),
+                node.dropped);
         access = new RadiusAccess(node.allocations, node.pools, node.catalogue, levels, loop::after);
-        accounting = new RadiusAccounting(levels, new DroppedReports(() -> 0));
+        accounting = new RadiusAccounting(levels);
         udp = usesUdp
                 ? new UdpCaller(new ClusterDecisions(
                         new RadiusServices(access, accounting),

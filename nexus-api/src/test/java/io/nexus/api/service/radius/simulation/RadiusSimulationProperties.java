@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.crdt.BaseSeed;
 import io.nexus.statemachine.model.FeatureLevel;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -18,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs the {@link RadiusSimulation}, the {@link ImpatientSimulation} and the {@link DisasterSimulation}.
- * {@code -Dseed=N} repeats one run; {@code -Dnexus.seeds=N} sets the number of runs.
+ * {@code -Dseed=N} repeats one run; {@code -Dnexus.seeds=N} sets the number of runs, which then use all cores.
  * With both, the runs begin at that seed, and otherwise at the {@link BaseSeed}.
  */
 class RadiusSimulationProperties {
@@ -29,6 +31,7 @@ class RadiusSimulationProperties {
     private static final int IMPATIENT_SEEDS = 15;
     private static final int DISASTER_SEEDS = 12;
     private static final int QUEUE_SEEDS = 6;
+    private static final int FAILOVER_SEEDS = 6;
 
     @Test
     void basicModel_holdsAtLevelOne() {
@@ -171,6 +174,23 @@ class RadiusSimulationProperties {
     }
 
     @Test
+    void impatientModel_holdsWithFailovers() {
+        check(RadiusSimulationProperties::runWithFailovers, Set.of(Scenario.MISSED_START_LEFT_SUSPECT), FAILOVER_SEEDS);
+    }
+
+    /** In these runs, the Start of an IPv6 session reaches no lease, and the line's IPv4 session then stops. */
+    @ParameterizedTest
+    @ValueSource(longs = {4, 28})
+    void impatientModel_holdsWithFailoversInRareRuns(long seed) {
+        assertThat(runWithFailovers(seed).violations()).isEmpty();
+    }
+
+    private static RadiusSimulation.Result runWithFailovers(long seed) {
+        return ImpatientSimulation.run(
+                seed, FeatureLevel.HIGHEST, loop -> Model.impatient(loop).withFailovers());
+    }
+
+    @Test
     void disasterModel_holdsWithQueuedRestarts() {
         check(
                 seed -> DisasterSimulation.run(
@@ -206,10 +226,11 @@ class RadiusSimulationProperties {
         Long given = Long.getLong("seed");
         long first = given == null ? BaseSeed.get() : given;
         int runs = Integer.getInteger("nexus.seeds", given == null ? seeds : 1);
-        Set<Scenario> missed = EnumSet.copyOf(expected);
-        Map<Long, String> failures = new TreeMap<>();
-        Throwable firstCrash = null;
-        for (long seed = first; seed < first + runs; seed++) {
+        Set<Scenario> missed = Collections.synchronizedSet(EnumSet.copyOf(expected));
+        Map<Long, String> failures = new ConcurrentSkipListMap<>();
+        AtomicReference<Throwable> anyCrash = new AtomicReference<>();
+        LongStream all = LongStream.range(first, first + runs);
+        (runs > seeds ? all.parallel() : all).forEach(seed -> {
             try {
                 RadiusSimulation.Result result = simulation.apply(seed);
                 if (!result.violations().isEmpty()) {
@@ -218,11 +239,11 @@ class RadiusSimulationProperties {
                 missed.removeAll(result.scenarios());
             } catch (AssertionError crash) {
                 failures.put(seed, crash + ", caused by " + crash.getCause());
-                firstCrash = firstCrash == null ? crash : firstCrash;
+                anyCrash.compareAndSet(null, crash);
             }
-        }
+        });
         if (!failures.isEmpty()) {
-            throw new AssertionError(describe(failures), firstCrash);
+            throw new AssertionError(describe(failures), anyCrash.get());
         }
         if (first == 1 && runs >= seeds) {
             assertThat(missed).as("scenarios that no run reached").isEmpty();

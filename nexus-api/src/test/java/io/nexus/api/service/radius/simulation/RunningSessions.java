@@ -41,6 +41,9 @@ final class RunningSessions implements Checker {
     /** The connections that have lost a lease by a permitted inference. */
     private final Set<Connection> takenForEnded = new HashSet<>();
 
+    /** The connections with a session whose first report may have missed a lease. */
+    private final Set<Connection> mayBeUnlisted = new HashSet<>();
+
     /** The connection that has last reported each address in conflict. */
     private final Map<String, Connection> inConflict = new HashMap<>();
 
@@ -81,7 +84,15 @@ final class RunningSessions implements Checker {
             trace.log(
                     cause == null ? users.get(address) : cause.line(),
                     () -> "  " + address + " is " + (row instanceof FormerRow former ? former.kind() : "free"));
-            if (before != null) {
+            AccessLine user = users.get(address);
+            if (before != null
+                    && row != null
+                    && row.suspicion() != null
+                    && user != null
+                    && mayBeUnlisted.contains(user.connection())) {
+                takenForEnded.add(user.connection());
+                trace.reached(Scenario.MISSED_START_LEFT_SUSPECT);
+            } else if (before != null) {
                 leaseEnded(address, cause);
             }
         }
@@ -171,6 +182,18 @@ final class RunningSessions implements Checker {
         }
     }
 
+    /** A node has answered the report while a segment had no leader. */
+    void answeredWithoutALeader(Packet report) {
+        if (!report.isStop()
+                && isOfRunningSession(report)
+                && committedMillis
+                                .getOrDefault(report.line().connection(), Map.of())
+                                .getOrDefault(report.sessionId(), 0L)
+                        == loop.now()) {
+            mayBeUnlisted.add(report.line().connection());
+        }
+    }
+
     /** A report that a re-authentication with a new remote id has overtaken looks like another line's. */
     private static boolean hasFormerRemoteId(Packet report) {
         String current = report.line().remoteId();
@@ -188,7 +211,9 @@ final class RunningSessions implements Checker {
             Connection connection = packet.line().connection();
             long committed =
                     committedMillis.getOrDefault(connection, Map.of()).getOrDefault(packet.sessionId(), Long.MAX_VALUE);
-            if (committed < replicatedUntilMillis && !isMisreported(connection)) {
+            if (committed < replicatedUntilMillis
+                    && !isMisreported(connection)
+                    && !mayBeUnlisted.contains(connection)) {
                 trace.violated(
                         Kind.RUNNING_SESSION_UNANSWERED,
                         packet.line(),

@@ -75,7 +75,8 @@ enum Scenario {
     UNDISTURBED_HISTORY,
     POOL_RESUMED,
 
-    RESTART_QUEUED;
+    RESTART_QUEUED,
+    MISSED_START_LEFT_SUSPECT;
 
     static Set<Scenario> ofDisasterModel() {
         return EnumSet.range(RESTORE, POOL_RESUMED);

@@ -40,6 +40,7 @@ final class SimulatedCluster implements AutoCloseable {
     private static final int EXPIRY_PERIOD_MILLIS = 3_000;
 
     private static final int TICK_PERIOD_MILLIS = 60_000;
+    private static final int HEARTBEAT_MILLIS = 500;
     private static final int QUEUED_ROUNDS_MAX = 3;
 
     final NodeClocks clocks;
@@ -52,6 +53,8 @@ final class SimulatedCluster implements AutoCloseable {
 
     private final List<LockstepRecords> records = new ArrayList<>();
     private final List<SimulatedNode> nodes = new ArrayList<>();
+    private boolean isNodeDown;
+    private boolean isDropAnnounced;
 
     /** Hears when an address becomes leased and when it stops being leased. */
     interface LeaseListener {
@@ -118,7 +121,17 @@ final class SimulatedCluster implements AutoCloseable {
 
     /** The leaders' failure detectors notice which nodes are cut off. */
     void detectFailures() {
-        suspendExpiry(nodes.stream().anyMatch(SimulatedNode::isCutOff));
+        isNodeDown = nodes.stream().anyMatch(SimulatedNode::isCutOff);
+        suspendExpiry(isNodeDown || isDropAnnounced);
+    }
+
+    /** From now on, each node learns of the others' dropped reports within one heartbeat. */
+    void exchangeHeartbeats() {
+        isDropAnnounced = nodes.stream().anyMatch(node -> node.dropped.isAnyRecent());
+        nodes.forEach(
+                node -> node.dropped.watchCluster(() -> isNodeDown || isDropAnnounced || node.dropped.isAnyRecent()));
+        suspendExpiry(isNodeDown || isDropAnnounced);
+        run.loop().after(HEARTBEAT_MILLIS, null, this::exchangeHeartbeats);
     }
 
     /** The leaders suspend expiry by silence while a node is down or drops reports. */

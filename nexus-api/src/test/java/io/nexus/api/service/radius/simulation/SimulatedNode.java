@@ -28,6 +28,7 @@ import io.nexus.api.service.pool.IspService;
 import io.nexus.api.service.pool.PoolGroupService;
 import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.service.pool.SingleReplicaPools;
+import io.nexus.api.service.radius.DroppedReports;
 import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.api.service.record.RecordService;
 import io.nexus.crdt.Step;
@@ -54,6 +55,7 @@ final class SimulatedNode {
     final RecordService records;
     final AccessControl access;
     final InstantSource clock;
+    final DroppedReports dropped;
 
     private final Run run;
     private final InMemoryNodeStore replica = SimulatedCluster.emptyStore();
@@ -82,6 +84,8 @@ final class SimulatedNode {
         Lookups lagging = new LaggingLookups(
                 run, new ScanningLookups(replica, allPools, leaders, LocalCluster.SEGMENTS), atLeaders, isUnreachable);
         LongSupplier nanoClock = () -> TimeUnit.MILLISECONDS.toNanos(run.loop().now());
+        dropped = new DroppedReports(nanoClock);
+        dropped.watchCluster(() -> false); // until the cluster exchanges heartbeats
         SteadyCluster view = new SteadyCluster(
                 LocalCluster.NODE,
                 LocalCluster.plan(),
