@@ -15,6 +15,8 @@ import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Parsed;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.rows.ExpiryGuardRow;
+import io.nexus.statemachine.rows.RowKeys;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -138,6 +140,10 @@ public final class BngQueryService {
                 .flatMap(bng -> bng.pools().stream())
                 .map(part -> part.pool().segment())
                 .distinct()
-                .anyMatch(replicas::isExpirySuspended);
+                .anyMatch(segment -> {
+                    byte[] guard = replicas.store().segment(segment).get(RowKeys.expiryGuard());
+                    return guard != null
+                            && ExpiryGuardRow.decode(guard).limits().isSuspended();
+                });
     }
 }

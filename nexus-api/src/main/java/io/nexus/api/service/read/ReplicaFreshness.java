@@ -12,8 +12,6 @@ import io.nexus.api.service.Requests;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
-import io.nexus.statemachine.rows.ExpiryGuardRow;
-import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.storage.NodeStore;
 import java.time.Duration;
 import java.util.List;
@@ -108,12 +106,6 @@ public record ReplicaFreshness(
                         "This node has had no recent contact with the catalogue's leader, so it may not know every"
                                 + " pool or ISP. Retry, or use another node.")
                 .exception();
-    }
-
-    /** True if the local replica shows that silence ends no RADIUS session in the segment. Reads the store. */
-    public boolean isExpirySuspended(int segment) {
-        byte[] guard = store.segment(segment).get(RowKeys.expiryGuard());
-        return guard != null && ExpiryGuardRow.decode(guard).limits().isSuspended();
     }
 
     public String selfId() {

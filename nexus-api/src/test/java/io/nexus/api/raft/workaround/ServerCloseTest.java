@@ -26,8 +26,9 @@ class ServerCloseTest {
                 () -> { // as SegmentedRaftLog.close does
                     lock.lock();
                     try {
-                        cleaner.signal();
-                        cleaning.await();
+                        do {
+                            cleaner.signal(); // a signal is lost until the cleaner's thread waits for it
+                        } while (!cleaning.await(50, TimeUnit.MILLISECONDS));
                         cleaner.close();
                         assertThat(Thread.interrupted()).isTrue();
                     } catch (InterruptedException e) {
