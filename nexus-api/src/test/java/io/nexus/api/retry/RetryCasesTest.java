@@ -314,8 +314,9 @@ final class RetryCasesTest {
         nexus.succeed("Reserve", STATIC_OF_S.replace("'s'", "'first'"));
 
         nexus.call("ReleaseAll", release + "retry_age_ms: 5");
-
         assertThat(held("first")).hasSize(1);
+        nexus.call("ReleaseAll", release);
+
         assertThat(cluster.directory.staticsOf("first")).hasSize(1);
     }
 

@@ -450,7 +450,7 @@ public final class AllocationService {
                 .thenCompose(answer -> {
                     List<Allocation> selected = select.apply(answer.allocations());
                     Function<Map<Long, Integer>, CompletableFuture<List<Long>>> pin =
-                            others -> pins.pinBulk(pinId, idempotency, selected, others, context);
+                            found -> pins.pinBulk(pinId, idempotency, selected, found, context);
                     return (statics == null ? pin.apply(Map.of()) : statics.pinWith(pinId, pin)).thenApply(keys -> {
                         Set<Long> first = new HashSet<>(keys);
                         List<Allocation> pinned = selected.stream()

@@ -71,7 +71,7 @@ final class StaticRelease {
     }
 
     /**
-     * Pins the addresses by themselves. This must precede the call's first command. If the segment knows that command but has no pin, an earlier
+     * Stores the addresses in a pin of their own. This must precede the call's first command. If the segment knows that command but has no pin, an earlier
      * attempt has therefore found no address. Unlike {@link TargetPins}, the call fails if it cannot pin.
      */
     CompletableFuture<?> pinBefore(int segment, LongSupplier firstCommand) {

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -28,7 +29,7 @@ import java.util.stream.Stream;
  * everything a subscriber holds, would otherwise also change what was created since. Thread-safe, never blocks.
  *
  * <p>Pinning must not cost availability. If the Raft group that stores the pin does not answer in half of the remaining
- * time, a first attempt goes on without a pin. A call that states a retry age fails instead.
+ * time, a first attempt goes on without that pin. A call that states a retry age fails instead.
  */
 public record TargetPins(CommandRouter router) {
     /** Spreads the bits of pool instance and generation before the unit is added. */
@@ -80,15 +81,15 @@ public record TargetPins(CommandRouter router) {
      * Pins the targets of a subscriber's bulk call in the meta group, and returns those of the first attempt. If that group is
      * unavailable, a first attempt pins them in each segment that has a pool. A retry with an age therefore asks its targets' segments too.
      *
-     * @param others the segment of each further target by its key
+     * @param statics the segment of each static address by its key; these are rare, so every attempt asks their segments
      */
     CompletableFuture<List<Long>> pinBulk(
             long commandId,
             Idempotency idempotency,
             List<Allocation> allocations,
-            Map<Long, Integer> others,
+            Map<Long, Integer> statics,
             CallContext context) {
-        Map<Long, Integer> segmentsByKey = new HashMap<>(others);
+        Map<Long, Integer> segmentsByKey = new HashMap<>(statics);
         for (Allocation allocation : allocations) {
             PoolEntry pool = context.directory().byInstance(allocation.instance());
             segmentsByKey.put(key(allocation), pool == null ? META_SEGMENT : pool.segment());
@@ -96,10 +97,14 @@ public record TargetPins(CommandRouter router) {
         List<Long> keys = List.copyOf(segmentsByKey.keySet());
         Supplier<CompletableFuture<List<Long>>> inAllSegments = () -> pinInEach(
                 context.directory().all().stream().map(PoolEntry::segment), commandId, idempotency, keys, context);
+        Map<Long, Integer> asked = idempotency.isRetry() ? segmentsByKey : statics;
         return pin(META_SEGMENT, commandId, idempotency, keys, inAllSegments, context)
-                .thenCompose(pinned -> idempotency.isRetry()
-                        ? pinInEach(segmentsByKey.values().stream(), commandId, idempotency, pinned, context)
-                        : CompletableFuture.completedFuture(pinned));
+                .thenCompose(pinned -> pinInEach(
+                        pinned.stream().map(asked::get).filter(Objects::nonNull),
+                        commandId,
+                        idempotency,
+                        pinned,
+                        context));
     }
 
     /** Returns the keys that the pins of all these segments have. */
