@@ -512,23 +512,31 @@ final class ReportHandler {
                 && rules.isOfEndedLease(former.suspicion().lease(), former.endedAtMillis(), reference, isKnown);
     }
 
-    /** Returns null if no session may use the address. A Stop that proves its own end leaves only the rest of an earlier doubt. */
+    /**
+     * Returns null if no session may use the address. A Stop that proves its own end leaves only the rest of an earlier doubt, or
+     * a lease time in which a session whose Start was missed can report.
+     */
     private @Nullable Suspicion suspicionAfterStop(AllocationRow before, LeaseUsage after, Reference reference) {
-        boolean provesEnd = provesEnd(before, reference);
-        Suspicion suspicion = provesEnd && !isInDoubt(after)
+        boolean provesEnd = rules.provesEnd(reference);
+        long missedMillis = mayHaveMissedStart(before) ? leaseMillis() : 0;
+        Suspicion suspicion = provesEnd && !isInDoubt(after) && missedMillis == 0
                 ? null
                 : transaction.suspects().infer(Suspicion.Cause.PARTIAL_STOP, report.bng(), pool, before);
-        return suspicion != null && provesEnd
-                ? suspicion.shortenedBy(transaction.clockMillis() - after.inferredAtMillis())
-                : suspicion;
+        if (suspicion == null || !provesEnd) {
+            return suspicion;
+        }
+        long elapsedMillis = isInDoubt(after) ? transaction.clockMillis() - after.inferredAtMillis() : Long.MAX_VALUE;
+        return suspicion.shortenedBy(Math.min(elapsedMillis, Math.max(0, suspicion.millis() - missedMillis)));
     }
 
     /** A Class attribute leads a Start to its lease on any node, so only a BNG that sends none can have an unlisted session. */
-    private boolean provesEnd(AllocationRow lease, Reference reference) {
-        long leaseMillis = command.leaseSeconds() * MILLIS_PER_SECOND;
-        return rules.provesEnd(reference)
-                && (report.is(Flag.HAS_TAGGED_LEASE)
-                        || !transaction.guard().liveness(pool).mayHaveMissedStart(lease, leaseMillis));
+    private boolean mayHaveMissedStart(AllocationRow lease) {
+        return !report.is(Flag.HAS_TAGGED_LEASE)
+                && transaction.guard().liveness(pool).mayHaveMissedStart(lease, leaseMillis());
+    }
+
+    private long leaseMillis() {
+        return command.leaseSeconds() * MILLIS_PER_SECOND;
     }
 
     private boolean isInDoubt(LeaseUsage usage) {
@@ -577,7 +585,7 @@ final class ReportHandler {
         AllocationRow ended = Objects.requireNonNull(unit.suspicion()).lease();
         LeaseUsage usage = ended.usage();
         Binding binding = usage.binding();
-        if (binding == null || hasStopped || !provesEnd(ended, reference)) {
+        if (binding == null || hasStopped || !rules.provesEnd(reference) || mayHaveMissedStart(ended)) {
             return;
         }
         SessionList sessions =
@@ -701,13 +709,13 @@ final class ReportHandler {
                 && session.id().equals(report.sessionId())
                 && session.isAt(report.bng()));
         if (!report.is(Flag.STOP)) {
-            long deadline = now + command.leaseSeconds() * MILLIS_PER_SECOND;
+            long deadline = now + leaseMillis();
             if (!report.sessionId().isEmpty()) { // without the mandatory id, no Stop could end the entry
                 AccountingSession session = SessionStates.foreign(report, now, deadline);
                 // These reports show that the BNG's accounting works, so a holder whose Stop was lost expires.
                 SessionTracker.Result result =
                         new SessionTracker.Result(session, earlier.isEmpty() ? null : earlier.get(0), earlier);
-                long requestedMillis = command.leaseSeconds() * MILLIS_PER_SECOND / SessionLiveness.REPORTS_PER_LEASE;
+                long requestedMillis = leaseMillis() / SessionLiveness.REPORTS_PER_LEASE;
                 sessions.add(SessionStates.compact(
                         timer.time(result, true, requestedMillis, spannedBits(lease)), report.subscriber()));
             }

@@ -5,7 +5,6 @@ import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.FeatureLevel;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Value of a segment's EXPIRY_GUARD row. The segment's first command of feature level 2 creates the row. From then on, the
@@ -21,7 +20,7 @@ import java.util.concurrent.TimeUnit;
  * @param graceEndsMillis until when the leases that ran out during the outage are kept; 0 once that time is over
  * @param resumedMillis when the latest suspension of expiry by silence ended; 0 if there was none
  * @param unheardSinceMillis when the latest <em>unheard period</em> began, in which a node may have acknowledged reports that the
- *     segment never got; 0 if there was none. It is an outage or a suspension, or several that are less than a day apart.
+ *     segment never got; 0 if there was none. It is an outage or a suspension, or several that are less than the silence limit apart.
  */
 @Internal
 public record ExpiryGuardRow(
@@ -34,9 +33,6 @@ public record ExpiryGuardRow(
     private static final int VERSION = 1;
     private static final int VERSION_LEVEL_3 = 2;
 
-    /** A session whose Start was missed needs this long at most to report again. */
-    private static final long UNHEARD_PAUSE_MILLIS_MAX = TimeUnit.DAYS.toMillis(1);
-
     public ExpiryGuardRow(ExpiryLimits limits) {
         this(limits, 0, 0, 0, 0, 0);
     }
@@ -47,7 +43,7 @@ public record ExpiryGuardRow(
 
     /** Begins an unheard period, or continues a recent one. Feature level 2 records none. */
     public ExpiryGuardRow unheardSince(long millis) {
-        boolean continues = unheardSinceMillis != 0 && millis - unheardUntilMillis(millis) < UNHEARD_PAUSE_MILLIS_MAX;
+        boolean continues = unheardSinceMillis != 0 && millis - unheardUntilMillis(millis) <= limits.silenceMillis();
         return continues || limits.featureLevel() < FeatureLevel.LEVEL_3
                 ? this
                 : new ExpiryGuardRow(

@@ -172,7 +172,7 @@ final class BlockPopulation {
                 stops.put(
                         subscriber.identity,
                         new SessionReport(
-                                Set.of(SessionReport.Flag.STOP),
+                                Set.of(SessionReport.Flag.STOP, SessionReport.Flag.HAS_TAGGED_LEASE),
                                 subscriber.identity.subscriber(),
                                 Bng.named(gateway),
                                 AccessLine.UNKNOWN,

@@ -144,6 +144,11 @@ public final class LineLeaseService {
         return Futures.guarded(() -> access.reader().unit(pool, unit));
     }
 
+    /** Yields whether the local replicas show that silence ends no session in any of these pools. */
+    public CompletableFuture<Boolean> isExpirySuspended(List<PoolEntry> pools) {
+        return Futures.guarded(() -> access.reader().isExpirySuspended(pools));
+    }
+
     /** True if this node knows a pool or a pool group of that id. */
     public boolean isKnown(String id, CallContext context) {
         return context.resolver().localGroup(id) != null || context.directory().byId(id) != null;

@@ -63,7 +63,7 @@ public final class RadiusAccounting {
         return levels.uncommitted();
     }
 
-    /** Returns the record of drops. A transport adds the Interim-Updates that it never passes to {@link #report}. */
+    /** Returns the record of drops. A transport adds the reports that it never passes to {@link #report}. */
     public DroppedReports dropped() {
         return levels.dropped();
     }

@@ -139,21 +139,23 @@ final class ReportDelivery {
         String first = plan.poolToStopFirst(poolIds);
         return anchorsInReplica(any(subscriber.leases(), plan::listsSession) ? Set.of() : poolIds)
                 .thenCompose(anchors -> holder(subscriber, anchors))
-                .thenApply(holder ->
-                        new MissedSessions(plan.report(), holder, named).exist() || mayPrecedeSuspension(poolIds)
-                                ? naming.continued()
-                                : naming)
+                .thenApply(holder -> new MissedSessions(plan.report(), holder, named).exist())
+                .thenCombine(mayPrecedeSuspension(poolIds), Boolean::logicalOr)
+                .thenApply(mayLeaveSession -> mayLeaveSession ? naming.continued() : naming)
                 .thenCompose(stop -> first == null ? CompletableFuture.completedFuture(stop) : stopFirst(first, stop))
                 .thenCompose(stop -> sendInRounds(subscriber, stop));
     }
 
-    /** True if a Start may have been dropped, and a pool's leader may not know yet, as just after its election. */
-    private boolean mayPrecedeSuspension(Set<String> poolIds) {
-        return dropped.mayAnyNodeDrop()
-                && any(poolIds, poolId -> {
-                    PoolEntry pool = context.directory().byId(poolId);
-                    return pool != null && !pools.replicaFreshness().isExpirySuspended(pool.segment());
-                });
+    /** Yields true if a Start may have been dropped, and a pool's leader may not know yet, as just after its election. */
+    private CompletableFuture<Boolean> mayPrecedeSuspension(Set<String> poolIds) {
+        if (!dropped.mayAnyNodeDrop()) {
+            return CompletableFuture.completedFuture(false);
+        }
+        List<PoolEntry> known = poolIds.stream()
+                .map(context.directory()::byId)
+                .filter(Objects::nonNull)
+                .toList();
+        return leases.isExpirySuspended(known).thenApply(isSuspended -> !isSuspended);
     }
 
     /**

@@ -288,7 +288,7 @@ public final class ClusterDecisions implements RadiusDecisions {
     }
 
     @Override
-    public void onInterimUpdateDropped() {
+    public void onReportDropped() {
         reports.dropped().record();
     }
 

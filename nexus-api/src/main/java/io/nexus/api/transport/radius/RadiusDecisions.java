@@ -34,6 +34,6 @@ public interface RadiusDecisions {
     /** Yields whether the cluster can miss a report whose commit is late or has failed. It needs no quorum, and never fails. */
     CompletableFuture<Boolean> mayAcknowledgeUncommitted(ClientPacket request);
 
-    /** Reports that the endpoint will not commit an Interim-Update, so that its session may look silent to the cluster. */
-    void onInterimUpdateDropped();
+    /** Reports that the endpoint will not commit a Start or Interim-Update, so that the cluster may miss its session. */
+    void onReportDropped();
 }

@@ -336,8 +336,8 @@ final class RequestDispatcher {
     }
 
     private void abandonCommit(PendingRequest request) {
-        if (request.packet.isInterimUpdate()) {
-            decisions.onInterimUpdateDropped();
+        if (request.packet.isInterimUpdate() || request.packet.isStart()) {
+            decisions.onReportDropped();
         }
     }
 

@@ -311,6 +311,25 @@ class ReportOnALaggingNodeTest {
         assertThat(state("a", 6)).isEqualTo(state);
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, leased", "false, free"})
+    void addressOfAMissedSession_isSuspectForALeaseTime(boolean reports, String state) {
+        startWithoutAnyLease(3);
+        suspendExpiry(3, true);
+        report(session("Start", "2", "ipv4"));
+        report(session("Stop", "2", "ipv4"));
+        pass(3_500);
+        assertThat(state("a", 6)).isEqualTo("suspect");
+
+        if (reports) {
+            report(packet(TYPE, "Interim-Update", MAC, DEVICE, ID, "1", "Acct-Session-Time", "3510"));
+        }
+        pass(200);
+        node.cluster.router.expire();
+
+        assertThat(state("a", 6)).isEqualTo(state);
+    }
+
     @Test
     void outageThatOutlastsTheAnnouncement_leavesAMissedAddressSuspect() {
         startWithoutAnyLease(3);

@@ -77,7 +77,7 @@ final class RequestDispatcherTest {
 
     private final class Cluster implements RadiusDecisions {
         @Override
-        public void onInterimUpdateDropped() {
+        public void onReportDropped() {
             droppedUpdates++;
         }
 

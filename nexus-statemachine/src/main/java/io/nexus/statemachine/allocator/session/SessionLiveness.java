@@ -95,8 +95,8 @@ public class SessionLiveness {
      */
     public boolean mayHaveMissedStart(AllocationRow lease, long leaseMillis) {
         long untilMillis = guard.unheardUntilMillis(nowMillis);
-        LongPredicate mayBeUnseen =
-                millis -> guard.unheardSinceMillis() - LAG_MILLIS_MAX <= millis && millis <= untilMillis;
+        LongPredicate mayBeUnseen = millis -> guard.unheardSinceMillis() - LAG_MILLIS_MAX <= millis
+                && (millis < untilMillis || guard.limits().isSuspended());
         return guard.unheardSinceMillis() != 0
                 && nowMillis - untilMillis < leaseMillis
                 && (mayBeUnseen.test(lease.allocatedAtMillis())

@@ -103,7 +103,7 @@ public class ReportPlan {
         return Objects.requireNonNull(lease.lineLease()).usage();
     }
 
-    /** False below feature level 3. A report with a Class reaches all its pools without an anchor or a lookup. */
+    /** True if the report needs an anchor or a lookup to find the leases that it does not name. False below feature level 3. */
     public boolean isStartOrUpdateWithoutClass() {
         return packet.report.requiredFeatureLevel() >= FeatureLevel.LEVEL_3
                 && !packet.report.is(Flag.STOP)
