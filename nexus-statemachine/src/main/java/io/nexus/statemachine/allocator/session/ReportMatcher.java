@@ -310,7 +310,9 @@ public class ReportMatcher {
         return at > 0 ? name.substring(0, at) : name.substring(name.indexOf('\\') + 1);
     }
 
-    private boolean startsAnonymousLogin(List<AccountingSession> own) {
+    /** The logins of displaced lines do not count, because the lease is bound to the line whose Start is due. */
+    private boolean startsAnonymousLogin(List<AccountingSession> sessions) {
+        List<AccountingSession> own = filter(sessions, session -> !session.isDisplaced());
         return all(own, session -> session.isPending() && session.id().isEmpty() && mayHaveNumberOf(session))
                 && any(
                         own,
