@@ -79,6 +79,7 @@ final class Invariants implements Checker, SimulatedCluster.LeaseListener {
     /** When the first Stop of each {@link Packet#session} arrived. */
     private final Map<String, Long> firstStopMillis = new HashMap<>();
 
+    private final ApparentIntervals apparentIntervals = new ApparentIntervals();
     private final boolean isExtended;
     private final HeardBngs heard;
     private final Lookalikes lookalikes;
@@ -148,7 +149,10 @@ final class Invariants implements Checker, SimulatedCluster.LeaseListener {
             lease.line.disturb(); // the pool now holds this address for the line too
         }
         AccessLine user = users.get(address);
-        if (user != null && !isExtended && isStopAfterMissedStart(cause, user, address)) {
+        if (user != null
+                && (isExtended
+                        ? cause == null && apparentIntervals.hasLostTwoReports(user.connection(), loop.now())
+                        : isStopAfterMissedStart(cause, user, address))) {
             user.hangUp(false);
         } else if (user != null) {
             // The same command may pass the address to a session that has reported it.
@@ -243,6 +247,9 @@ final class Invariants implements Checker, SimulatedCluster.LeaseListener {
         noteTakeover(packet, answer);
         noteStopOfEarlierBundle(packet);
         heard.answered(packet, answer);
+        if (packet.isInterimUpdate() && answer.refusal() == null) {
+            apparentIntervals.committed(packet, loop.now());
+        }
         refusals.answered(packet, answer);
         abandoned.answered(packet, answer);
     }

@@ -31,7 +31,8 @@ import java.util.stream.Stream;
  *
  * <ul>
  *   <li>A session loses two reports in a row, unless an outage silences its whole BNG for an interval and 40 s. Shorter
- *       interruptions can leave the same packets as a lost Stop. {@link ImpatientSimulation} has unlimited loss.
+ *       interruptions can leave the same packets as a lost Stop. So can regular outages; see {@link ApparentIntervals}.
+ *       {@link ImpatientSimulation} has unlimited loss.
  *   <li>A per-family or per-link session stops before the server has received any report of a sibling that goes on. That
  *       Stop looks like the Stop of the only session. A service session names its parent, so it may stop at any time.
  *   <li>Two service sessions that only Acct-Multi-Session-Id relates run at once before their parent has reported, and
