@@ -38,6 +38,7 @@ final class AbandonedLeases implements SimulatedCluster.LeaseListener {
     private final Map<String, Set<String>> addressesByClass = new HashMap<>();
     private final Map<String, Set<String>> addressesBySession = new HashMap<>();
     private final Map<String, Long> firstUpdateMillisBySession = new HashMap<>();
+    private final Map<String, Long> loginMillisByClass = new HashMap<>();
     private final HeardBngs heard;
 
     AbandonedLeases(Run run, Predicate<String> isInUse) {
@@ -76,9 +77,17 @@ final class AbandonedLeases implements SimulatedCluster.LeaseListener {
             lease.bngs.add(packet.bng());
             lease.lines.add(packet.line());
             if (!packet.isAccessRequest()) {
-                lease.intervals.reported(packet, loop.now(), isCommitted);
+                lease.intervals.reported(packet, loop.now(), isCommitted && !isOlderThanItsLogin(packet));
             }
         }
+    }
+
+    /** True for a Stop whose session ended before a late duplicate of its login arrived. A server must take it for an earlier session's. */
+    private boolean isOlderThanItsLogin(Packet report) {
+        long delayMillis = 1_000 * Long.parseLong(report.attributes().getOrDefault("Acct-Delay-Time", "0"));
+        return report.isStop()
+                && loop.now() - delayMillis
+                        < loginMillisByClass.getOrDefault(report.attributes().getOrDefault("Class", ""), 0L);
     }
 
     /** A node has answered the packet. */
@@ -93,6 +102,7 @@ final class AbandonedLeases implements SimulatedCluster.LeaseListener {
                     .computeIfAbsent(packet.session(), added -> new TreeSet<>())
                     .addAll(answer.addresses().values());
             if (answer.attributes().containsKey("Class")) {
+                loginMillisByClass.put(answer.attributes().get("Class"), loop.now());
                 addressesByClass
                         .computeIfAbsent(answer.attributes().get("Class"), added -> new TreeSet<>())
                         .addAll(answer.addresses().values());

@@ -190,6 +190,12 @@ final class Invariants implements Checker, SimulatedCluster.LeaseListener {
         if (packet.isStop()) {
             firstStopMillis.putIfAbsent(packet.session(), loop.now());
         }
+        if (isExtended && packet.isStart() && seemsNewerThanItsStop(packet)) {
+            // The Start looks like that of a new session at its BNG, which the line may have left.
+            leases.values().stream()
+                    .filter(lease -> lease.isActive() && packet.line().equals(lease.line))
+                    .forEach(lease -> lease.bngs.add(packet.bng()));
+        }
         if (!isExtended
                 && packet.isStop()
                 && Integer.parseInt(packet.attributes().getOrDefault("Acct-Link-Count", "0")) > 1) {

@@ -63,7 +63,7 @@ import java.util.stream.Stream;
  * <ul>
  *   <li>A redial may get another address if nothing in its Access-Request identifies the line, or if a late report of
  *       another line has named its address. In the extended model it may also if only its MAC address identifies it and
- *       the lease has seen a second BNG or proxy, if two of its sessions report one address, or if it gets another lease
+ *       the lease has seen a login or a late Start from a second BNG or proxy, if two of its sessions report one address, or if it gets another lease
  *       of its own. After a Stop, it may also get another one if its user name is shared, a fault hit the line, or the
  *       release has not reached every replica. In the basic model, a redial may get back a lease that its line has left
  *       at another BNG, because feature level 1 does not prefer a line's latest lease. A redial in that model may also
