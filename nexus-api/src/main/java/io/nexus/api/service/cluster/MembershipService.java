@@ -163,6 +163,7 @@ public final class MembershipService {
         }
         rejectDuringAddressChange(topology);
         rejectUnreachable(topology, node);
+        rejectDuringRemoval(topology, node);
         return submit(new AdmitNode(node, JoinTokens.hash(token)), context)
                 .thenApply(done -> new Joined(
                         topology.clusterId(),
@@ -193,6 +194,25 @@ public final class MembershipService {
                         "The cluster has not recorded the new address of node %s yet. Try again.",
                         recorded.name())
                 .exception();
+    }
+
+    /** A removed node keeps its name and addresses until its replicas have moved. A successor that uses them retries meanwhile. */
+    private void rejectDuringRemoval(ClusterPlan topology, NodeEntry node) {
+        for (NodeEntry other : topology.nodes()) {
+            if (cluster.changes().membershipState(other.nodeId()) == NodeStanding.REMOVED
+                    && !other.nodeId().equals(node.nodeId())
+                    && (other.name().equals(node.name())
+                            || other.peerAddr().equals(node.peerAddr())
+                            || other.raftAddr().equals(node.raftAddr()))) {
+                throw Problem.retry(
+                                Reason.NODE_STARTING,
+                                Duration.ofSeconds(1),
+                                "The cluster is still removing node %s, which has this name or address. Try again once"
+                                        + " `nexus status` no longer lists it.",
+                                other.name())
+                        .exception();
+            }
+        }
     }
 
     /** A node without peers in its configuration advertises 127.0.0.1 by default. */

@@ -1,20 +1,75 @@
 package io.nexus.api.service.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.cluster.SteadyCluster;
+import io.nexus.api.cluster.identity.ImmutableSettings;
 import io.nexus.api.cluster.ring.ReplicationFactor;
+import io.nexus.api.error.Problems;
+import io.nexus.api.error.StatusTable;
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.service.Idempotency;
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.model.ClusterChanges;
 import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.NodeEntry;
 import io.nexus.statemachine.model.NodeStanding;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class MembershipServiceTest {
+    @ParameterizedTest
+    @CsvSource({"nexus-1, h:9002, h:9003", "other, g:9002, h:9003", "other, h:9002, g:9003"})
+    void join_mayBeRetriedWhileARemovedNodeHasTheNameOrAnAddress(String name, String peerAddr, String raftAddr) {
+        try (LocalCluster cluster = new LocalCluster()) {
+            ClusterPlan one = LocalCluster.plan();
+            NodeEntry first = one.nodes().get(0);
+            NodeEntry dead = new NodeEntry("dead", "nexus-1", "g:9002", "g:9003", "g:9000", "g:9001");
+            ClusterPlan both = new ClusterPlan(
+                    2, one.clusterId(), List.of(first, dead), LocalCluster.SEGMENTS, 42, 1, 150, one.seats());
+            MembershipService membership = new MembershipService(
+                    new WithRemovedNode(
+                            LocalCluster.NODE, both, ClusterChanges.NONE.with("dead", NodeStanding.REMOVED)),
+                    cluster.router,
+                    ReplicationFactor.fixed(3),
+                    () -> Instant.ofEpochMilli(cluster.clockMillis.get()),
+                    first);
+            NodeEntry successor = new NodeEntry("new", name, peerAddr, raftAddr, "h:9000", "h:9001");
+
+            Throwable refusal = catchThrowable(() -> membership
+                    .join(
+                            successor,
+                            "token",
+                            ImmutableSettings.of(both),
+                            3,
+                            FeatureLevel.HIGHEST,
+                            LocalCluster.deadline())
+                    .join());
+
+            assertThat(Problems.of(refusal).message()).contains("still removing node nexus-1");
+            assertThat(StatusTable.row(Problems.of(refusal).reason()).retryable())
+                    .isTrue();
+        }
+    }
+
+    private record WithRemovedNode(String selfId, ClusterPlan plan, ClusterChanges changes) implements ClusterView {
+        @Override
+        public Liveness liveness(String nodeId) {
+            return new Liveness(State.UP, 0);
+        }
+
+        @Override
+        public long stalenessMillis(int segment) {
+            return 0;
+        }
+    }
+
     /** The log has the node as JOINING, and the service's view shows it as ACTIVE. */
     @Test
     void leave_succeedsIfTheNodesStateHasJustChanged() {
