@@ -241,7 +241,7 @@ public final class BootstrapProtocol implements AutoCloseable {
                             .ifPresentOrElse(
                                     refusal -> committed.completeExceptionally(new JoinRefusedException(refusal)),
                                     () -> retryLater(List.of("the request to join the cluster at " + client.address()
-                                            + " failed and will be retried: " + RpcFailureText.text(cause))));
+                                            + " failed and will be retried: " + JoinClient.describe(cause))));
                 }));
     }
 

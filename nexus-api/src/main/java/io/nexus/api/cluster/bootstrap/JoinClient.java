@@ -134,6 +134,15 @@ final class JoinClient {
                 : Optional.empty();
     }
 
+    /** A member that asks for a retry sends its reason as UNAVAILABLE, which otherwise means that it is not reachable. */
+    static String describe(Throwable failure) {
+        Status status = Status.fromThrowable(failure);
+        String reason = status.getDescription();
+        return status.getCode() == Status.Code.UNAVAILABLE && reason != null && !wasClosedWithoutReply(failure)
+                ? reason
+                : RpcFailureText.text(failure);
+    }
+
     private static boolean wasClosedWithoutReply(Throwable failure) {
         Status status = Status.fromThrowable(failure);
         Metadata trailers = Status.trailersFromThrowable(failure);
