@@ -106,7 +106,9 @@ final class AccountingSession {
         BngProfile profile = connection.bng().profile;
         String ipv4 = addresses.get(Answer.IPV4);
         boolean anonymous = profile.userName() != BngProfile.UserName.AS_LOGIN && !attributes.containsKey("Class");
-        if (anonymous && (ipv4 == null || ipv4.startsWith(Isp.STATIC_OUTSIDE_POOLS))) {
+        boolean namesNothing =
+                ipv4 == null && Vendor.POOR.contains(profile.vendor()) && !attributes.containsKey("Class");
+        if (namesNothing || (anonymous && (ipv4 == null || ipv4.startsWith(Isp.STATIC_OUTSIDE_POOLS)))) {
             return connection.addresses();
         }
         return switch (profile.addresses()) {

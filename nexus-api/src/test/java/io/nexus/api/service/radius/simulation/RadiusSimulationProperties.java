@@ -139,7 +139,9 @@ class RadiusSimulationProperties {
 
     @ParameterizedTest
     @ValueSource(
-            longs = {10059, 10412, 10507, 830365, 830487, 830492, 900060, 900069, 900079, 900299, 900682, 900796, 921878
+            longs = {
+                10059, 10412, 10507, 830365, 830487, 830492, 900060, 900069, 900079, 900299, 900682, 900796, 921878,
+                950016
             })
     void extendedModel_holdsWithQueuedRestartsInRareRuns(long seed) {
         assertThat(runWithQueuedRestarts(seed).violations()).isEmpty();
