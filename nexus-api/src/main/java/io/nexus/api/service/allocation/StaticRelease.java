@@ -71,8 +71,8 @@ final class StaticRelease {
     }
 
     /**
-     * Stores the addresses in a pin of their own. This must precede the call's first command. If the segment knows that command but has no pin, an earlier
-     * attempt has therefore found no address. Unlike {@link TargetPins}, the call fails if it cannot pin.
+     * Stores the addresses in a pin of their own. This must precede the call's first command. If the segment knows that
+     * command but has no pin, an earlier attempt has therefore found no address. Unlike {@link TargetPins}, the call fails if it cannot pin.
      */
     CompletableFuture<?> pinBefore(int segment, LongSupplier firstCommand) {
         if (idempotency.requestId() == null || addresses.get().isEmpty()) {

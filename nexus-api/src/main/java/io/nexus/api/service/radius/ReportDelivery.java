@@ -204,7 +204,7 @@ final class ReportDelivery {
                 .forEach(poolId -> send(poolId, plan.report().continued()));
     }
 
-    /** Reads the named leases of these pools from the local replica, which may lag and so must not direct a Stop. */
+    /** Reads the named leases of these pools from the local replica. It may lag, so a Stop uses them only for {@link MissedSessions}. */
     private CompletableFuture<List<LeaseMatch>> anchorsInReplica(Collection<String> poolIds) {
         List<CompletableFuture<Optional<StoredUnit>>> reads = new ArrayList<>();
         poolIds.forEach(poolId -> {
