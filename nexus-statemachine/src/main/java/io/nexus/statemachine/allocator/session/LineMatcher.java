@@ -227,7 +227,7 @@ public class LineMatcher {
             boolean isCurrent = !isSuperseded(session, users)
                     || (isSameCircuit
                             && (line.isSameButForRemoteId(other) || hasReportedSinceAllLogins(session, users)))
-                    || isReportingOnLoginLine(session, use);
+                    || outlastsLaterLogins(session, use);
             if (isSameRequest && isCurrent && session.isUser() && session.isAt(login.bng())) {
                 return mayBeLine && !mayBeIdOfOtherLine(line, users);
             }
@@ -238,16 +238,20 @@ public class LineMatcher {
     /**
      * With only a circuit id or only a MAC address, a session outlasts a later login if it has reported on time since. A circuit id
      * needs equal ports too. A clone's report can list a session too, so a MAC address counts only for a session that has logged in.
+     * From feature level 3, a circuit id also lets such a session outlast later logins that have not started.
      */
-    private boolean isReportingOnLoginLine(AccountingSession session, Use use) {
+    private boolean outlastsLaterLogins(AccountingSession session, Use use) {
         boolean isOwnDevice = session.loginAtMillis() != 0
                 && use.line.hasSameDevice(login.line())
                 && !use.line.isContradictedBy(login.line());
         boolean isOwnCircuit = agree(use.line.agentCircuit(), login.line().agentCircuit())
                 && use.line.isSameButForRemoteId(login.line());
-        return session.timing().isMeasured() // never below feature level 3
-                && (isOwnDevice || isOwnCircuit)
+        boolean hasReportedSince = session.timing().isMeasured() // never below feature level 3
                 && hasReportedSinceAllLogins(session, use.users);
+        boolean isLatestToStart = login.featureLevel() >= FeatureLevel.LEVEL_3
+                && session.loginAtMillis() != 0
+                && all(use.users, other -> other.isPending() || other.loginAtMillis() <= session.loginAtMillis());
+        return (isOwnDevice && hasReportedSince) || (isOwnCircuit && (hasReportedSince || isLatestToStart));
     }
 
     /** True if the login's session id proves nothing, although the lease lists it. */
