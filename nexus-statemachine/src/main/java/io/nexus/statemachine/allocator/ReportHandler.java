@@ -382,8 +382,10 @@ final class ReportHandler {
         SessionTracker.Result result =
                 tracker.open(!isStoppedId && rules.mayClaim(binding.line(), reference, isPortShared, hasOtherLease));
         String subscriber = row.holder().subscriber();
+        long login = result.session().login();
+        boolean hasLoginAtBng = matcher.isAtBngOfLatestLogin(row.usage().sessions());
         if (isStop && timer.isOlderThanLogin(result)) {
-            matches.add(new LeaseMatch(subscriber, binding, result.session().login(), false, true));
+            matches.add(new LeaseMatch(subscriber, binding, login, false, true, hasLoginAtBng));
         } else if (isStop) {
             tracker.close(result.session());
             context.writer.write(lease, pool.lostWrites().afterReport(sessions.toUsage(binding), verifies));
@@ -392,8 +394,7 @@ final class ReportHandler {
             if (wasInUse) {
                 context.writer.endIfUnused(lease, EndReason.RELEASED, suspicion);
             }
-            matches.add(
-                    new LeaseMatch(subscriber, binding, result.session().login(), result.previous() == null, isInUse));
+            matches.add(new LeaseMatch(subscriber, binding, login, result.previous() == null, isInUse, hasLoginAtBng));
         } else {
             AccountingSession session = SessionStates.compact(
                     timer.time(result, reference == Reference.NAMED, tracker.requestedMillis(), spannedBits(lease)),
@@ -403,7 +404,7 @@ final class ReportHandler {
                 detectTwin(lease, sessions, session, result.previous());
             }
             extend(lease, sessions, binding, session.expiresAtMillis(), verifies);
-            matches.add(new LeaseMatch(subscriber, binding, result.session().login(), result.previous() == null, true));
+            matches.add(new LeaseMatch(subscriber, binding, login, result.previous() == null, true, hasLoginAtBng));
         }
     }
 
@@ -518,7 +519,7 @@ final class ReportHandler {
      */
     private @Nullable Suspicion suspicionAfterStop(AllocationRow before, LeaseUsage after, Reference reference) {
         boolean provesEnd = rules.provesEnd(reference);
-        long missedMillis = mayHaveMissedStart(before) ? leaseMillis() : 0;
+        long missedMillis = mayHaveMissedStart(before) ? leaseMillis(before) : 0;
         Suspicion suspicion = provesEnd && !isInDoubt(after) && missedMillis == 0
                 ? null
                 : transaction.suspects().infer(Suspicion.Cause.PARTIAL_STOP, report.bng(), pool, before);
@@ -532,11 +533,16 @@ final class ReportHandler {
     /** A Class attribute leads a Start to its lease on any node, so only a BNG that sends none can have an unlisted session. */
     private boolean mayHaveMissedStart(AllocationRow lease) {
         return !report.is(Flag.HAS_TAGGED_LEASE)
-                && transaction.guard().liveness(pool).mayHaveMissedStart(lease, leaseMillis());
+                && transaction.guard().liveness(pool).mayHaveMissedStart(lease, leaseMillis(lease));
     }
 
     private long leaseMillis() {
         return command.leaseSeconds() * MILLIS_PER_SECOND;
+    }
+
+    /** A lease lasts longer than its pool's lease time if its sessions report at a longer interval. */
+    private long leaseMillis(AllocationRow lease) {
+        return Math.max(leaseMillis(), lease.leaseMillis());
     }
 
     private boolean isInDoubt(LeaseUsage usage) {
@@ -545,7 +551,7 @@ final class ReportHandler {
 
     /**
      * Notes a session of the line that may use a suspect address but cannot resume its lease, such as an IPv4 session that began
-     * after the prefix became suspect. The Stop of another session then proves no end.
+     * after the prefix became suspect. The Stop of another session then proves no end, and the address stays suspect while this one reports.
      */
     private void noteFurtherSession(UnitState unit, Reference reference) {
         Suspicion suspicion = unit.suspicion();
@@ -554,13 +560,17 @@ final class ReportHandler {
         }
         LeaseUsage usage = suspicion.lease().usage();
         Reference refined = matcher.refine(suspicion.lease(), reference);
+        boolean renews = !isSessionOpen && transaction.suspects().isHalfOver(unit);
         if (refined != Reference.REPLACED
-                && !isInDoubt(usage)
+                && (renews || !isInDoubt(usage))
                 && (matcher.match(suspicion.lease(), refined).matches() || mayUse(suspicion.lease()))) {
             LeaseUsage inDoubt = usage.withInferredAt(transaction.clockMillis());
             transaction
                     .suspects()
                     .update(unit, before -> before.withUsage(inDoubt, transaction.incarnation(), transaction.seq()));
+            if (renews) {
+                transaction.suspects().renew(unit);
+            }
         }
     }
 

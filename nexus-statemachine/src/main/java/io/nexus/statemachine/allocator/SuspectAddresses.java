@@ -199,6 +199,29 @@ final class SuspectAddresses {
                 unit, former, former.withSuspicion(change.apply(Objects.requireNonNull(former.suspicion()))));
     }
 
+    /** True if less than half of the silence limit remains of the suspicion. A renewal at every report would cost a write each. */
+    boolean isHalfOver(UnitState unit) {
+        return missingMillis(unit) > silenceMillis() / 2;
+    }
+
+    /** Lets the suspicion last for the silence limit from now. */
+    void renew(UnitState unit) {
+        long missingMillis = missingMillis(unit);
+        update(unit, suspicion -> suspicion.shortenedBy(-missingMillis));
+    }
+
+    private long missingMillis(UnitState unit) {
+        long elapsedMillis = transaction.clockMillis()
+                - Objects.requireNonNull(unit.former()).endedAtMillis();
+        return silenceMillis()
+                + elapsedMillis
+                - Objects.requireNonNull(unit.suspicion()).millis();
+    }
+
+    private long silenceMillis() {
+        return Objects.requireNonNull(transaction.guard().row()).limits().silenceMillis();
+    }
+
     /** Lifts the suspicion, and adds the time until the Stop to the history. */
     void confirm(UnitState unit, long stoppedAtMillis) {
         PoolState pool = unit.pool();

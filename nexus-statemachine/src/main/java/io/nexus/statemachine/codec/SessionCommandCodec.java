@@ -181,7 +181,8 @@ final class SessionCommandCodec {
     }
 
     private static SessionReport readReport(ByteReader reader, int featureLevel) {
-        int bits = reader.vint((1 << FLAGS.length) - 1);
+        int known = featureLevel < FeatureLevel.LEVEL_3 ? Flag.HAS_LOGIN_AT_BNG.ordinal() : FLAGS.length;
+        int bits = reader.vint((1 << known) - 1);
         Set<Flag> flags = EnumSet.noneOf(Flag.class);
         for (Flag flag : FLAGS) {
             if ((bits & 1 << flag.ordinal()) != 0) {

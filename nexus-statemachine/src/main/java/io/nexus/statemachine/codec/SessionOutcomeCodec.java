@@ -6,9 +6,14 @@ import io.nexus.statemachine.model.AddressConflict;
 import io.nexus.statemachine.model.AddressConflict.Party;
 import io.nexus.statemachine.model.Heartbeat;
 import io.nexus.statemachine.model.LeaseMatch;
+import io.nexus.statemachine.model.LeaseUsage;
 
 /** Encodes {@link Reported} for {@link OutcomeCodec}. */
 final class SessionOutcomeCodec {
+    // The flags of a match.
+    private static final int IS_IN_USE = 1;
+    private static final int HAS_LOGIN_AT_BNG = 2;
+
     private SessionOutcomeCodec() {}
 
     static void write(ByteWriter writer, Reported reported) {
@@ -36,12 +41,19 @@ final class SessionOutcomeCodec {
 
     private static void writeMatch(ByteWriter writer, LeaseMatch match) {
         LeaseUsageCodec.writeBinding(writer.string(match.subscriber()), match.binding());
-        writer.u64(match.login()).bool(match.isFirstReport()).bool(match.isInUse());
+        writer.u64(match.login())
+                .bool(match.isFirstReport())
+                .vint31((match.isInUse() ? IS_IN_USE : 0) | (match.hasLoginAtBng() ? HAS_LOGIN_AT_BNG : 0));
     }
 
     private static LeaseMatch readMatch(ByteReader reader) {
+        String subscriber = reader.string();
+        LeaseUsage.Binding binding = LeaseUsageCodec.readBinding(reader);
+        long login = reader.u64();
+        boolean isFirstReport = reader.bool();
+        int flags = reader.vint(IS_IN_USE | HAS_LOGIN_AT_BNG);
         return new LeaseMatch(
-                reader.string(), LeaseUsageCodec.readBinding(reader), reader.u64(), reader.bool(), reader.bool());
+                subscriber, binding, login, isFirstReport, (flags & IS_IN_USE) != 0, (flags & HAS_LOGIN_AT_BNG) != 0);
     }
 
     private static void writeConflict(ByteWriter writer, AddressConflict conflict) {

@@ -74,7 +74,9 @@ public record SessionReport(
          */
         CONTINUED,
         /** The Class attribute names a lease of this pool's kind, in this pool or another. Needs feature level 2. */
-        HAS_TAGGED_LEASE
+        HAS_TAGGED_LEASE,
+        /** A lease in another pool shows that the line's latest login came from this BNG. Needs feature level 3. */
+        HAS_LOGIN_AT_BNG
     }
 
     @Internal

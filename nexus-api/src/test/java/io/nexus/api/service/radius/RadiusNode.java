@@ -1,5 +1,7 @@
 package io.nexus.api.service.radius;
 
+import io.nexus.api.config.InterimInterval;
+import io.nexus.api.config.NetmaskMeaning;
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.service.AllocationView;
 import io.nexus.api.service.Idempotency;
@@ -23,6 +25,7 @@ final class RadiusNode implements AutoCloseable {
         return Instant.ofEpochMilli(cluster.clockMillis.get());
     };
     final DroppedReports dropped = new DroppedReports(() -> TimeUnit.MILLISECONDS.toNanos(cluster.clockMillis.get()));
+    InterimInterval interval = InterimInterval.AUTO;
     final RadiusSessions sessions = new RadiusSessions(cluster.records, clock);
     private final RadiusAccess access =
             new RadiusAccess(cluster.allocations, cluster.pools, cluster.catalogue, levels());
@@ -82,8 +85,8 @@ final class RadiusNode implements AutoCloseable {
         access.accept(packet, options(List.of()), LocalCluster.deadline()).join();
     }
 
-    private static LoginOptions options(List<String> poolIds) {
-        return new LoginOptions(poolIds, "", false, true, null, null);
+    private LoginOptions options(List<String> poolIds) {
+        return new LoginOptions(poolIds, "", false, true, null, null, interval, NetmaskMeaning.AUTO, false);
     }
 
     List<AllocationView> held(String subscriber) {

@@ -3,6 +3,7 @@ package io.nexus.api.service.radius;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nexus.api.config.InterimInterval;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.service.Idempotency;
@@ -325,6 +326,48 @@ class ReportOnALaggingNodeTest {
             report(packet(TYPE, "Interim-Update", MAC, DEVICE, ID, "1", "Acct-Session-Time", "3510"));
         }
         pass(200);
+        node.cluster.router.expire();
+
+        assertThat(state("a", 6)).isEqualTo(state);
+    }
+
+    /** The session began too shortly before the Stop to resume the lease. Without reports, a suspicion lasts seven days at most. */
+    @ParameterizedTest
+    @CsvSource({"true, suspect", "false, free"})
+    void addressThatAReportingSessionMayUse_staysSuspect(boolean keepsReporting, String state) {
+        startWithoutAnyLease(3);
+        suspendExpiry(3, true);
+        report(session("Start", "2", "ipv4"));
+        report(session("Stop", "2", "ipv4"));
+        pass(3_000);
+        report(packet(TYPE, "Interim-Update", MAC, DEVICE, ID, "1", "Acct-Session-Time", "3001"));
+
+        for (int day = 1; day <= 8; day++) {
+            node.cluster.router.expire();
+            assertThat(state("a", 6)).isEqualTo("suspect");
+            pass(day == 7 ? 80_000 : 86_400);
+            if (keepsReporting) {
+                report(packet(TYPE, "Interim-Update", MAC, DEVICE, ID, "1", "Acct-Session-Time", "3001"));
+            }
+        }
+        node.cluster.router.expire();
+
+        assertThat(state("a", 6)).isEqualTo(state);
+    }
+
+    /** The interval of 3,600 s gives the lease three times the pool's lease time. */
+    @ParameterizedTest
+    @CsvSource({"0, 10700, suspect", "0, 10900, free", "10700, 0, suspect"})
+    void missedSessionWithALongInterval_hasItsOwnLeaseTimeToReport(int beforeStop, int afterStop, String state) {
+        node.interval = new InterimInterval(3_600);
+        startWithoutAnyLease(3);
+        suspendExpiry(3, true);
+        pass(180);
+        suspendExpiry(3, false);
+        report(session("Start", "2", "ipv4"));
+        pass(beforeStop);
+        report(session("Stop", "2", "ipv4"));
+        pass(afterStop);
         node.cluster.router.expire();
 
         assertThat(state("a", 6)).isEqualTo(state);

@@ -219,4 +219,42 @@ class RadiusLeftoverLeaseHttpTest extends RadiusSessionTestBase {
 
         assertThat(clone.ip().equals(line.ip())).isEqualTo(isDoubled);
     }
+
+    /** The login "next" may be a late duplicate. If it has started, S1 has lost its Stop, and its id may be another line's. */
+    @ParameterizedTest
+    @CsvSource({"3, false, true", "3, true, false", "2, false, false"})
+    void reauthenticationWithANewRemoteId_outlastsALoginThatHasNotStarted(
+            int level, boolean starts, boolean keepsAddress) {
+        http.cluster.router.featureLevel(level);
+        RadiusLine line = line("cpe", 1)
+                .with("Calling-Station-Id", "", "ADSL-Agent-Circuit-Id", "olt-1/1", "ADSL-Agent-Remote-Id", "plan-1")
+                .up();
+        String ip = line.ip();
+        http.cluster.passSeconds(2);
+        line.login(ID, "next");
+        if (starts) {
+            line.report("Start", ID, "next");
+        }
+        http.cluster.passSeconds(40);
+
+        assertThat(line.login("ADSL-Agent-Remote-Id", "plan-2").ip().equals(ip)).isEqualTo(keepsAddress);
+    }
+
+    /** The logins have no session id or Request Authenticator, so they have no number that would tell the lines apart. */
+    @ParameterizedTest
+    @CsvSource({"3, false", "2, true"})
+    void reportsOfALineWithoutAPrefix_giveItNoClaimToItsClonesPrefix(int level, boolean isKept) {
+        http.cluster.router.featureLevel(level);
+        RadiusLine clone = line("cpe", 1)
+                .query("pool_id=v4,pd")
+                .with(SECOND_BNG)
+                .login(ID, "")
+                .report("Start");
+        RadiusLine line = line("cpe", 1).with(ID, "S2").login(ID, "").report("Start");
+
+        clone.report("Stop");
+
+        assertThat(clone.leased()).containsExactly(false, isKept);
+        assertThat(line.leased()).containsExactly(true);
+    }
 }

@@ -227,7 +227,18 @@ public class ReportMatcher {
 
     /** A standby BNG continues a session without a login. A login that this lease does not list is a clone's. */
     private boolean mayBeAtStandby(AccessLine line) {
-        return line.mac() != 0 && (report.login() == 0 || report.requiredFeatureLevel() < FeatureLevel.LEVEL_3);
+        boolean hasLogin = report.login() != 0 || report.is(Flag.HAS_LOGIN_AT_BNG);
+        return line.mac() != 0 && (!hasLogin || report.requiredFeatureLevel() < FeatureLevel.LEVEL_3);
+    }
+
+    /** True if the line's latest login came from the reporting BNG, which is then no standby. Needs feature level 3. */
+    public boolean isAtBngOfLatestLogin(List<AccountingSession> sessions) {
+        return report.requiredFeatureLevel() >= FeatureLevel.LEVEL_3
+                && any(
+                        sessions,
+                        own -> own.loginAtMillis() != 0
+                                && own.isAt(report.bng())
+                                && all(sessions, other -> other.loginAtMillis() <= own.loginAtMillis()));
     }
 
     private boolean hasSameId(AccountingSession session) {
@@ -313,7 +324,8 @@ public class ReportMatcher {
     /** The logins of displaced lines do not count, because the lease is bound to the line whose Start is due. */
     private boolean startsAnonymousLogin(List<AccountingSession> sessions) {
         List<AccountingSession> own = filter(sessions, session -> !session.isDisplaced());
-        return all(own, session -> session.isPending() && session.id().isEmpty() && mayHaveNumberOf(session))
+        return any(own, session -> session.isAt(report.bng()))
+                && all(own, session -> session.isPending() && session.id().isEmpty() && mayHaveNumberOf(session))
                 && any(
                         own,
                         session ->

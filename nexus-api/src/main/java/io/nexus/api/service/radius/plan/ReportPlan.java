@@ -471,8 +471,9 @@ public class ReportPlan {
     }
 
     public SessionReport resolved(LeaseMatch anchor) {
-        return packet.report.resolved(
+        SessionReport report = packet.report.resolved(
                 anchor.subscriber(), anchor.binding().line(), anchor.login(), anchor.isFirstReport());
+        return anchor.hasLoginAtBng() ? report.with(Flag.HAS_LOGIN_AT_BNG) : report;
     }
 
     public boolean isOutdated(PoolEntry pool) {

@@ -39,7 +39,8 @@ import java.util.stream.Stream;
  *       the login had no session id. They look like the links of a bundle.
  *   <li>A connection had several sessions, the first report of one arrives after the line's next login, and no session
  *       id, Class or service attribute ties it to its own login. It looks like the first report of the new login.
- *   <li>Two lines at one BNG have the same user name and MAC address, and no port id or circuit id tells them apart.
+ *   <li>Two lines at one BNG have the same user name and MAC address or circuit id, and no port id or circuit id tells
+ *       them apart.
  *   <li>Two BNGs agree in all the identifying attributes that one of them sends.
  *   <li>A login overtakes an Accounting-On that does not tell when the BNG restarted. Acct-Delay-Time omits the time in
  *       the network, so the network delays an Accounting-On only if it has an Event-Timestamp from a correct clock.
