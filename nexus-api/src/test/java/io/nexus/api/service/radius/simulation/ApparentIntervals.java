@@ -31,10 +31,12 @@ final class ApparentIntervals {
         }
     }
 
-    /** True if the connection has lost two reports in a row by an apparent interval that its BNG has shown meanwhile. */
+    /** True if the connection has lost two reports in a row by an apparent interval that its BNG has kept meanwhile. */
     boolean hasLostTwoReports(Connection connection, long nowMillis) {
         long sinceMillis = Math.max(connection.sinceMillis(), heardMillis.getOrDefault(connection.line(), 0L));
         Gap repeated = repeatedByBng.get(connection.bng());
-        return repeated != null && repeated.endedMillis > sinceMillis && nowMillis - sinceMillis > 2 * repeated.millis;
+        return repeated != null
+                && repeated.endedMillis - sinceMillis > repeated.millis
+                && nowMillis - sinceMillis > 2 * repeated.millis;
     }
 }

@@ -124,7 +124,7 @@ class RadiusSimulationProperties {
                 41, 313, 10059, 10293, 10361, 10412, 10507, 10590, 10598, 10634, 10888, 10970, 11040, 11097, 11125,
                 11493, 11654, 11803, 12039, 12184, 12573, 12708, 13192, 13346, 13483, 20429, 20446, 20653, 20681, 20799,
                 20841, 21133, 21221, 21460, 590249, 620138, 830245, 830365, 830487, 830492, 900035, 900079, 920297,
-                920465, 920580, 920709, 921704, 921781, 921869, 921953, 930328, 930423, 940318, 940376
+                920465, 920580, 920709, 921704, 921781, 921869, 921953, 930328, 930423, 940318, 940376, 950092
             })
     void extendedModel_holdsInRareRuns(long seed) {
         assertThat(RadiusSimulation.run(seed, FeatureLevel.HIGHEST, Model::random, Faults::random)
@@ -141,7 +141,7 @@ class RadiusSimulationProperties {
     @ValueSource(
             longs = {
                 10059, 10412, 10507, 830365, 830487, 830492, 900060, 900069, 900079, 900299, 900682, 900796, 921878,
-                950016
+                950016, 950092
             })
     void extendedModel_holdsWithQueuedRestartsInRareRuns(long seed) {
         assertThat(runWithQueuedRestarts(seed).violations()).isEmpty();
@@ -180,9 +180,12 @@ class RadiusSimulationProperties {
         check(RadiusSimulationProperties::runWithFailovers, Set.of(Scenario.MISSED_START_LEFT_SUSPECT), FAILOVER_SEEDS);
     }
 
-    /** In these runs, the Start of an IPv6 session reaches no lease, and the line's IPv4 session then stops. */
+    /**
+     * In runs 4 and 28, the Start of an IPv6 session reaches no lease, and the line's IPv4 session then stops. In run 950021,
+     * a line without a prefix reports while its clone at another BNG has one.
+     */
     @ParameterizedTest
-    @ValueSource(longs = {4, 28})
+    @ValueSource(longs = {4, 28, 950021})
     void impatientModel_holdsWithFailoversInRareRuns(long seed) {
         assertThat(runWithFailovers(seed).violations()).isEmpty();
     }
@@ -242,6 +245,10 @@ class RadiusSimulationProperties {
             } catch (AssertionError crash) {
                 failures.put(seed, crash + ", caused by " + crash.getCause());
                 anyCrash.compareAndSet(null, crash);
+            }
+            if (failures.containsKey(seed)) { // a long run takes over an hour to report
+                System.out.println("Failing seed " + seed + ": "
+                        + failures.get(seed).lines().findFirst().orElse(""));
             }
         });
         if (!failures.isEmpty()) {
