@@ -44,6 +44,11 @@ final class LearningDeadline {
         }
     }
 
+    /** A login has reached the pool, although its answer may lack the address. */
+    void leased(String address, Packet login) {
+        bngs.get(cluster.poolOf(address)).add(login.bng());
+    }
+
     /** Lets the time after a repair pass. */
     void watch(long millis, LongPredicate isExemptSince) {
         learningSinceMillis.clear();

@@ -96,6 +96,9 @@ final class SurvivingSessions implements Checker {
         AccessLine line = cause != null ? cause.line() : use == null ? null : use.line;
         if (row instanceof AllocationRow lease) {
             trace.stored(address, lease.usage());
+            if (cause != null && cause.isAccessRequest()) {
+                deadline.leased(address, cause);
+            }
             if (lease.allocatedAtMillis() == lease.renewedAtMillis() || cause == null) {
                 trace.log(
                         line,
