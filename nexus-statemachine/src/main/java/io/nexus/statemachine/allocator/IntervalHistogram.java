@@ -23,17 +23,33 @@ final class IntervalHistogram {
                 ? 0
                 : TimeUnit.SECONDS.toMillis(binding.leaseSecondsMin()) / SessionLiveness.REPORTS_PER_LEASE;
         for (AccountingSession session : usage.sessions()) {
-            long longest = (session.expiresAtMillis() - session.seenAtMillis()) / SessionLiveness.REPORTS_PER_LEASE;
             long measured = session.timing().intervalMillis();
             if (measured > 0) {
-                add(known, Math.min(measured, longest), change);
+                add(known, Math.min(measured, thirdOfLease(session)), change);
                 measuredMinusUnmeasured += change;
             } else {
                 add(known, configured, change);
-                add(assumed, longest, change);
+                add(assumed, assumedMillis(session, usage), change);
                 measuredMinusUnmeasured -= change;
             }
         }
+    }
+
+    /** A service extends its parent's deadline, so only the service's own deadline shows their lease time. */
+    private static long assumedMillis(AccountingSession session, LeaseUsage usage) {
+        long millis = thirdOfLease(session);
+        for (AccountingSession service : usage.sessions()) {
+            if (service.isReporting()
+                    && !session.id().isEmpty()
+                    && service.related().equals(session.id())) {
+                millis = Math.min(millis, thirdOfLease(service));
+            }
+        }
+        return millis;
+    }
+
+    private static long thirdOfLease(AccountingSession session) {
+        return (session.expiresAtMillis() - session.seenAtMillis()) / SessionLiveness.REPORTS_PER_LEASE;
     }
 
     boolean isEmpty() {

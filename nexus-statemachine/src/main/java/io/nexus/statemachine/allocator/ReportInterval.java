@@ -40,12 +40,13 @@ record ReportInterval(Kind kind, long millis) {
             AccountingSession previous, long sentAtMillis, long expectedMillis, boolean keepsInterval) {
         long millis = sentAtMillis - measuredAtMillis(previous);
         long leaseMillis = previous.expiresAtMillis() - previous.seenAtMillis();
-        long limit = keepsInterval ? previous.timing().intervalMillis() : Long.MAX_VALUE;
+        long measured = previous.timing().intervalMillis();
+        long limit = keepsInterval && measured > 0 ? measured : Long.MAX_VALUE;
         long expected = Math.max(expectedMillis, Math.min(limit, leaseMillis / SessionLiveness.REPORTS_PER_LEASE));
         if (millis < MILLIS_MIN) {
             return new ReportInterval(Kind.TOO_SHORT, millis);
         }
-        if (isWithin(millis, expected) || isAbout(millis, previous.timing().intervalMillis())) {
+        if (isWithin(millis, expected) || isAbout(millis, measured)) {
             return new ReportInterval(Kind.ON_TIME, millis);
         }
         return new ReportInterval(

@@ -143,8 +143,8 @@ final class ReportTimer implements SessionTimer {
         long interval = before.intervalMillis();
         boolean isOnTime = false;
         if (previous != null && timing.isUpdate()) {
-            // The time since a restored report includes the lost period, so the earlier measurement is better.
-            boolean keepsInterval = rules.tracksPath() && interval > 0 && measuredAt < lostUntilMillis;
+            // The time since a restored report includes the lost period, so it is no measurement.
+            boolean keepsInterval = rules.tracksPath() && measuredAt < lostUntilMillis;
             ReportInterval measured = ReportInterval.of(previous, sentAt, row.expectedMillis(), keepsInterval);
             if (measured.kind() != ReportInterval.Kind.TOO_SHORT) {
                 measuredAt = sentAt;
