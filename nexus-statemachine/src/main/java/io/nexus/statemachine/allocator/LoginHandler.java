@@ -88,6 +88,7 @@ final class LoginHandler {
         List<UnitState> rows = rowsOf(targets, holder, command, rules);
         List<LoginRules.Lease> leases = leasesAmong(rows);
         boolean isNameShared = leases.size() > 1
+                || any(rows, unit -> rules.continuesSuspect(unit.suspicion()))
                 || (!rules.readsAllLines()
                         && !leases.isEmpty()
                         && any(targets, pool -> transaction.subscribers().isCrowded(pool, holder.subscriber())));
@@ -135,7 +136,9 @@ final class LoginHandler {
             if (unit.isAllocated()
                     && unit.row().holder().equals(holder)
                     && learning.distrusts(unit, featureLevel)
-                    && (reason == null || !rules.reauthenticates(reason.lease().row(), reason.rule()))) {
+                    && (reason == null
+                            || !rules.reauthenticatesAfterLostWrites(
+                                    reason.lease().row(), reason.rule()))) {
                 return Rejections.learning(unit.pool());
             }
         }

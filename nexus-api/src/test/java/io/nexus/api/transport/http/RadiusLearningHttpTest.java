@@ -205,6 +205,33 @@ class RadiusLearningHttpTest extends RadiusHttpTestBase {
                 .isEqualTo("ADDRESS_TAKEN");
     }
 
+    /** The BNG may have restarted in the lost period, and given the session id to another line of the user name. */
+    @ParameterizedTest
+    @CsvSource({"eth 1/1/1, true", "eth 1/1/2, false"})
+    void sessionIdWithoutAMacAddress_provesARunningSessionOnlyOnItsPort(String portId, boolean isAccepted) {
+        pool("rotate");
+        RadiusLine line = user(1).with("Calling-Station-Id", "").up();
+        loseWrites(0);
+
+        assertThat(line.access("NAS-Port-Id", portId).status() == 200).isEqualTo(isAccepted);
+    }
+
+    @Test
+    void idOfASessionWhoseLoginGotNoLeaseHere_provesNoRunningSession() {
+        pool("rotate");
+        String[] constantPort = {"Calling-Station-Id", "", "NAS-Port-Id", "", "NAS-Port", "1"};
+        http.pool("wide", "2001:db8:100::/48", "\"prefix\":56", "\"ttl\":180");
+        RadiusLine owner = line("cpe", 1).with(constantPort).query("pool_id=p").up();
+        RadiusLine stray =
+                line("cpe", 2).with(constantPort).query("pool_id=wide").login();
+        stray.report("Start", "Class", stray.classValue());
+        owner.report("Stop");
+        assertThat(owner.leased()).containsExactly(true);
+        loseWrites(0);
+
+        assertThat(stray.query("pool_id=p").access().text("reason")).isEqualTo(WAITS);
+    }
+
     @Test
     void poolThatKnewNoSession_learnsFromTheFirstLoginOn() {
         pool("rotate");

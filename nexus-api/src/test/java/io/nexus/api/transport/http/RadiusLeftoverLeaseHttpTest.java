@@ -240,6 +240,21 @@ class RadiusLeftoverLeaseHttpTest extends RadiusSessionTestBase {
         assertThat(line.login("ADSL-Agent-Remote-Id", "plan-2").ip().equals(ip)).isEqualTo(keepsAddress);
     }
 
+    /** The line's BNG sends an Accounting-On although its sessions go on, and the clone's BNG falls silent. */
+    @Test
+    void reauthentication_prefersItsSuspectAddress_toTheLeaseOfAClone() {
+        RadiusLine clone = line("cpe", 1).with(SECOND_BNG).up();
+        RadiusLine line = line("cpe", 1).with(ID, "S2").up();
+        String ip = line.ip();
+        pass(2, 1_200, line, clone);
+        pass(2, 1_200, line);
+        http.cluster.passSeconds(20);
+        RadiusLine.restart(http, "NAS-Identifier", "bng-1", "NAS-IP-Address", "192.0.2.1");
+        assertThat(line.leased()).containsExactly(false);
+
+        assertThat(line.login().ip()).isEqualTo(ip).isNotEqualTo(clone.ip());
+    }
+
     /** The logins have no session id or Request Authenticator, so they have no number that would tell the lines apart. */
     @ParameterizedTest
     @CsvSource({"3, false", "2, true"})

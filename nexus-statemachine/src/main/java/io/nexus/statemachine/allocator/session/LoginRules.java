@@ -1,6 +1,8 @@
 package io.nexus.statemachine.allocator.session;
 
+import static io.nexus.statemachine.allocator.session.Loops.all;
 import static io.nexus.statemachine.allocator.session.Loops.any;
+import static io.nexus.statemachine.allocator.session.Loops.filter;
 
 import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AccessLine;
@@ -233,10 +235,8 @@ public class LoginRules {
         AccessLine line = lease.usage().lines().get(0);
         if (rule == LineRule.SAME_SESSION_ID
                 && suspicion.cause() == Suspicion.Cause.RESTART
-                && AccessLine.differ(line.portId(), login.line().portId())
-                && !line.hasSameDevice(login.line())
-                && !AccessLine.agree(line.agentCircuit(), login.line().agentCircuit())) {
-            return SuspectClaim.OTHER_LINE; // a restarted BNG numbers its sessions and NAS-Ports anew
+                && mayHaveReusedId(lease)) {
+            return SuspectClaim.OTHER_LINE;
         }
         boolean isAlike = rule == LineRule.NO_PROOF
                 && line.equals(login.line())
@@ -250,6 +250,22 @@ public class LoginRules {
         return rule == LineRule.NO_PROOF || (isRelabelled && hasSameId)
                 ? SuspectClaim.POSSIBLY_OWN
                 : SuspectClaim.OTHER_LINE;
+    }
+
+    /** A restarted BNG numbers its sessions and NAS-Ports anew, so a session id alone proves no line on another NAS-Port-Id. */
+    private boolean mayHaveReusedId(AllocationRow lease) {
+        AccessLine line = lease.usage().lines().get(0);
+        return AccessLine.differ(line.portId(), login.line().portId())
+                && !line.hasSameDevice(login.line())
+                && !AccessLine.agree(line.agentCircuit(), login.line().agentCircuit());
+    }
+
+    /**
+     * True if the login authenticates a session of a suspect address again. That address is then its line's, and any lease of
+     * the name counts as one of several.
+     */
+    public final boolean continuesSuspect(@Nullable Suspicion suspicion) {
+        return suspicion != null && any(suspicion.lease().usage().sessions(), this::hasOwnId);
     }
 
     /**
@@ -269,6 +285,20 @@ public class LoginRules {
                         && any(
                                 lease.usage().sessions(),
                                 session -> hasOwnId(session) && session.timing().namesAddress()));
+    }
+
+    /**
+     * Like {@link #reauthenticates}, for a lease whose BNG may have restarted unseen. An id then proves nothing if its session had a
+     * login without this lease and never named the address.
+     */
+    public final boolean reauthenticatesAfterLostWrites(AllocationRow lease, LineRule rule) {
+        List<AccountingSession> own = filter(lease.usage().sessions(), this::hasOwnId);
+        boolean isStray = all(
+                own,
+                session -> session.login() != 0
+                        && session.loginAtMillis() == 0
+                        && !session.timing().namesAddress());
+        return reauthenticates(lease, rule) && !mayHaveReusedId(lease) && (own.isEmpty() || !isStray);
     }
 
     protected final boolean continuesSession(SessionList sessions) {

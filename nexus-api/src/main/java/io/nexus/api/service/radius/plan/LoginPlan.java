@@ -95,9 +95,17 @@ public class LoginPlan {
         this.login = login;
         this.binding = new Binding(identity.line(), sources.size(), hasIpv4, request.policy.leaseSecondsMin(), 0);
         this.rejectsSecondLine = request.policy.rejectsSecondLine();
-        this.isNameShared = subscriber.isCrowded()
-                || any(sources, source -> in(source, subscriber.leases()).size() > 1);
         this.rules = RulesByLevel.of(newAttempt(1, false), identity.attachment());
+        this.isNameShared = subscriber.isCrowded() || any(sources, this::hasSeveralLines);
+    }
+
+    private boolean hasSeveralLines(LeaseSource source) {
+        int leases = in(source, subscriber.leases()).size();
+        return leases > 1
+                || (leases == 1
+                        && any(
+                                in(source, subscriber.units()),
+                                unit -> rules.continuesSuspect(unit.row().suspicion())));
     }
 
     /**
