@@ -43,7 +43,7 @@ import java.util.stream.IntStream;
  *   <li>The Stop of one link, family or service may end a lease from before the repair, whose other sessions may be forgotten.
  *   <li>A pool that learns may refuse to authenticate a session again if the pool has forgotten it, the request has no session
  *       id, the reports have another user name, or a packet took the second proxy.
- *   <li>A pool may learn for longer behind a second proxy, behind a detail file, under a wrong clock, or after an earlier outage,
+ *   <li>A pool may learn for longer behind a second proxy, behind a detail file, under a wrong clock, or after an earlier outage or replay,
  *       whose gap may look like an interval.
  *   <li>The history may have the user name of the reports instead of the login's, and for a static address that no report has named
  *       the MAC address of the name's previous login. After a wrong clock it may be five seconds off.
@@ -73,6 +73,9 @@ final class DisasterSimulation {
     private final Topology topology;
     private final Map<Bng, Long> accountingFromMillis = new HashMap<>();
     private int interruptions;
+
+    /** The restored rows may have lease times that the gaps of a replayed detail file have stretched. */
+    private boolean restoresReplayedReports;
 
     private DisasterSimulation(Run run, SimulatedCluster cluster, Outages outages) {
         this.run = run;
@@ -147,6 +150,7 @@ final class DisasterSimulation {
 
     private boolean mayLearnLonger(long sinceMillis) {
         return interruptions > 1
+                || restoresReplayedReports
                 || run.model().has(Hazard.SECOND_PROXY)
                 || server.detailFile().wasInUseSince(sinceMillis)
                 || cluster.clocks.wrongUntilMillis() >= sinceMillis;
@@ -195,6 +199,8 @@ final class DisasterSimulation {
         run.trace().log(null, () -> "writes to segments " + segments + " will be lost from now on");
         cluster.run(loop.between(1_000, 120_000));
         Map<Integer, SegmentImage> newer = loop.chance(0.5) ? images(segments) : old;
+        restoresReplayedReports =
+                server.detailFile().wasInUseSince(lostFromMillis - run.isp().longestLeaseMillis());
         cluster.run(loop.between(1_000, 120_000));
 
         interrupt(segments);

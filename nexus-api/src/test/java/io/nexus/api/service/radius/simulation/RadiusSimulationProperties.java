@@ -77,7 +77,7 @@ class RadiusSimulationProperties {
     @ValueSource(
             longs = {
                 590370, 590584, 590674, 601926, 610369, 740071, 750365, 750484, 840594, 841110, 851310, 851725, 860170,
-                860493, 860730, 870261, 900040, 900054
+                860493, 860730, 870261, 900040, 900054, 971462
             })
     void impatientModel_holdsInRareRuns(long seed) {
         assertThat(ImpatientSimulation.run(seed, FeatureLevel.HIGHEST).violations())
@@ -102,7 +102,7 @@ class RadiusSimulationProperties {
             longs = {
                 101, 1128, 1163, 1167, 1256, 2154, 2161, 3135, 710022, 710197, 710358, 710366, 730248, 810014, 810094,
                 810132, 810166, 900835, 920177, 920346, 920377, 920396, 920519, 920733, 920778, 920784, 921476, 921884,
-                960044
+                960044, 971362, 971432
             })
     void disasterModel_holdsInRareRuns(long seed) {
         assertThat(DisasterSimulation.run(seed, FeatureLevel.HIGHEST).violations())
@@ -208,7 +208,7 @@ class RadiusSimulationProperties {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {900763, 910082, 920350, 921315})
+    @ValueSource(longs = {900763, 910082, 920350, 921315, 971362, 971621})
     void disasterModel_holdsWithQueuedRestartsInRareRuns(long seed) {
         assertThat(DisasterSimulation.run(
                                 seed,
