@@ -2,6 +2,7 @@ package io.nexus.api.service.radius;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.nexus.api.config.InterimInterval;
 import io.nexus.api.error.ProblemException;
@@ -353,6 +354,20 @@ class ReportOnALaggingNodeTest {
         node.cluster.router.expire();
 
         assertThat(state("a", 6)).isEqualTo(state);
+    }
+
+    /** The pool's lease time is 3,600 s. The second line asks for the first one's address as its static one. */
+    @ParameterizedTest
+    @CsvSource({"3, 1700, false", "3, 1900, true", "2, 60, true"})
+    void loginWhoseStartMayBeMissed_isAbandonedOnlyAfterHalfALeaseTime(int level, int seconds, boolean isTaken) {
+        startWithoutAnyLease(level);
+        suspendExpiry(level, true);
+        pass(seconds);
+
+        RadiusPacket other = packet(MAC, "02:00:00:00:00:02", "reply:Framed-IP-Address", IPV4);
+        Throwable refusal = catchThrowable(() -> node.login(other, "a", "Class"));
+
+        assertThat(refusal == null).as(String.valueOf(refusal)).isEqualTo(isTaken);
     }
 
     /** The interval of 3,600 s gives the lease three times the pool's lease time. */

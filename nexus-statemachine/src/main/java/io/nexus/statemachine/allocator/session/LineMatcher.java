@@ -376,7 +376,8 @@ public class LineMatcher {
                         liveness.ownSessions(lease),
                         session -> session.isPending()
                                 && isOverdue(session, liveness)
-                                && !liveness.hasLostAccounting(session))
+                                && !liveness.hasLostAccounting(session)
+                                && !liveness.awaitsFirstUpdate(session))
                 && liveness.foreignSessions(lease).isEmpty();
     }
 

@@ -16,7 +16,6 @@ import io.nexus.statemachine.rows.ExpiryGuardRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
-import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,13 +93,24 @@ public class SessionLiveness {
      * the Start in an {@linkplain ExpiryGuardRow unheard period}. The session has a lease time after that period to report again.
      */
     public boolean mayHaveMissedStart(AllocationRow lease, long leaseMillis) {
-        long untilMillis = guard.unheardUntilMillis(nowMillis);
-        LongPredicate mayBeUnseen = millis -> guard.unheardSinceMillis() - LAG_MILLIS_MAX <= millis
-                && (millis < untilMillis || guard.limits().isSuspended());
+        return nowMillis - guard.unheardUntilMillis(nowMillis) < leaseMillis
+                && (mayBeUnseen(lease.allocatedAtMillis())
+                        || any(lease.usage().sessions(), session -> mayBeUnseen(session.loginAtMillis())));
+    }
+
+    /** True if the login's Start may have been missed, and the session has not yet had 1.5 intervals to report again. */
+    boolean awaitsFirstUpdate(AccountingSession login) {
+        long leaseMillis = login.expiresAtMillis() - login.seenAtMillis();
+        return mayBeUnseen(login.seenAtMillis())
+                && nowMillis - Math.max(login.seenAtMillis(), guard.outageEndedMillis()) < leaseMillis / 2;
+    }
+
+    /** True if a replica may have lacked a login of this time in the latest unheard period. */
+    private boolean mayBeUnseen(long millis) {
         return guard.unheardSinceMillis() != 0
-                && nowMillis - untilMillis < leaseMillis
-                && (mayBeUnseen.test(lease.allocatedAtMillis())
-                        || any(lease.usage().sessions(), session -> mayBeUnseen.test(session.loginAtMillis())));
+                && guard.unheardSinceMillis() - LAG_MILLIS_MAX <= millis
+                && (millis < guard.unheardUntilMillis(nowMillis)
+                        || guard.limits().isSuspended());
     }
 
     /** Returns when a doubt began that lasts until this time. */
