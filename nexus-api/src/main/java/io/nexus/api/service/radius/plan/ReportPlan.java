@@ -26,6 +26,8 @@ import io.nexus.statemachine.model.SessionReport.Flag;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.Suspicion;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -235,11 +237,12 @@ public class ReportPlan {
         }
         Map<String, SessionReport> reports = restrictClaims(
                 reportsByPool, poolId -> poolsOfLine.contains(poolId) && isOnlyOfItsKind(poolId, poolsOfLine));
-        for (StoredUnit unit : holder.units()) {
-            Suspicion suspicion = unit.row().suspicion();
-            if (suspicion == null) {
-                continue;
-            }
+        // A login takes its line's latest suspect address, so that pool must be the one that permits the claim.
+        List<StoredUnit> suspects =
+                new ArrayList<>(filter(holder.units(), unit -> unit.row().suspicion() != null));
+        suspects.sort(Comparator.comparingLong(unit -> -((FormerRow) unit.row()).endedAtMillis()));
+        for (StoredUnit unit : suspects) {
+            Suspicion suspicion = Objects.requireNonNull(unit.row().suspicion());
             AccessLine line = suspicion.lease().usage().lines().get(0);
             SessionReport report = reportFor(line, anchors);
             if (report != null
