@@ -50,6 +50,9 @@ final class Invariants implements Checker, SimulatedCluster.LeaseListener {
 
         long endedMillis = Long.MAX_VALUE;
 
+        /** When the same line's previous lease of the address ended; 0 if another line had that one. */
+        long previousEndedMillis;
+
         Lease(String address, @Nullable AccessLine line, long beganMillis) {
             this.beganMillis = beganMillis;
             this.address = address;
@@ -118,6 +121,8 @@ final class Invariants implements Checker, SimulatedCluster.LeaseListener {
         Lease before = leases.put(address, lease);
         if (before != null && !Objects.equals(before.line, lease.line)) {
             trace.reached(Scenario.ADDRESS_REUSED_BY_ANOTHER_LINE);
+        } else if (before != null) {
+            lease.previousEndedMillis = before.endedMillis;
         }
     }
 
@@ -417,7 +422,10 @@ final class Invariants implements Checker, SimulatedCluster.LeaseListener {
             }
             // Two lines that have passed the policy in a doubt may both redial. An overdue line does not count.
             boolean hadLease = addresses.values().stream()
-                    .anyMatch(own -> isLeased(own) && leases.get(own).beganMillis < login.sentMillis());
+                    .filter(this::isLeased)
+                    .map(leases::get)
+                    .anyMatch(own -> own.beganMillis < login.sentMillis()
+                            || own.previousEndedMillis >= login.sentMillis() - lagMillisMax);
             boolean mayBeRedial = cloned
                     || (isExtended
                             && (hadLease

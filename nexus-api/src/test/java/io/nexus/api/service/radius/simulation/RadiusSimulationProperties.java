@@ -125,7 +125,8 @@ class RadiusSimulationProperties {
                 41, 313, 10059, 10293, 10361, 10412, 10507, 10590, 10598, 10634, 10888, 10970, 11040, 11097, 11125,
                 11493, 11654, 11803, 12039, 12184, 12573, 12708, 13192, 13346, 13483, 20429, 20446, 20653, 20681, 20799,
                 20841, 21133, 21221, 21460, 590249, 620138, 830245, 830365, 830487, 830492, 900035, 900079, 920297,
-                920465, 920580, 920709, 921704, 921781, 921869, 921953, 930328, 930423, 940318, 940376, 950092
+                920465, 920580, 920709, 921704, 921781, 921869, 921953, 930328, 930423, 940318, 940376, 950092, 971022,
+                971532
             })
     void extendedModel_holdsInRareRuns(long seed) {
         assertThat(RadiusSimulation.run(seed, FeatureLevel.HIGHEST, Model::random, Faults::random)
@@ -142,7 +143,7 @@ class RadiusSimulationProperties {
     @ValueSource(
             longs = {
                 10059, 10412, 10507, 830365, 830487, 830492, 900060, 900069, 900079, 900299, 900682, 900796, 921878,
-                950016, 950092
+                950016, 950092, 971239
             })
     void extendedModel_holdsWithQueuedRestartsInRareRuns(long seed) {
         assertThat(runWithQueuedRestarts(seed).violations()).isEmpty();
@@ -183,10 +184,10 @@ class RadiusSimulationProperties {
 
     /**
      * In runs 4 and 28, the Start of an IPv6 session reaches no lease, and the line's IPv4 session then stops. In run 950021,
-     * a line without a prefix reports while its clone at another BNG has one.
+     * a line without a prefix reports while its clone at another BNG has one. In runs 970870 and 971742, a login whose Start was missed looks abandoned.
      */
     @ParameterizedTest
-    @ValueSource(longs = {4, 28, 950021})
+    @ValueSource(longs = {4, 28, 950021, 970579, 970870, 971034, 971742})
     void impatientModel_holdsWithFailoversInRareRuns(long seed) {
         assertThat(runWithFailovers(seed).violations()).isEmpty();
     }

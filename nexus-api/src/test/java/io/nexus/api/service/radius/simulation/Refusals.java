@@ -240,7 +240,13 @@ final class Refusals implements SimulatedCluster.LeaseListener {
         // Behind another proxy may be another BNG, where a MAC address identifies only the single line of a user name.
         boolean isOnlyLine = line.hasOwnName() && (run.isp().rejectsSecondLine() || isOnlyLease(lease, line, login));
         boolean needsProof = line.hasTakenSecondProxySince(lease.beganMillis) && !isOnlyLine;
-        if (needsProof && !line.hasOwnName()) {
+        // A lease keeps only the port of its latest login, which says nothing about a session that is left at an
+        // earlier BNG.
+        boolean hasReturned = !earlier.visible().bng().equals(visible.bng())
+                && lease.holders.stream()
+                        .anyMatch(left -> left.sinceMillis() < earlier.sinceMillis()
+                                && left.visible().bng().equals(visible.bng()));
+        if ((needsProof && !line.hasOwnName()) || hasReturned) {
             return !visible.isProvablySameAtAnyBng(earlier.visible());
         }
         boolean isUnreported = lease.reportedMillis < lease.beganMillis;

@@ -50,6 +50,9 @@ final class RunningSessions implements Checker {
     /** The BNG of a connection in conflict that the run has ended without a Stop after a permitted duplicate, by address. */
     private final Map<String, Bng> unresolvedConflicts = new HashMap<>();
 
+    /** The line whose login began the current lease of each address. */
+    private final Map<String, AccessLine> firstHolders = new HashMap<>();
+
     private final Set<AccessLine> returning = new HashSet<>();
 
     RunningSessions(Run run, Map<String, Long> capacities) {
@@ -67,6 +70,7 @@ final class RunningSessions implements Checker {
         Packet cause = loop.cause();
         if (!(row instanceof AllocationRow)) {
             unresolvedConflicts.remove(address);
+            firstHolders.remove(address);
         }
         if (row instanceof AllocationRow lease) {
             leaseGenerations.put(address, lease.generation());
@@ -78,6 +82,7 @@ final class RunningSessions implements Checker {
                         leaseEnded(address, null);
                     }
                     granted(address, cause);
+                    firstHolders.put(address, cause.line());
                 }
             }
         } else {
@@ -255,11 +260,22 @@ final class RunningSessions implements Checker {
         Bng conflictBng = unresolvedConflicts.get(line.staticAddress());
         boolean conflictOutlastsRestart = conflictBng != null && !conflictBng.equals(login.bng());
         boolean isTaken = answer.refusal() == Reason.ADDRESS_TAKEN
-                && (conflictOutlastsRestart || (rival != null && !rival.equals(line)));
+                && (conflictOutlastsRestart
+                        || mayBeReportedByDisplacedLine(line)
+                        || (rival != null && !rival.equals(line)));
         if (returning.remove(line) && !isSecondLine && !isTaken) {
             trace.violated(
                     Kind.LOCKED_OUT_AFTER_RESTART, line, line.staticAddress(), line + " got " + answer.refusal());
         }
+    }
+
+    /** The line has taken its static address from another line of its name, whose reports at another BNG may omit their address. */
+    private boolean mayBeReportedByDisplacedLine(AccessLine line) {
+        AccessLine first = firstHolders.get(line.staticAddress());
+        return first != null
+                && first.user().equals(line.user())
+                && !first.bng().equals(line.bng())
+                && first.bng().profile.addresses() != BngProfile.Addresses.ALL;
     }
 
     @Override
