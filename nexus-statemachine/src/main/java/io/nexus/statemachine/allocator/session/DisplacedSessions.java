@@ -71,6 +71,15 @@ public final class DisplacedSessions {
                 : session.withTiming(session.timing().withTwin());
     }
 
+    /** True if the login never started, and the session has started with a later login of the same line. */
+    static boolean hasReplaced(AccountingSession session, AccountingSession login) {
+        return login.isPending()
+                && session.state() == State.OPEN
+                && session.loginAtMillis() > login.seenAtMillis()
+                && Objects.equals(
+                        session.timing().displacedLine(), login.timing().displacedLine());
+    }
+
     /**
      * True if a displaced session is within its lease time, and has reported since the bound line's last login and report.
      * Its line is then probably online, so the bound line must not redial. For example, line B takes over, and line A's Start

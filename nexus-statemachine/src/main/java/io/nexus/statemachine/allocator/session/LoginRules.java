@@ -94,7 +94,7 @@ public class LoginRules {
         for (Lease lease : leases) {
             LineRule rule = matcher.match(lease.row, isNameShared, requested != null || lease.isFixed, lease.liveness);
             boolean isWanted = requested == null
-                    ? !isDisputed(lease) && !isLostAtRedial(lease, rule)
+                    ? !isDisputed(lease.row, lease.liveness) && !isLostAtRedial(lease, rule)
                     : requested.equals(lease.address);
             (lease.row.holder().equals(holder) ? own : others).add(new Compared(lease, rule, isWanted));
             otherLines += isOtherLineOnline(lease.row, isNameShared, lease.liveness) ? 1 : 0;
@@ -136,11 +136,10 @@ public class LoginRules {
         return lease.isContested && !lease.isFixed && !reauthenticates(lease.row, rule);
     }
 
-    private static boolean isDisputed(Lease lease) {
-        return lease.row.type() != AllocType.PERMANENT
-                && any(
-                        lease.row.usage().sessions(),
-                        session -> session.reportsFromOtherLine() && lease.liveness.isLive(session));
+    /** True if another line reports the address, so that a login for any address must get a different one. */
+    public static boolean isDisputed(AllocationRow lease, SessionLiveness liveness) {
+        return lease.type() != AllocType.PERMANENT
+                && any(lease.usage().sessions(), session -> session.reportsFromOtherLine() && liveness.isLive(session));
     }
 
     /**

@@ -104,7 +104,9 @@ public final class SessionList {
         List<AccountingSession> taken = take(test);
         for (AccountingSession dropped : filter(taken, liveness::leavesDoubt)) {
             inferredAtMillis = liveness.nowMillis();
-            sessions.replaceAll(session -> DisplacedSessions.afterInferredEnd(session, dropped));
+            if (!has(later -> DisplacedSessions.hasReplaced(later, dropped))) {
+                sessions.replaceAll(session -> DisplacedSessions.afterInferredEnd(session, dropped));
+            }
         }
         return taken;
     }

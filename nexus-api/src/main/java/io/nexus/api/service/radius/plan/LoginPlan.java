@@ -174,7 +174,7 @@ public class LoginPlan {
     /**
      * Returns the line's lease if another pool of the group has a lease of the same identity, as after a report has reallocated
      * an address. The group would lead the login to only one of them. A re-authentication must avoid any such lease, and
-     * a redial that of another line.
+     * a redial that of another line or a disputed one.
      */
     public @Nullable StoredUnit leaseWithSharedIdentity(LeaseSource source) {
         if (source.requested() != null || source.poolIds().size() == 1) {
@@ -182,17 +182,22 @@ public class LoginPlan {
         }
         List<StoredUnit> leases = latestFirst(in(source, subscriber.leases()));
         for (StoredUnit own : leases) {
-            if (is(LineRule::isSameLine, own)) {
+            if (is(LineRule::isSameLine, own) && !isDisputed(own)) {
                 Identity holder = own.row().holder();
                 List<StoredUnit> sharing =
                         filter(leases, unit -> unit.row().holder().equals(holder));
                 boolean bypassesGroup = reauthenticates(own)
                         ? sharing.size() > 1
-                        : !rejectsSecondLine && any(sharing, unit -> is(LineRule::isOtherLine, unit));
+                        : !rejectsSecondLine
+                                && any(sharing, unit -> is(LineRule::isOtherLine, unit) || isDisputed(unit));
                 return bypassesGroup ? own : null;
             }
         }
         return null;
+    }
+
+    private boolean isDisputed(StoredUnit unit) {
+        return LoginRules.isDisputed(Objects.requireNonNull(unit.lineLease()), liveness(unit));
     }
 
     private boolean reauthenticates(StoredUnit unit) {

@@ -126,7 +126,7 @@ class RadiusSimulationProperties {
                 11493, 11654, 11803, 12039, 12184, 12573, 12708, 13192, 13346, 13483, 20429, 20446, 20653, 20681, 20799,
                 20841, 21133, 21221, 21460, 590249, 620138, 830245, 830365, 830487, 830492, 900035, 900079, 920297,
                 920465, 920580, 920709, 921704, 921781, 921869, 921953, 930328, 930423, 940318, 940376, 950092, 971022,
-                971532
+                971486, 971532, 971990
             })
     void extendedModel_holdsInRareRuns(long seed) {
         assertThat(RadiusSimulation.run(seed, FeatureLevel.HIGHEST, Model::random, Faults::random)
