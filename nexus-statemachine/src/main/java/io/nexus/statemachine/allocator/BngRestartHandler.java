@@ -246,7 +246,10 @@ final class BngRestartHandler {
         boolean isEarlier = session.isPending()
                 ? hasMovedSince || any(ended, later -> later.loginAtMillis() > session.seenAtMillis())
                 : session.timing().path() == SessionTiming.SUPERSEDED
-                        || (hasMovedSince && session.state() == State.OPEN && !session.isDisplaced())
+                        || (hasMovedSince
+                                && any(ended, AccountingSession::isReporting)
+                                && session.state() == State.OPEN
+                                && !session.isDisplaced())
                         || any(ended, later -> isLateStart(session, later));
         return isEarlier && session.hasLapsed(transaction.clockMillis());
     }

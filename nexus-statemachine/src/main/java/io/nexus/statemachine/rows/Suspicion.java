@@ -75,8 +75,9 @@ public record Suspicion(
             // A service's reports move the deadline of a silent parent, which does not lengthen its interval.
             long grantedMillis = Math.max(lease.leaseMillis(), session.expiresAtMillis() - lease.renewedAtMillis());
             SessionTiming timing = session.timing();
-            interval = Math.max(
-                    interval, Math.min(longest, timing.isMeasured() ? timing.intervalMillis() : grantedMillis / 3));
+            boolean hasInterval =
+                    timing.isMeasured() && timing.intervalMillis() > 0; // a gap across lost writes sets none
+            interval = Math.max(interval, Math.min(longest, hasInterval ? timing.intervalMillis() : grantedMillis / 3));
         }
         return new Suspicion(
                 cause, bng, lease, millis, Math.max(1, interval + interval / 2), hasStrictHold, queuedMillis);

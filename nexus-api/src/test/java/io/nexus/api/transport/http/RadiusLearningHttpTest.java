@@ -355,6 +355,21 @@ class RadiusLearningHttpTest extends RadiusHttpTestBase {
     }
 
     @Test
+    void sessionWithoutAMeasuredInterval_keepsItsAddressAfterADoubtfulRestart() {
+        http.pool("p", "10.1.0.0/30", "\"ttl\":180");
+        RadiusLine line = user(1).up();
+        loseWrites(0);
+        pass(1, 50, line);
+        submit(instance -> new LearningCommand.End(instance, true));
+        RadiusLine.restart(http, "NAS-Identifier", "bng-1", "NAS-IP-Address", "192.0.2.1");
+        assertThat(line.leased()).containsExactly(false);
+
+        http.cluster.passSeconds(20);
+
+        assertThat(user(2).access().text("reason")).isEqualTo("POOL_EXHAUSTED");
+    }
+
+    @Test
     void assumedInterval_givesWayToTheMeasuredOne() {
         http.pool("p", "10.1.0.0/28", "\"ttl\":86400");
         RadiusLine unmeasured = user(1).up();

@@ -144,11 +144,13 @@ public class LoginRules {
 
     /**
      * True if the lease counts against the one-line policy. An overdue lease only keeps its address: a gateway that has lost
-     * the Stop of its last session would otherwise lock the subscriber out for days.
+     * the Stop of its last session would otherwise lock the subscriber out for days. So does a login whose Start may have been missed.
      */
     public final boolean isOtherLineOnline(AllocationRow lease, boolean isNameShared, SessionLiveness liveness) {
         boolean isOverdue = lease.usage().binding() != null && !lease.usage().isInUse(liveness.nowMillis());
-        return !isOverdue && matcher.match(lease, isNameShared, true, liveness).isOtherLine();
+        return !isOverdue
+                && matcher.match(lease, isNameShared, true, liveness.withoutMissedStarts())
+                        .isOtherLine();
     }
 
     /** True if the login authenticates a session of this lease again. */
@@ -254,9 +256,12 @@ public class LoginRules {
     /** A restarted BNG numbers its sessions and NAS-Ports anew, so a session id alone proves no line on another NAS-Port-Id. */
     private boolean mayHaveReusedId(AllocationRow lease) {
         AccessLine line = lease.usage().lines().get(0);
-        return AccessLine.differ(line.portId(), login.line().portId())
-                && !line.hasSameDevice(login.line())
-                && !AccessLine.agree(line.agentCircuit(), login.line().agentCircuit());
+        return AccessLine.differ(line.portId(), login.line().portId()) && !hasSameDeviceOrCircuit(line);
+    }
+
+    private boolean hasSameDeviceOrCircuit(AccessLine line) {
+        return line.hasSameDevice(login.line())
+                || AccessLine.agree(line.agentCircuit(), login.line().agentCircuit());
     }
 
     /**
@@ -287,17 +292,19 @@ public class LoginRules {
     }
 
     /**
-     * Like {@link #reauthenticates}, for a lease whose BNG may have restarted unseen. An id then proves nothing if its session had a
+     * Like {@link #reauthenticates}, for a lease whose BNG may have restarted unseen. An id alone then proves nothing if its session had a
      * login without this lease and never named the address.
      */
     public final boolean reauthenticatesAfterLostWrites(AllocationRow lease, LineRule rule) {
         List<AccountingSession> own = filter(lease.usage().sessions(), this::hasOwnId);
-        boolean isStray = all(
-                own,
-                session -> session.login() != 0
-                        && session.loginAtMillis() == 0
-                        && !session.timing().namesAddress());
-        return reauthenticates(lease, rule) && !mayHaveReusedId(lease) && (own.isEmpty() || !isStray);
+        boolean isStray = !own.isEmpty()
+                && !hasSameDeviceOrCircuit(lease.usage().lines().get(0))
+                && all(
+                        own,
+                        session -> session.login() != 0
+                                && session.loginAtMillis() == 0
+                                && !session.timing().namesAddress());
+        return reauthenticates(lease, rule) && !mayHaveReusedId(lease) && !isStray;
     }
 
     protected final boolean continuesSession(SessionList sessions) {

@@ -132,6 +132,16 @@ public class SessionLiveness {
         };
     }
 
+    /** Returns the view in which no Start has been missed. */
+    SessionLiveness withoutMissedStarts() {
+        return new SessionLiveness(nowMillis, guard, bngs) {
+            @Override
+            boolean awaitsFirstUpdate(AccountingSession login) {
+                return false;
+            }
+        };
+    }
+
     private boolean hasMissedReports(AccountingSession session, BngRow bng, long leaseMillis) {
         BngRow.Heard heard = bng.heard();
         // A service extends its parent's deadline without a report of the parent.

@@ -197,7 +197,8 @@ public class LoginPlan {
     }
 
     private boolean isDisputed(StoredUnit unit) {
-        return LoginRules.isDisputed(Objects.requireNonNull(unit.lineLease()), liveness(unit));
+        return request.featureLevel >= FeatureLevel.LEVEL_3
+                && LoginRules.isDisputed(Objects.requireNonNull(unit.lineLease()), liveness(unit));
     }
 
     private boolean reauthenticates(StoredUnit unit) {

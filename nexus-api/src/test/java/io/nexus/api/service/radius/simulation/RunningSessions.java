@@ -273,6 +273,7 @@ final class RunningSessions implements Checker {
     private boolean mayBeReportedByDisplacedLine(AccessLine line) {
         AccessLine first = firstHolders.get(line.staticAddress());
         return first != null
+                && first.connection() != null
                 && first.user().equals(line.user())
                 && !first.bng().equals(line.bng())
                 && first.bng().profile.addresses() != BngProfile.Addresses.ALL;
