@@ -40,6 +40,7 @@ import java.util.stream.IntStream;
  *   <li>A forgotten address that no report has named is protected only for 1.25 requested intervals after the repair, or until
  *       the operator ends the wait. If the pool still knows a running session of its BNG, that time counts from the return of
  *       the BNG's accounting. The history need not warn about the address once the pool has resumed.
+ *   <li>A login gets a forgotten address if its BNG has reused the id of the restored session, and the line looks the same.
  *   <li>The Stop of one link, family or service may end a lease from before the repair, whose other sessions may be forgotten.
  *   <li>A pool that learns may refuse to authenticate a session again if the pool has forgotten it, the request has no session
  *       id, the reports have another user name, or a packet took the second proxy.

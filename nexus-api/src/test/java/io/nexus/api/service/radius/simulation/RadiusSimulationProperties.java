@@ -102,7 +102,7 @@ class RadiusSimulationProperties {
             longs = {
                 101, 1128, 1163, 1167, 1256, 2154, 2161, 3135, 710022, 710197, 710358, 710366, 730248, 810014, 810094,
                 810132, 810166, 900835, 920177, 920346, 920377, 920396, 920519, 920733, 920778, 920784, 921476, 921884,
-                960044, 971362, 971432
+                960044, 971362, 971432, 971621
             })
     void disasterModel_holdsInRareRuns(long seed) {
         assertThat(DisasterSimulation.run(seed, FeatureLevel.HIGHEST).violations())

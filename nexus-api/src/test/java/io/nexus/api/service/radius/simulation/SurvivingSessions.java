@@ -5,8 +5,10 @@ import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.UnitRow;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -25,6 +27,7 @@ final class SurvivingSessions implements Checker {
     private final Lookalikes lookalikes;
     private final Map<String, AddressUse> current = new TreeMap<>();
     private final IdentityHashMap<Packet, Long> receivedMillis = new IdentityHashMap<>();
+    private final List<AddressUse> ended = new ArrayList<>();
     private long repairedMillis;
 
     /** A link of a bundle that looked like a second line, because it reported before the first link. */
@@ -199,7 +202,9 @@ final class SurvivingSessions implements Checker {
         for (String address : answer.addresses().values()) {
             AddressUse other = current.get(address);
             if (other != null) {
-                if (!other.isExempt && !lookalikes.areIndistinguishable(line, login, other.line.connection())) {
+                if (!other.isExempt
+                        && !seemsToBeRestoredSession(line, login, other)
+                        && !lookalikes.areIndistinguishable(line, login, other.line.connection())) {
                     trace.violated(
                             Violation.Kind.ADDRESS_ON_TWO_LINES,
                             other.line,
@@ -214,6 +219,24 @@ final class SurvivingSessions implements Checker {
                 history.add(current.get(address));
             }
         }
+    }
+
+    /** True if the login has the id and the attributes of a session that had the address before its forgotten user. */
+    private boolean seemsToBeRestoredSession(AccessLine line, Login login, AddressUse forgotten) {
+        VisibleLine now = login.visible();
+        return forgotten.knownMillis > login.sentMillis()
+                && !now.sessionId().isEmpty()
+                && ended.stream()
+                        .filter(use -> use.address.equals(forgotten.address)
+                                && use.line.user().equals(line.user()))
+                        .map(use -> use.login.visible())
+                        .anyMatch(before -> before.bng().equals(now.bng())
+                                && before.sessionId().equals(now.sessionId())
+                                && before.mac().equals(now.mac())
+                                && !before.hasOtherCircuit(now)
+                                && (!now.mac().isEmpty()
+                                        || !now.circuit().isEmpty()
+                                        || before.portId().equals(now.portId())));
     }
 
     @Override
@@ -248,6 +271,7 @@ final class SurvivingSessions implements Checker {
             AddressUse use = current.remove(address);
             if (use != null) {
                 use.untilMillis = loop.now();
+                ended.add(use);
             }
         }
     }
