@@ -144,7 +144,8 @@ public class LoginRules {
 
     /**
      * True if the lease counts against the one-line policy. An overdue lease only keeps its address: a gateway that has lost
-     * the Stop of its last session would otherwise lock the subscriber out for days. So does a login whose Start may have been missed.
+     * the Stop of its last session would otherwise lock the subscriber out for days.
+     * For the same reason, the policy does not wait for a login whose Start may have been missed.
      */
     public final boolean isOtherLineOnline(AllocationRow lease, boolean isNameShared, SessionLiveness liveness) {
         boolean isOverdue = lease.usage().binding() != null && !lease.usage().isInUse(liveness.nowMillis());

@@ -321,7 +321,7 @@ public class ReportMatcher {
         return at > 0 ? name.substring(0, at) : name.substring(name.indexOf('\\') + 1);
     }
 
-    /** The logins of displaced lines do not count, because the lease is bound to the line whose Start is due. Nor does their BNG. */
+    /** The logins and BNGs of displaced lines do not count, because the lease is bound to the line whose Start is due. */
     private boolean startsAnonymousLogin(List<AccountingSession> sessions) {
         List<AccountingSession> own = filter(sessions, session -> !session.isDisplaced());
         return any(own, session -> session.isAt(report.bng()))
