@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.PriorityBlockingQueue;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** Simulated time, the tasks that wait for it, and the seeded random choices of one run. Runs one task at a time. */
@@ -18,13 +19,17 @@ final class EventLoop {
     private final Queue<Event> events = new PriorityBlockingQueue<>(
             64, Comparator.comparingLong(Event::atMillis).thenComparingLong(Event::order));
 
-    private final SplittableRandom random;
+    private final RandomGenerator random;
     private long nowMillis = START_MILLIS;
     private long order;
     private @Nullable Packet cause;
 
     EventLoop(long seed) {
-        random = new SplittableRandom(seed);
+        this(new SplittableRandom(seed));
+    }
+
+    EventLoop(RandomGenerator random) {
+        this.random = random;
     }
 
     long now() {

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
@@ -33,8 +34,11 @@ final class LaggingLookups implements Lookups {
     private final Lookups replica;
     private final Lookups leaders;
     private final IntPredicate isUnreachable;
+    private final Consumer<Set<Integer>> catchUp;
 
-    LaggingLookups(Run run, Lookups replica, Lookups leaders, IntPredicate isUnreachable) {
+    LaggingLookups(
+            Run run, Lookups replica, Lookups leaders, IntPredicate isUnreachable, Consumer<Set<Integer>> catchUp) {
+        this.catchUp = catchUp;
         this.isUnreachable = isUnreachable;
         this.run = run;
         this.replica = replica;
@@ -98,6 +102,7 @@ final class LaggingLookups implements Lookups {
                 .anyMatch(segment -> segment != ClusterPlan.META_SEGMENT && isUnreachable.test(segment))) {
             return unreachable();
         }
+        catchUp.accept(segments.get());
         // Every step reaches the replica within the run's longest lag.
         return CompletableFuture.supplyAsync(
                 Map::of, task -> run.loop().after(run.faults().lagMillisMax(), task));

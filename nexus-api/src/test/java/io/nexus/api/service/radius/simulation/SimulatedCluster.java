@@ -53,6 +53,7 @@ final class SimulatedCluster implements AutoCloseable {
 
     private final List<LockstepRecords> records = new ArrayList<>();
     private final List<SimulatedNode> nodes = new ArrayList<>();
+    private ExpiryLimits limits = ExpiryLimits.DEFAULT;
     private boolean isNodeDown;
     private boolean isDropAnnounced;
 
@@ -115,8 +116,8 @@ final class SimulatedCluster implements AutoCloseable {
 
     /** Shortens the time for which a silent BNG keeps its leases, as an operator may. */
     void limitSilence(long millis) {
-        leaders.expiryLimits(
-                new ExpiryLimits(millis, ExpiryLimits.DEFAULT.graceMillis()).at(run.featureLevel(), false));
+        limits = new ExpiryLimits(millis, ExpiryLimits.DEFAULT.graceMillis());
+        suspendExpiry(isNodeDown || isDropAnnounced);
     }
 
     /** The leaders' failure detectors notice which nodes are cut off. */
@@ -136,7 +137,7 @@ final class SimulatedCluster implements AutoCloseable {
 
     /** The leaders suspend expiry by silence while a node is down or drops reports. */
     void suspendExpiry(boolean isSuspended) {
-        leaders.expiryLimits(ExpiryLimits.DEFAULT.at(run.featureLevel(), isSuspended));
+        leaders.expiryLimits(limits.at(run.featureLevel(), isSuspended));
     }
 
     /** Tells the listener of each change to the row of an address. A free address has the row null. */

@@ -9,7 +9,6 @@ import io.nexus.api.local.LocalRouter;
 import io.nexus.api.local.ScanningLookups;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
-import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.access.CallContext;
@@ -37,9 +36,11 @@ import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
@@ -56,6 +57,10 @@ final class SimulatedNode {
     final AccessControl access;
     final InstantSource clock;
     final DroppedReports dropped;
+    final ScriptedRouter router;
+
+    /** The replica applies the steps of these segments only in {@link #catchUp}. */
+    final Set<Integer> stalledSegments = new HashSet<>();
 
     private final Run run;
     private final InMemoryNodeStore replica = SimulatedCluster.emptyStore();
@@ -78,11 +83,15 @@ final class SimulatedNode {
         this.records = records;
         IntPredicate isUnreachable =
                 segment -> isCutOff() || outages.stops(segment, run.loop().cause());
-        CommandRouter router = new FaultyRouter(run, leaders, isUnreachable);
+        router = new ScriptedRouter(run.loop(), new FaultyRouter(run, leaders, isUnreachable));
         Meters meters = new Meters(MetricNames.base());
         directory.start();
         Lookups lagging = new LaggingLookups(
-                run, new ScanningLookups(replica, allPools, leaders, LocalCluster.SEGMENTS), atLeaders, isUnreachable);
+                run,
+                new ScanningLookups(replica, allPools, leaders, LocalCluster.SEGMENTS),
+                atLeaders,
+                isUnreachable,
+                this::catchUp);
         LongSupplier nanoClock = () -> TimeUnit.MILLISECONDS.toNanos(run.loop().now());
         dropped = new DroppedReports(nanoClock);
         dropped.watchCluster(() -> false); // until the cluster exchanges heartbeats
@@ -128,6 +137,13 @@ final class SimulatedNode {
         missed.clear();
     }
 
+    void catchUp(Set<Integer> segments) {
+        if (!isCutOff()) {
+            missed.stream().filter(step -> segments.contains(step.stream())).forEach(this::apply);
+            missed.removeIf(step -> segments.contains(step.stream()));
+        }
+    }
+
     boolean isCutOff() {
         return cutOffMillis != Long.MAX_VALUE;
     }
@@ -143,7 +159,7 @@ final class SimulatedNode {
 
     /** Applies a leader's step to the replica after the run's lag. The steps of one segment stay in order. */
     void replicate(Step step) {
-        if (isCutOff()) {
+        if (isCutOff() || stalledSegments.contains(step.stream())) {
             missed.add(step);
             return;
         }
