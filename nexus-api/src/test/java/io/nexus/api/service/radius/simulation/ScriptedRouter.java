@@ -63,9 +63,9 @@ final class ScriptedRouter implements CommandRouter {
         if (fault.effect == Effect.FAILS) {
             return failure(Reason.NO_LEADER);
         }
-        CompletableFuture<CommandResult> answer = CompletableFuture.supplyAsync(
-                        submit, task -> loop.after(fault.delayMillis, task))
-                .thenCompose(result -> result);
+        CompletableFuture<Void> delay = new CompletableFuture<>();
+        loop.after(fault.delayMillis, () -> delay.complete(null));
+        CompletableFuture<CommandResult> answer = delay.thenCompose(over -> submit.get());
         return fault.effect == Effect.SLOW ? answer : failure(Reason.OUTCOME_UNKNOWN);
     }
 
