@@ -3,13 +3,17 @@ package io.nexus.statemachine.compat;
 import static org.assertj.core.api.Assertions.fail;
 
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.DedupCommand;
+import io.nexus.statemachine.model.FeatureLevel;
 import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -22,19 +26,27 @@ record CommandForm(Class<?> type, int level) {
     }
 
     /**
-     * Returns the forms that this build knows: those of the samples, those that a change of one field gives a sample, and
-     * one for each type without a sample. {@link FieldMutations} cannot fill a field that is null or an empty list.
+     * Returns the forms that this build knows: those of the commands, those that a change of one field gives them, one for
+     * each other type, and those of the wrappers around all these.
      */
-    static Set<CommandForm> discover(List<Command> samples) throws Exception {
+    static Set<CommandForm> discover(List<Command> commands) throws Exception {
+        Collection<Command> samples = commands.stream()
+                .collect(Collectors.toMap(CommandForm::of, command -> command, (first, later) -> first))
+                .values();
         Set<CommandForm> forms = new HashSet<>();
         for (Command sample : samples) {
             forms.add(of(sample));
-            FieldMutations.of(sample).forEach(mutation -> forms.add(of((Command) mutation.value())));
+            FieldMutations.includingAbsentFields(sample).forEach(mutation -> forms.add(of((Command) mutation.value())));
         }
         for (Class<?> type : commandTypes()) {
             if (samples.stream().noneMatch(type::isInstance)) {
                 forms.add(new CommandForm(type, constantLevel(type)));
             }
+        }
+        for (CommandForm form : List.copyOf(forms)) {
+            int level = Math.max(FeatureLevel.LEVEL_1, form.level);
+            forms.add(new CommandForm(DedupCommand.Once.class, level));
+            forms.add(new CommandForm(DedupCommand.Retry.class, level));
         }
         return forms;
     }

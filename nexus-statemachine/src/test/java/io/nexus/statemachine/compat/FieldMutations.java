@@ -7,6 +7,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -26,10 +27,23 @@ final class FieldMutations {
     /** A derived value, and the path of the changed field with its new value. */
     record Mutation(String change, Object value) {}
 
-    private FieldMutations() {}
+    private final boolean fillsAbsentFields;
+
+    private FieldMutations(boolean fillsAbsentFields) {
+        this.fillsAbsentFields = fillsAbsentFields;
+    }
 
     /** Leaves out the values that a constructor rejects. */
     static List<Mutation> of(Object value) {
+        return new FieldMutations(false).ofValue(value);
+    }
+
+    /** Also gives {@link ExampleValues} to the fields that are null or empty. */
+    static List<Mutation> includingAbsentFields(Object value) {
+        return new FieldMutations(true).ofValue(value);
+    }
+
+    private List<Mutation> ofValue(Object value) {
         if (value instanceof Integer number) {
             return replacements(INTS, number + 1);
         } else if (value instanceof Long number) {
@@ -73,7 +87,7 @@ final class FieldMutations {
         return mutations;
     }
 
-    private static List<Mutation> ofNumbers(long[] numbers) {
+    private List<Mutation> ofNumbers(long[] numbers) {
         return ofList(Arrays.stream(numbers).boxed().toList()).stream()
                 .map(list -> new Mutation(
                         list.change,
@@ -82,13 +96,13 @@ final class FieldMutations {
                 .toList();
     }
 
-    private static List<Mutation> ofList(List<?> list) {
+    private List<Mutation> ofList(List<?> list) {
         List<Mutation> mutations = new ArrayList<>();
         mutations.add(new Mutation(" = []", List.of()));
         mutations.add(new Mutation(
                 " twice", Stream.concat(list.stream(), list.stream()).toList()));
         for (int i = 0; i < Math.min(list.size(), ELEMENTS_MUTATED); i++) {
-            for (Mutation element : of(list.get(i))) {
+            for (Mutation element : ofValue(list.get(i))) {
                 List<Object> changed = new ArrayList<>(list);
                 changed.set(i, element.value);
                 mutations.add(new Mutation("[" + i + "]" + element.change, changed));
@@ -97,7 +111,7 @@ final class FieldMutations {
         return mutations;
     }
 
-    private static List<Mutation> ofRecord(Record record) {
+    private List<Mutation> ofRecord(Record record) {
         RecordComponent[] fields = record.getClass().getRecordComponents();
         List<Mutation> mutations = new ArrayList<>();
         try {
@@ -109,7 +123,7 @@ final class FieldMutations {
                 values[i] = fields[i].getAccessor().invoke(record);
             }
             for (int i = 0; i < fields.length; i++) {
-                for (Mutation field : fields[i].getType() == Prefix.class ? replacements(PREFIXES) : of(values[i])) {
+                for (Mutation field : ofField(fields[i], values[i])) {
                     Object[] changed = values.clone();
                     changed[i] = field.value;
                     construct(constructor, changed, "." + fields[i].getName() + field.change, mutations);
@@ -119,6 +133,14 @@ final class FieldMutations {
             throw new IllegalStateException(e);
         }
         return mutations;
+    }
+
+    private List<Mutation> ofField(RecordComponent field, Object value) throws ReflectiveOperationException {
+        if (field.getType() == Prefix.class) {
+            return replacements(PREFIXES);
+        }
+        boolean isAbsent = value == null || (value instanceof Collection<?> elements && elements.isEmpty());
+        return isAbsent && fillsAbsentFields ? replacements(ExampleValues.of(field.getGenericType())) : ofValue(value);
     }
 
     private static void construct(Constructor<?> constructor, Object[] values, String change, List<Mutation> into)
