@@ -6,18 +6,17 @@ import io.nexus.statemachine.command.Batch;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.Envelope;
-import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.RestoreCommand;
 import io.nexus.statemachine.command.SeatCommand;
 import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.command.ShrinkPool;
+import io.nexus.statemachine.compat.HighestLevels;
 import io.nexus.statemachine.compat.RandomRetries;
 import io.nexus.statemachine.compat.Replica;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Attachment;
-import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Incarnation;
 import io.nexus.statemachine.model.Orphan;
@@ -60,13 +59,13 @@ public final class SegmentWorkload {
         retries = new RandomRetries(random.split());
     }
 
-    /** Runs random traffic, the start of the expiry rules of feature level 2, a recovery, a restore and the removal of the pools. */
+    /** Runs random traffic, the start of the newest expiry rules, a recovery, a restore and the removal of the pools. */
     public void runMixed() {
         List<Command> opening = commands.opening();
         apply(opening);
         apply(rangePools.opening());
         traffic();
-        apply(List.of(new ExpiryCommand.SetLimits(new ExpiryLimits(600_000, 60_000))));
+        apply(List.of(HighestLevels.setLimits(600_000, 60_000, false)));
         PoolEntry range = rangePools.ipv4Range();
         List<RowChange> earlier = rowsOf(1);
         List<RowChange> earlierOfRange = rowsOf(range.instance());

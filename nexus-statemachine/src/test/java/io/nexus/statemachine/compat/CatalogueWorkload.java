@@ -16,7 +16,6 @@ import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.Expiry;
 import io.nexus.statemachine.model.Family;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.Incarnation;
 import io.nexus.statemachine.model.IspEntry;
@@ -68,7 +67,7 @@ final class CatalogueWorkload {
     /** Bootstraps a cluster, and runs random traffic around two recoveries of the catalogue. */
     void run() {
         apply(new Command.Tick(), new Command.FoundCluster(FIRST_PLAN), new Command.CreatePool(spec()));
-        apply(new Command.RaiseFeatureLevel(highestFeatureLevel(), List.of("n1", "n2", "n3")));
+        apply(new Command.RaiseFeatureLevel(HighestLevels.CLUSTER, List.of("n1", "n2", "n3")));
         traffic();
         apply(new Command.BeginIncarnation(incarnation(0, 2)), new Command.CreatePool(spec()));
         apply(new Command.AdoptPools(List.of(new PoolEntry(spec(), 100, 1), recent(pools)), 110));
@@ -91,15 +90,6 @@ final class CatalogueWorkload {
             }
             applyEnvelopes(batch);
         }
-    }
-
-    /** Asks the class at run time, because the compiler would copy this tree's constant into the generator. */
-    private static int highestFeatureLevel() {
-        int level = FeatureLevel.BASE;
-        while (FeatureLevel.isSupported(level + 1)) {
-            level++;
-        }
-        return level;
     }
 
     private Command next() {

@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.nexus.statemachine.codec.BatchCodec;
 import io.nexus.statemachine.codec.OutcomeCodec;
 import io.nexus.statemachine.command.Batch;
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.Envelope;
 import io.nexus.statemachine.command.Outcome;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -17,6 +19,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
@@ -75,6 +79,17 @@ record CommandLog(String name, int segment, List<Entry> entries) {
                 }
             }
         }
+    }
+
+    /** Returns the commands that were not rejected. A command inside a wrapper is not listed by itself. */
+    Stream<Command> acceptedCommands() {
+        return entries.stream().flatMap(entry -> {
+            List<Envelope> envelopes = entry.decodedBatch().commands();
+            List<Outcome> outcomes = entry.decodedOutcomes();
+            return IntStream.range(0, outcomes.size())
+                    .filter(i -> !(Outcome.Replayed.unwrap(outcomes.get(i)) instanceof Outcome.Rejected))
+                    .mapToObj(i -> envelopes.get(i).command());
+        });
     }
 
     @Override

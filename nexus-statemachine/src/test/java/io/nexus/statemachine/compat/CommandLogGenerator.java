@@ -3,8 +3,8 @@ package io.nexus.statemachine.compat;
 import static io.nexus.statemachine.allocator.SegmentWorkload.SEGMENT;
 import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
-import io.nexus.statemachine.allocator.SegmentWorkload;
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.model.FeatureLevel;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,26 +22,23 @@ public final class CommandLogGenerator {
 
     /** Takes one argument: the fixture directory. */
     public static void main(String[] args) throws IOException {
+        CommandLog.write(Path.of(args[0], FILE), logs());
+    }
+
+    static List<CommandLog> logs() {
         List<CommandLog> logs = new ArrayList<>();
-        WorkloadSeeds.sessions()
-                .forEach(seed ->
-                        logs.add(segmentScript("sessions-" + seed, script -> new SessionWorkload(script, seed).run())));
-        WorkloadSeeds.liveness()
-                .forEach(seed -> logs.add(
-                        segmentScript("liveness-" + seed, script -> new LivenessWorkload(script, seed).run())));
-        WorkloadSeeds.prefixes()
-                .forEach(seed ->
-                        logs.add(segmentScript("prefixes-" + seed, script -> new PrefixWorkload(script, seed).run())));
-        WorkloadSeeds.mixed().forEach(seed -> {
-            logs.add(log("segment-" + seed, SEGMENT, replica -> new SegmentWorkload(replica, seed).runMixed()));
-            logs.add(log("catalogue-" + seed, META_SEGMENT, replica -> new CatalogueWorkload(replica, seed).run()));
-        });
+        SeededWorkload.ALL.stream().flatMap(SeededWorkload::logs).forEach(logs::add);
         LoginScenarios.logs().forEach(logs::add);
         ReportScenarios.logs().forEach(logs::add);
         TimingScenarios.logs().forEach(logs::add);
+        SuspectScenarios.logs().forEach(logs::add);
+        StaticScenarios.logs().forEach(logs::add);
+        LearningScenarios.logs().forEach(logs::add);
+        RestoreScenarios.logs().forEach(logs::add);
+        SimilarLineScenarios.logs().forEach(logs::add);
         logs.addAll(scriptedLogs());
         logs.addAll(rejectionLogs());
-        CommandLog.write(Path.of(args[0], FILE), logs);
+        return logs;
     }
 
     private static List<CommandLog> scriptedLogs() {
@@ -49,10 +46,16 @@ public final class CommandLogGenerator {
                 segmentScript("full-session-list", script -> new SessionLimitScript(script).runFullSessionList()),
                 segmentScript("relay-limit", script -> new SessionLimitScript(script).runRelayLimit()),
                 segmentScript("large-restart", script -> new SessionLimitScript(script).runLargeRestart()),
+                segmentScript("many-paths", script -> new SessionLimitScript(script).runManyPaths()),
+                segmentScript("full-restart-queue", script -> new SessionLimitScript(script).runFullRestartQueue()),
+                segmentScript("many-clock-steps", script -> new SessionLimitScript(script).runManyClockSteps()),
                 segmentScript("unfinished-release", script -> new SessionLimitScript(script).runUnfinishedRelease()),
                 segmentScript("line-limit", script -> new SessionLimitScript(script).runLineLimit()),
                 segmentScript("missing-pool", script -> new SessionLimitScript(script).runMissingPool()),
                 segmentScript("block-release-limit", script -> new BlockScript(script).runReleaseLimit()),
+                catalogueScript("catalogue-features", CatalogueScript::run),
+                catalogueScript("four-voters", script -> script.bootstrap(4, HighestLevels.CLUSTER)),
+                catalogueScript("five-voters-at-level-2", script -> script.bootstrap(5, FeatureLevel.LEVEL_2)),
                 metaScript("block-pools", script -> new BlockScript(script).runCatalogue()));
     }
 
@@ -81,6 +84,10 @@ public final class CommandLogGenerator {
             script.accept(new Command.FoundCluster(CatalogueWorkload.FIRST_PLAN));
             steps.accept(script);
         });
+    }
+
+    private static CommandLog catalogueScript(String name, Consumer<CatalogueScript> steps) {
+        return log(name, META_SEGMENT, replica -> steps.accept(new CatalogueScript(new CommandScript(replica))));
     }
 
     private static CommandLog log(String name, int segment, Consumer<Replica> workload) {

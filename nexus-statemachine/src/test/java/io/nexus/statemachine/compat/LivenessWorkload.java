@@ -3,6 +3,7 @@ package io.nexus.statemachine.compat;
 import io.nexus.statemachine.allocator.SegmentWorkload;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.ExpiryCommand;
+import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AllocType;
@@ -21,7 +22,7 @@ import java.util.stream.LongStream;
 
 /**
  * Lets a few sessions report at regular intervals, with seeded faults: lost Stops, lost reports, BNGs that fall silent,
- * and outages of the segment. The log then shows when each lease expires.
+ * lost writes, and outages of the segment. The log then shows when each lease expires.
  */
 final class LivenessWorkload {
     private static final int ROUNDS = 24;
@@ -55,8 +56,9 @@ final class LivenessWorkload {
 
     void run() {
         pool = open(1);
-        featureLevel = choose.oneIn(4) ? FeatureLevel.LEVEL_1 : FeatureLevel.LEVEL_2;
-        if (featureLevel == FeatureLevel.LEVEL_2 && choose.oneIn(2)) {
+        featureLevel =
+                choose.oneIn(4) ? FeatureLevel.LEVEL_1 + choose.below(HighestLevels.REPORT) : HighestLevels.CLUSTER;
+        if (featureLevel == HighestLevels.CLUSTER && choose.oneIn(2)) {
             setLimits();
         }
         boolean relays = choose.oneIn(3);
@@ -68,11 +70,15 @@ final class LivenessWorkload {
         allocateWithoutLogin();
         List<Consumer<Reporter>> faults = choose.some(4, faults());
         int roundSeconds = choose.of(15, 30, 30, 30, 38, 45, 60, 75);
+        int lossRound = choose.below(2 * ROUNDS);
         int upgradeRound = choose.below(ROUNDS / 2);
         for (int round = 0; round < ROUNDS; round++) {
             script.advanceClock(1_000L * roundSeconds);
             if (round == upgradeRound) {
-                featureLevel = FeatureLevel.LEVEL_2;
+                featureLevel = HighestLevels.CLUSTER;
+            }
+            if (round == lossRound) {
+                beginLearning();
             }
             if (choose.oneIn(3)) {
                 choose.of(faults).accept(choose.of(reporters));
@@ -108,7 +114,13 @@ final class LivenessWorkload {
                 reporter -> connect(),
                 reporter -> allocateWithoutLogin(),
                 reporter -> setLimits(),
-                reporter -> relay(reporter.session.bng),
+                reporter -> relay(reporter.session),
+                reporter -> reporter.session.path = choose.of("n1", "n2"),
+                reporter -> reporter.session.isCopy = !reporter.session.isCopy,
+                reporter -> reporter.session.stop(),
+                reporter -> script.apply(new ExpiryCommand.QueueRestart(reporter.session.bngRestart(false, false), 1)),
+                reporter -> script.apply(new ExpiryCommand.SetClockOffset(choose.of(0, 0, 60_000, -60_000), 0)),
+                reporter -> beginLearning(),
                 this::loseRows);
     }
 
@@ -157,22 +169,27 @@ final class LivenessWorkload {
         reporter.untilNext = reporter.interval;
         reporter.session.featureLevel = featureLevel;
         if (reporter.session.update() instanceof Outcome.Reported reported && reported.heartbeat() != null && relays) {
-            script.accept(new ExpiryCommand.RelayHeartbeat(RELAY_POOL, reporter.session.bng, reported.heartbeat()));
+            reporter.session.relayHeartbeat(RELAY_POOL, reported.heartbeat());
         }
     }
 
-    private void relay(Bng bng) {
+    private void beginLearning() {
+        script.apply(new LearningCommand.Begin(pool.instance(), script.lastCommandId(), choose.of(0, 0, 90_000), 0));
+    }
+
+    private void relay(RadiusSession session) {
         Heartbeat heartbeat = new Heartbeat(
                 choose.of(0, 5_000, 70_000),
                 choose.of(60_000, 75_000, 76_000, 300_000),
                 choose.oneIn(2),
                 choose.oneIn(2));
-        script.accept(new ExpiryCommand.RelayHeartbeat(choose.of(pool.instance(), RELAY_POOL), bng, heartbeat));
+        session.relayHeartbeat(choose.of(pool.instance(), RELAY_POOL), heartbeat);
     }
 
     private void setLimits() {
         script.accept(new ExpiryCommand.SetLimits(
-                new ExpiryLimits(choose.of(0, 120_000, 600_000), choose.of(0, 20_000, 60_000, 300_000))));
+                new ExpiryLimits(choose.of(0, 120_000, 600_000), choose.of(0, 20_000, 60_000, 300_000))
+                        .at(featureLevel, choose.oneIn(4))));
     }
 
     /** Continues in an empty pool instance, which gets the leases from a backup or a recovery after a pause. */

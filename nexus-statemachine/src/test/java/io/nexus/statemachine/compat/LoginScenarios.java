@@ -1,7 +1,9 @@
 package io.nexus.statemachine.compat;
 
+import static io.nexus.statemachine.compat.LineComponent.BEARER;
 import static io.nexus.statemachine.compat.LineComponent.CALLER;
 import static io.nexus.statemachine.compat.LineComponent.CIRCUIT;
+import static io.nexus.statemachine.compat.LineComponent.IMSI;
 import static io.nexus.statemachine.compat.LineComponent.MAC;
 import static io.nexus.statemachine.compat.LineComponent.NAS_PORT;
 import static io.nexus.statemachine.compat.LineComponent.PORT_ID;
@@ -16,12 +18,12 @@ import static io.nexus.statemachine.model.FeatureLevel.LEVEL_1;
 import io.nexus.statemachine.allocator.SegmentWorkload;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Envelope;
-import io.nexus.statemachine.command.ExpiryCommand;
+import io.nexus.statemachine.command.ImportAllocation;
+import io.nexus.statemachine.command.ReleaseUnused;
 import io.nexus.statemachine.command.SeatCommand;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Bng;
-import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.storage.IndexRule;
 import java.util.List;
@@ -40,6 +42,12 @@ final class LoginScenarios {
                         Scenario.logs("two-matching-leases", LoginScenarios::twoMatchingLeases),
                         Scenario.logs("login-to-imported-lease", s -> loginToUnboundLease(s, "", 2)),
                         Scenario.logs("login-to-api-lease", s -> loginToUnboundLease(s, "bng-1", 1)),
+                        Scenario.logs("changed-dsl-line", s -> changedLine(s, MAC, CIRCUIT, REMOTE)),
+                        Scenario.logs("changed-ethernet-line", s -> changedLine(s, MAC, REMOTE, PORT_ID)),
+                        Scenario.logs("changed-mobile-line", s -> changedLine(s, IMSI, BEARER)),
+                        Scenario.logs("changed-port", s -> changedLine(s, CALLER, PORT_ID, NAS_PORT)),
+                        Scenario.logs("request-via-other-proxy", LoginScenarios::requestViaOtherProxy),
+                        Scenario.logs("release-of-unused-import", LoginScenarios::releaseOfUnusedImport),
                         Scenario.logs("moved-device", LoginScenarios::movedDevice),
                         Scenario.logs("login-without-line", LoginScenarios::loginWithoutLine),
                         Scenario.logs("repeated-login", LoginScenarios::repeatedLogin),
@@ -104,7 +112,7 @@ final class LoginScenarios {
                 () -> again.featureLevel = LEVEL_1,
                 () -> again.requested = first.addresses.get(0),
                 () -> again.rejectsSecondLine = true,
-                () -> s.script().apply(new ExpiryCommand.SetLimits(new ExpiryLimits(0, 0))));
+                () -> s.script().apply(HighestLevels.setLimits(0, 0, false)));
         again.logIn();
     }
 
@@ -152,7 +160,7 @@ final class LoginScenarios {
         first.requested = first.addresses.get(0);
         first.leaseSeconds = 60;
         first.logIn();
-        s.maybe(() -> s.script().apply(new ExpiryCommand.SetLimits(new ExpiryLimits(0, 0))));
+        s.maybe(() -> s.script().apply(HighestLevels.setLimits(0, 0, false)));
         s.pause(30, 29, 60);
         RadiusSession second = first.next(s.oneOf(List.of("s1", "s2", "")));
         second.line = AccessLine.UNKNOWN;
@@ -184,7 +192,7 @@ final class LoginScenarios {
 
     /** A node that has not yet learned of feature level 2 proposes the redial of a line without a MAC address. */
     private static void redialAtLowerLevel(Scenario s) {
-        s.script().accept(new ExpiryCommand.SetLimits(new ExpiryLimits(0, 0)));
+        s.script().accept(HighestLevels.setLimits(0, 0, false));
         RadiusSession first = s.session(CALLER, NAS_PORT);
         first.logIn();
         RadiusSession redial = first.next("s2");
@@ -210,5 +218,50 @@ final class LoginScenarios {
         session.rollBack();
         s.maybe(() -> session.featureLevel = LEVEL_1);
         session.next("s2").logIn();
+    }
+
+    /** A login for a static address differs from the running session in single attributes, or lacks them. */
+    private static void changedLine(Scenario s, LineComponent... known) {
+        RadiusSession first = s.session(known);
+        s.usually(() -> first.requested = first.addresses.get(0));
+        first.logIn();
+        RadiusSession redial = first.next(s.oneOf(List.of("s2", "s1")));
+        for (LineComponent component : known) {
+            redial.set(component, s.oneOf(List.of(1, 2, 0)));
+        }
+        s.maybe(() -> redial.bng = BNG_2);
+        redial.logIn();
+        redial.namesAddresses = false;
+        redial.update();
+    }
+
+    /** FreeRADIUS has filled in the missing NAS address of each copy with the address of its proxy. */
+    private static void requestViaOtherProxy(Scenario s) {
+        RadiusSession session = s.session(CALLER);
+        session.requested = session.addresses.get(0);
+        String name = s.oneOf(List.of("bng-1", ""));
+        session.bng = new Bng(name, s.oneOf(List.of("192.0.2.8", "192.0.2.1")), "", "192.0.2.8");
+        session.logIn();
+        s.maybe(session::start, () -> session.id = "s2", () -> session.set(CALLER, 2));
+        session.bng =
+                new Bng(s.oneOf(List.of(name, "bng-2")), s.oneOf(List.of("192.0.2.9", "192.0.2.2")), "", "192.0.2.9");
+        session.logIn();
+    }
+
+    /** An import takes its lease back, unless a login, a report or the holder has used it. */
+    private static void releaseOfUnusedImport(Scenario s) {
+        RadiusSession session = s.session(MAC);
+        long importedAt = s.script().nowMillis() / 1_000;
+        session.acquire(new ImportAllocation(
+                session.allocation(s.oneOf(List.of(AllocType.PERMANENT, AllocType.SESSION))),
+                s.oneOf(List.of(false, true))));
+        s.maybe(session::logIn, session::allocate, () -> {
+            session.set(MAC, 2);
+            session.ofOtherUser().start();
+        });
+        s.script()
+                .apply(new ReleaseUnused(
+                        new Command.Release(POOL, session.holder, null), importedAt - s.oneOf(List.of(0, 1))));
+        s.script().repeatLast();
     }
 }

@@ -9,6 +9,7 @@ import io.nexus.statemachine.model.Orphan;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Restoration;
 import io.nexus.statemachine.rows.RowKeys;
+import io.nexus.statemachine.storage.Rows;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,11 +21,23 @@ final class PoolBackup {
     private final List<RowChange> rows = new ArrayList<>();
 
     PoolBackup(CommandScript script, PoolEntry pool) {
+        this(script.rows(), script, pool);
+    }
+
+    /** Copies the rows of another replica. */
+    PoolBackup(Rows source, CommandScript script, PoolEntry pool) {
         this.script = script;
         this.pool = pool;
-        for (byte kind : new byte[] {RowKeys.ALLOCATION, RowKeys.RESERVATION, RowKeys.BLOCK}) {
-            script.rows().scan(RowKeys.allOf(kind), (key, value) -> {
-                if (RowKeys.instance(key) == pool.instance()) {
+        for (byte kind : new byte[] {
+            RowKeys.ALLOCATION,
+            RowKeys.RESERVATION,
+            RowKeys.BLOCK,
+            RowKeys.HISTORY,
+            RowKeys.PAST_RESERVATION,
+            RowKeys.HISTORY_NOTE
+        }) {
+            source.scan(RowKeys.allOf(kind), (key, value) -> {
+                if (ByteBuffer.wrap(key).getInt(1) == pool.instance()) {
                     rows.add(new RowChange(key.clone(), value.clone()));
                 }
             });
@@ -33,8 +46,13 @@ final class PoolBackup {
 
     /** Restores the rows into a pool instance, which may be new, and runs {@code meanwhile} before they arrive. */
     void restore(int instance, Runnable meanwhile) {
+        restore(new PoolEntry(pool.spec(), instance, pool.segment()), meanwhile);
+    }
+
+    void restore(PoolEntry into, Runnable meanwhile) {
+        int instance = into.instance();
         long backup = script.lastCommandId();
-        PoolEntry target = new PoolEntry(pool.spec(), instance, pool.segment(), 0, true);
+        PoolEntry target = new PoolEntry(into.spec(), instance, into.segment(), 0, true);
         script.apply(new RestoreCommand.BeginRestore(target, false, backup, 40, 1, 0, 0));
         meanwhile.run();
         List<RowChange> moved = rows.stream()
@@ -52,10 +70,14 @@ final class PoolBackup {
         script.accept(new Command.BeginIncarnation(
                 new Incarnation(pool.segment(), incarnation, 77, parent, List.of("n1"), true)));
         meanwhile.run();
-        List<Orphan> orphans = rows.stream()
+        script.accept(new Command.AdoptOrphans(incarnation, orphans(instance), true));
+    }
+
+    /** Returns the leases as another replica offers them to a pool instance. */
+    List<Orphan> orphans(int instance) {
+        return rows.stream()
                 .filter(row -> RowKeys.isAllocation(row.key()))
                 .map(row -> new Orphan(instance, RowKeys.unit(row.key()), row.value()))
                 .toList();
-        script.accept(new Command.AdoptOrphans(incarnation, orphans, true));
     }
 }

@@ -3,8 +3,11 @@ package io.nexus.statemachine.compat;
 import io.nexus.statemachine.allocator.SegmentWorkload;
 import io.nexus.statemachine.command.BlockCommand;
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.command.Reclaim;
 import io.nexus.statemachine.command.ShrinkPool;
+import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.AllocPolicy;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.BlockLayout;
@@ -71,6 +74,10 @@ final class PrefixWorkload {
                 this::backUpOrRestore,
                 this::emptyAndSeal,
                 script::applyDue,
+                this::share,
+                this::reclaim,
+                () -> choose.of(sessions).restartBng(false),
+                this::avoidLostWrites,
                 () -> revise(PoolSpecs.withBlocks(pool.spec(), choose.of(0, 53, 54))),
                 () -> choose.of(sessions).update(),
                 () -> choose.of(sessions).stop(),
@@ -112,6 +119,31 @@ final class PrefixWorkload {
         session.hasTimestamp = false;
         sessions.add(session);
         return session;
+    }
+
+    /** After lost writes, the pool takes its free prefixes in another order. */
+    private void avoidLostWrites() {
+        script.apply(new LearningCommand.Begin(pool.instance(), script.lastCommandId(), 0, choose.below(4)));
+        if (!choose.oneIn(4)) {
+            script.apply(new LearningCommand.End(pool.instance(), choose.oneIn(5)));
+        }
+    }
+
+    private void reclaim() {
+        RadiusSession caller = session();
+        caller.requested = prefix(UNIT_LENGTH);
+        caller.acquire(new Reclaim(caller.allocation(AllocType.SESSION), 0, 0));
+    }
+
+    private void share() {
+        PoolSpec spec = pool.spec();
+        AddressRange range = AddressRange.of(prefix(choose.of(54, 55, 56)));
+        if (spec.addresses().contains(range)) {
+            revise(spec.withOptions(
+                    choose.oneIn(2)
+                            ? spec.options().withSharedRange(range)
+                            : spec.options().withOnRequest(List.of(range))));
+        }
     }
 
     private void bind() {

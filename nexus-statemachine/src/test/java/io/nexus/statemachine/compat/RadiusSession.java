@@ -1,6 +1,7 @@
 package io.nexus.statemachine.compat;
 
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.model.AccessLine;
@@ -8,16 +9,19 @@ import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.Heartbeat;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.ReportTiming;
+import io.nexus.statemachine.model.SentNames;
 import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionReport.Flag;
 import io.nexus.statemachine.storage.IndexRule;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The attributes that a BNG sends for one session. A workload sets the fields, and the methods apply the commands that a
@@ -34,7 +38,7 @@ final class RadiusSession implements Cloneable {
 
     private final CommandScript script;
 
-    int featureLevel = FeatureLevel.LEVEL_2;
+    int featureLevel = HighestLevels.CLUSTER;
     int pool;
     Identity holder;
     Bng bng = BNG_1;
@@ -46,6 +50,7 @@ final class RadiusSession implements Cloneable {
 
     boolean loginHasId = true;
     boolean rejectsSecondLine;
+    boolean takesOver;
     boolean hasIpv4 = true;
     long leaseSecondsMin;
     Prefix requested;
@@ -61,6 +66,9 @@ final class RadiusSession implements Cloneable {
     boolean hasTimestamp = true;
     long clockOffsetMillis;
     long delayMillis;
+    String path = "n1";
+    boolean isCopy;
+    SentNames sentNames = SentNames.NONE;
     long beganAtMillis;
 
     private long attempt;
@@ -131,17 +139,26 @@ final class RadiusSession implements Cloneable {
     Command loginCommand(Command step) {
         attempt = script.lastCommandId() + 1;
         LeaseUsage.Binding binding = new LeaseUsage.Binding(line, 1, hasIpv4, leaseSecondsMin, 0);
-        int level = Math.max(featureLevel, line.requiredFeatureLevel());
+        int level = Math.max(Math.min(featureLevel, HighestLevels.LOGIN), line.requiredFeatureLevel());
         return new SessionCommand.Login(
                 step,
                 new LoginAttempt(
-                        binding, bng, loginHasId ? id : "", login, attempt, leaseSeconds, rejectsSecondLine, level));
+                        binding,
+                        bng,
+                        loginHasId ? id : "",
+                        login,
+                        attempt,
+                        leaseSeconds,
+                        rejectsSecondLine,
+                        level,
+                        takesOver && !rejectsSecondLine && level >= FeatureLevel.LEVEL_3));
     }
 
     /** Applies a command that allocates. If it succeeds, later reports name its address. */
     Outcome acquire(Command command) {
         Outcome outcome = script.apply(command);
-        if (outcome instanceof Outcome.Accepted accepted) {
+        if (outcome instanceof Outcome.Accepted accepted
+                && !accepted.allocations().isEmpty()) {
             addresses = List.of(accepted.allocations().get(0).prefix());
             unit = accepted.allocations().get(0).unit();
         }
@@ -151,6 +168,15 @@ final class RadiusSession implements Cloneable {
     Command.Allocate allocation(AllocType type) {
         return new Command.Allocate(
                 pool, holder, mac(), requested, type, type == AllocType.PERMANENT ? 0 : leaseSeconds, attachment());
+    }
+
+    /** Gets a lease through the API. */
+    void allocate() {
+        acquire(allocation(AllocType.SESSION));
+    }
+
+    void release() {
+        script.apply(new Command.Release(pool, holder, null));
     }
 
     void rollBack() {
@@ -171,8 +197,22 @@ final class RadiusSession implements Cloneable {
 
     /** Applies an Accounting-On of the session's BNG. */
     void restartBng(boolean isUnbound) {
-        script.apply(new SessionCommand.EndBngSessions(
-                pool, bng, isUnbound, script.nowMillis() - delayMillis, 0, eventMillis()));
+        script.apply(bngRestart(isUnbound, false));
+    }
+
+    SessionCommand.EndBngSessions bngRestart(boolean isUnbound, boolean isDoubtful) {
+        return new SessionCommand.EndBngSessions(
+                pool, bng, isUnbound, script.nowMillis() - delayMillis, 0, eventMillis(), isDoubtful);
+    }
+
+    /** Tells the pool that another session of the BNG has reported in another pool, after an interval of a minute. */
+    void relayHeartbeat() {
+        relayHeartbeat(pool, new Heartbeat(0, 60_000, false, false));
+    }
+
+    void relayHeartbeat(int targetPool, Heartbeat heartbeat) {
+        script.accept(new ExpiryCommand.RelayHeartbeat(
+                targetPool, bng, heartbeat, featureLevel < FeatureLevel.LEVEL_3 ? null : path));
     }
 
     byte[] mac() {
@@ -183,9 +223,11 @@ final class RadiusSession implements Cloneable {
         return new Attachment(bng.name().isEmpty() ? bng.describe() : bng.name(), circuit);
     }
 
-    private Command report(boolean isUpdate, boolean isStop) {
+    Command report(boolean isUpdate, boolean isStop) {
         SessionReport report = new SessionReport(
-                flags,
+                flags.stream()
+                        .filter(flag -> flag != Flag.HAS_LOGIN_AT_BNG || featureLevel >= FeatureLevel.LEVEL_3)
+                        .collect(Collectors.toSet()),
                 holder.subscriber(),
                 bng,
                 line,
@@ -196,7 +238,7 @@ final class RadiusSession implements Cloneable {
                 links,
                 beganAtMillis,
                 id.isEmpty() ? 0 : (long) (bng.name() + id).hashCode() << Integer.SIZE,
-                featureLevel == FeatureLevel.LEVEL_1 ? null : new ReportTiming(delayMillis, eventMillis(), isUpdate));
+                featureLevel == FeatureLevel.LEVEL_1 ? null : timing(isUpdate));
         return new SessionCommand.Report(
                 pool,
                 isStop ? report.with(Flag.STOP) : report,
@@ -205,6 +247,12 @@ final class RadiusSession implements Cloneable {
                 namesOthers,
                 delayMillis > leaseSeconds * 1_000,
                 leaseSeconds);
+    }
+
+    private ReportTiming timing(boolean isUpdate) {
+        return new ReportTiming(delayMillis, eventMillis(), isUpdate, Math.min(featureLevel, HighestLevels.REPORT))
+                .via(path, isCopy)
+                .withNames(sentNames);
     }
 
     private long eventMillis() {

@@ -1,8 +1,6 @@
 package io.nexus.statemachine.compat;
 
 import io.nexus.statemachine.command.Command;
-import io.nexus.statemachine.command.Envelope;
-import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.FeatureLevel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -10,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The command logs in the fixture directory of one release. */
@@ -33,26 +30,17 @@ record ReleasedLogs(String commit, List<CommandLog> logs) {
 
     /** Returns the release's highest feature level, to which {@link CatalogueWorkload} raises its cluster. */
     int featureLevel() {
-        return acceptedCommands(logs.stream().filter(log -> log.segment() == 0))
+        return logs.stream()
+                .filter(log -> log.segment() == 0)
+                .flatMap(CommandLog::acceptedCommands)
                 .mapToInt(command ->
                         command instanceof Command.RaiseFeatureLevel raise ? raise.level() : FeatureLevel.BASE)
                 .max()
                 .orElseThrow();
     }
 
-    /** Returns the commands that the release did not reject. A command inside a wrapper is not listed by itself. */
     Stream<Command> acceptedCommands() {
-        return acceptedCommands(logs.stream());
-    }
-
-    private static Stream<Command> acceptedCommands(Stream<CommandLog> logs) {
-        return logs.flatMap(log -> log.entries().stream()).flatMap(entry -> {
-            List<Envelope> envelopes = entry.decodedBatch().commands();
-            List<Outcome> outcomes = entry.decodedOutcomes();
-            return IntStream.range(0, outcomes.size())
-                    .filter(i -> !(Outcome.Replayed.unwrap(outcomes.get(i)) instanceof Outcome.Rejected))
-                    .mapToObj(i -> envelopes.get(i).command());
-        });
+        return logs.stream().flatMap(CommandLog::acceptedCommands);
     }
 
     @Override

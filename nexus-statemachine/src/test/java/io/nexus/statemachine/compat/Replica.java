@@ -3,6 +3,7 @@ package io.nexus.statemachine.compat;
 import io.nexus.crdt.Digest;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.allocator.SegmentEngine;
+import io.nexus.statemachine.allocator.session.RuleListener;
 import io.nexus.statemachine.catalogue.CatalogueEngine;
 import io.nexus.statemachine.codec.BatchCodec;
 import io.nexus.statemachine.codec.OutcomeCodec;
@@ -26,6 +27,7 @@ public final class Replica {
     private static final HexFormat HEX = HexFormat.of();
 
     private final int segment;
+    private final RuleListener listener;
     private final MapRows rows = new MapRows(new NexusIndexRule());
     private final List<CommandLog.Entry> entries = new ArrayList<>();
     private Engine engine;
@@ -36,6 +38,11 @@ public final class Replica {
 
     /** Creates an empty replica of a segment, or of the catalogue for segment 0. */
     Replica(int segment) {
+        this(segment, RuleListener.NONE);
+    }
+
+    Replica(int segment, RuleListener listener) {
+        this.listener = listener;
         this.segment = segment;
         engine = newEngine();
         engine.load(rows, null);
@@ -87,7 +94,7 @@ public final class Replica {
     }
 
     private Engine newEngine() {
-        return segment == 0 ? new CatalogueEngine() : new SegmentEngine(segment);
+        return segment == 0 ? new CatalogueEngine() : new SegmentEngine(segment).withListener(listener);
     }
 
     private static Digest digestOf(byte[] key, byte[] value) {

@@ -10,11 +10,9 @@ import static io.nexus.statemachine.model.FeatureLevel.LEVEL_1;
 
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand;
-import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Claimant;
-import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.SessionReport.Flag;
 import io.nexus.statemachine.rows.LineKeys;
@@ -140,7 +138,7 @@ final class ReportScenarios {
                 () -> session.ofOtherUser().next(session.id).stop(),
                 () -> session.next("s2").stop(),
                 () -> {
-                    s.script().accept(new ExpiryCommand.SetLimits(new ExpiryLimits(60_000, 0)));
+                    s.script().accept(HighestLevels.setLimits(60_000, 0, false));
                     session.update();
                 });
         session.stop();
@@ -178,7 +176,7 @@ final class ReportScenarios {
 
     /** A link of a multilink bundle stops, and the other link outlasts its entry. */
     private static void bundle(Scenario s) {
-        s.script().accept(new ExpiryCommand.SetLimits(new ExpiryLimits(0, 0)));
+        s.script().accept(HighestLevels.setLimits(0, 0, false));
         RadiusSession first = s.session(MAC);
         first.parentId = "bundle";
         first.links = 2;

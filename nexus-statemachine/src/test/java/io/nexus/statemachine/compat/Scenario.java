@@ -94,6 +94,12 @@ final class Scenario {
         script.advanceClock(millis(seconds));
     }
 
+    /** Applies an empty command after a pause. A segment takes a gap of over 90 seconds between two entries for an outage. */
+    void tickAfter(int seconds) {
+        pause(seconds);
+        script.accept(new Command.Tick());
+    }
+
     private int choose(int count) {
         int index = 0;
         if (chosen.size() < given.size()) {

@@ -5,9 +5,12 @@ import static io.nexus.statemachine.compat.PoolSpecs.prefix;
 
 import io.nexus.statemachine.allocator.SegmentWorkload;
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.command.Reclaim;
 import io.nexus.statemachine.command.RestoreCommand;
 import io.nexus.statemachine.command.SeatCommand;
+import io.nexus.statemachine.command.StaticCommand;
 import io.nexus.statemachine.model.AllocPolicy;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Allocation;
@@ -20,11 +23,13 @@ import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Restoration;
+import io.nexus.statemachine.model.StaticOrigin;
 import java.util.List;
 
 /**
  * Makes a segment store each rejection that it can store. Those are the rejections of the commands that a node wraps in
- * {@code Once}: Renew, Confirm, Reserve, Unreserve, ClaimSeat and KeepSeat. A rejected TakeSeat leaves no receipt.
+ * {@code Once}: Renew, Confirm, Reserve, Unreserve, ClaimSeat, KeepSeat, Reclaim and the commands for static addresses.
+ * A rejected TakeSeat leaves no receipt.
  */
 final class SegmentRejections {
     private static final byte[] NO_MAC = {};
@@ -45,6 +50,7 @@ final class SegmentRejections {
         reservations();
         bindings();
         returningSubscribers();
+        reclaims();
     }
 
     private void renewals() {
@@ -117,6 +123,33 @@ final class SegmentRejections {
         hold(old);
         script.reject(keep(old, JANE, 0, true, new byte[1], 60));
         script.reject(keep(old, JANE, 0, true, NO_MAC, 60));
+    }
+
+    /** A reclaim stores the rejections of an allocation, which an Allocate command never does. */
+    private void reclaims() {
+        int pool = open(pool("restored", "10.8.0.0/24")).instance();
+        script.reject(reclaim(pool, GHOST, "10.8.0.9"));
+        script.accept(new StaticCommand.Add(pool, prefix("10.8.0.10"), "john", StaticOrigin.FILE));
+        script.reject(new StaticCommand.Add(pool, prefix("10.8.0.10"), "joe", StaticOrigin.FILE));
+        script.accept(new LearningCommand.Begin(pool, 1, 0, 0));
+        script.accept(new LearningCommand.End(pool, false));
+        script.advanceClock(1_000);
+        allocate(pool, JANE, prefix("10.8.0.11"));
+        script.accept(new Command.Decline(pool, JANE, null));
+        allocate(pool, JANE, prefix("10.8.0.12"));
+        RadiusSession wide = new RadiusSession(script, pool, "wide", "s1");
+        wide.addresses = List.of(prefix("10.8.0.16"), prefix("10.8.0.16/30"));
+        wide.start();
+        for (String address : List.of("10.8.0.0", "10.8.0.10", "10.8.0.11", "10.8.0.12", "10.8.0.17", "10.9.0.1")) {
+            script.reject(reclaim(pool, GHOST, address));
+        }
+        for (Identity holder : List.of(JANE, Identity.of(""), new Identity("jane", new byte[131], 0))) {
+            script.reject(reclaim(pool, holder, "10.8.0.9"));
+        }
+    }
+
+    private static Command reclaim(int pool, Identity holder, String address) {
+        return new Reclaim(new Command.Allocate(pool, holder, NO_MAC, prefix(address), null, 600), 0, 0);
     }
 
     private void hold(int pool) {

@@ -2,15 +2,26 @@ package io.nexus.statemachine.compat;
 
 import io.nexus.statemachine.allocator.SegmentWorkload;
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.DismissCollisions;
 import io.nexus.statemachine.command.ExpiryCommand;
+import io.nexus.statemachine.command.ImportAllocation;
+import io.nexus.statemachine.command.LearningCommand;
+import io.nexus.statemachine.command.Reclaim;
+import io.nexus.statemachine.command.ReleaseUnused;
 import io.nexus.statemachine.command.SessionCommand;
+import io.nexus.statemachine.command.StaticCommand;
 import io.nexus.statemachine.model.AllocType;
+import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Heartbeat;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.StaticOrigin;
+import io.nexus.statemachine.rows.BngPaths;
+import io.nexus.statemachine.rows.HistoryNoteRow;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 
@@ -18,9 +29,11 @@ import java.util.stream.IntStream;
 final class SessionLimitScript {
     private static final int POOL = 1;
     private static final int LARGE_POOL = 2;
+    private static final int FULL_POOL = 3;
     private static final int LINES_MAX = 4_096;
     private static final int RELAY_LEASES_MAX = 32;
     private static final int RESTART_UNITS_PER_BATCH = 1_024;
+    private static final int QUEUED_RESTARTS_MAX = 1_024;
     private static final int RELEASED_ROWS_PER_BATCH = 4_096;
 
     private final CommandScript script;
@@ -72,9 +85,46 @@ final class SessionLimitScript {
         script.acceptMany(2, i -> from.apply(0));
         script.accept(from.apply(1L << Integer.SIZE));
         script.accept(from.apply(RESTART_UNITS_PER_BATCH + 3));
+        script.accept(from.apply(0));
+        script.acceptMany(2, i -> new ExpiryCommand.DoubtRestart(POOL, RadiusSession.BNG_1));
+        script.acceptMany(2, i -> new ExpiryCommand.ReleaseSuspects(POOL, false));
     }
 
-    /** Sessions use leases that a release of their BNG has ended, before the leader has rewritten the rows. */
+    void runFullRestartQueue() {
+        open(POOL, "10.0.0.0/24");
+        logInMany(70);
+        long before = script.nowMillis() - 1;
+        script.acceptMany(
+                QUEUED_RESTARTS_MAX + 1,
+                i -> new ExpiryCommand.QueueRestart(
+                        new SessionCommand.EndBngSessions(POOL, RadiusSession.BNG_1, false, before - i, 0), 1));
+        connect("newcomer");
+        script.acceptMany(2, i -> new ExpiryCommand.ContinueRestarts(2 * RESTART_UNITS_PER_BATCH));
+    }
+
+    /** The reports of a BNG arrive at more nodes than its row lists. */
+    void runManyPaths() {
+        open(POOL, "10.0.0.0/24");
+        RadiusSession session = connect("jane");
+        for (int i = 0; i < BngPaths.PATHS_MAX + 3; i++) {
+            script.advanceClock(60_000);
+            session.path = "n" + i;
+            session.update();
+        }
+    }
+
+    /** The clock is wrong more often than the clock row and the pool's history note can record. */
+    void runManyClockSteps() {
+        open(POOL, "10.0.0.0/24");
+        session("jane").allocate();
+        for (int i = 0; i < HistoryNoteRow.DOUBTS_MAX + 3; i++) {
+            script.advanceClock(10_000);
+            script.acceptMany(2, step -> new ExpiryCommand.SetClockOffset(step == 0 ? 5_000 : 0, 1_000));
+        }
+        script.applyDue();
+    }
+
+    /** Sessions and API calls use leases that a release of their BNG has ended, before the leader has rewritten the rows. */
     void runUnfinishedRelease() {
         open(POOL, "10.0.0.0/24");
         open(LARGE_POOL, "10.1.0.0/19");
@@ -89,7 +139,21 @@ final class SessionLimitScript {
                 RELEASED_ROWS_PER_BATCH,
                 i -> new RadiusSession(script, LARGE_POOL, "f" + i, "").allocation(AllocType.SESSION));
         script.advanceClock(1_000);
-        script.acceptMany(2, i -> new Command.ReleaseGateway(i == 0 ? LARGE_POOL : POOL, "bng-1"));
+        open(FULL_POOL, "10.2.0.4-10.2.0.7");
+        IntFunction<Command.Allocate> allocate =
+                i -> new RadiusSession(script, FULL_POOL, "a" + i, "").allocation(AllocType.SESSION);
+        script.acceptMany(3, allocate::apply);
+        List<Command> releases = List.of(
+                allocate.apply(3),
+                new Command.ReleaseGateway(LARGE_POOL, "bng-1"),
+                new Command.ReleaseGateway(POOL, "bng-1"),
+                new Command.ReleaseGateway(FULL_POOL, "bng-1"),
+                allocate.apply(4),
+                new Command.SealPool(FULL_POOL));
+        script.applyMany(releases.size(), releases::get);
+        script.apply(new Command.Foresee(allocate.apply(0)));
+        script.apply(new Command.Reserve(FULL_POOL, PoolSpecs.prefix("10.2.0.5"), Claimant.subscriber("john")));
+        script.applyMany(2, i -> allocate.apply(4 + i));
 
         sessions.get(0).logIn();
         sessions.get(1).update();
@@ -99,7 +163,7 @@ final class SessionLimitScript {
         script.applyDue();
     }
 
-    /** Feature level 1 limits the lines of one user name, and level 2 does not. */
+    /** Feature level 1 limits the lines of one user name, and later levels do not. */
     void runLineLimit() {
         open(POOL, "10.0.0.0/19");
         RadiusSession session = session("shared");
@@ -108,14 +172,14 @@ final class SessionLimitScript {
             return session.allocation(AllocType.SESSION);
         });
         for (int line = 1; line <= 3; line++) {
-            session.featureLevel = line < 3 ? FeatureLevel.LEVEL_1 : FeatureLevel.LEVEL_2;
+            session.featureLevel = line < 3 ? FeatureLevel.LEVEL_1 : HighestLevels.CLUSTER;
             session.set(LineComponent.MAC, line);
             session.useIaid(RadiusSession.SECOND_LINE + line);
             session.logIn();
         }
     }
 
-    /** Sends each session command to a pool that does not exist, and then to one that is sealed. */
+    /** Sends each command for sessions, imports and repairs to a pool that does not exist, and then to one that is sealed. */
     void runMissingPool() {
         RadiusSession session = session("jane");
         for (int round = 0; round < 2; round++) {
@@ -124,6 +188,19 @@ final class SessionLimitScript {
             session.start();
             session.restartBng(false);
             script.apply(new SessionCommand.FindBngs(POOL, session.bng));
+            session.requested = PoolSpecs.prefix("10.0.0.50");
+            Command.Allocate allocate = session.allocation(AllocType.SESSION);
+            List.of(
+                            new Reclaim(allocate, 0, 0),
+                            new ImportAllocation(allocate, true),
+                            new ReleaseUnused(new Command.Release(POOL, session.holder, null), 1),
+                            new StaticCommand.Add(POOL, session.requested, "jane", StaticOrigin.FILE),
+                            new LearningCommand.Begin(POOL, 1, 0, 0),
+                            new DismissCollisions(POOL, 0),
+                            new ExpiryCommand.QueueRestart(session.bngRestart(false, false), 1),
+                            new ExpiryCommand.DoubtRestart(POOL, session.bng),
+                            new ExpiryCommand.ReleaseSuspects(POOL, false))
+                    .forEach(script::apply);
             if (round == 0) {
                 open(POOL, "10.0.0.0/24");
                 script.accept(new Command.SealPool(POOL));
@@ -135,7 +212,7 @@ final class SessionLimitScript {
         for (int minute = 0; minute < minutes; minute++) {
             script.advanceClock(60_000);
             script.accept(new ExpiryCommand.RelayHeartbeat(
-                    POOL, RadiusSession.BNG_1, new Heartbeat(0, 60_000, false, false)));
+                    POOL, RadiusSession.BNG_1, new Heartbeat(0, 60_000, false, false), "n1"));
             script.applyDue();
         }
     }

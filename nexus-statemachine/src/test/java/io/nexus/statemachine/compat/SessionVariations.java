@@ -4,6 +4,7 @@ import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.SentNames;
 import io.nexus.statemachine.model.SessionReport.Flag;
 import java.util.EnumSet;
 import java.util.List;
@@ -70,7 +71,11 @@ final class SessionVariations {
                 session -> session.requested = session.addresses.get(0),
                 session -> session.leaseSeconds = choose.of(60, 180, 900),
                 session -> session.leaseSecondsMin = choose.of(0, 360),
-                session -> session.featureLevel = choose.of(FeatureLevel.LEVEL_1, FeatureLevel.LEVEL_2),
+                session -> session.featureLevel = FeatureLevel.LEVEL_1 + choose.below(HighestLevels.REPORT),
+                session -> session.takesOver = !session.takesOver,
+                session -> session.path = choose.of("n1", "n2", ""),
+                session -> session.isCopy = !session.isCopy,
+                session -> session.sentNames = new SentNames(choose.of("", "s1", "S1"), choose.of("", "jane", "Jane")),
                 this::varyParent,
                 this::varyParent,
                 this::varyFlags,

@@ -2,7 +2,8 @@ package io.nexus.statemachine.compat;
 
 import io.nexus.statemachine.allocator.SegmentWorkload;
 import io.nexus.statemachine.command.Command;
-import io.nexus.statemachine.command.ExpiryCommand;
+import io.nexus.statemachine.command.ImportAllocation;
+import io.nexus.statemachine.command.LastResort;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.SeatCommand;
 import io.nexus.statemachine.command.SessionCommand;
@@ -11,7 +12,6 @@ import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Claimant;
-import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.storage.IndexRule;
@@ -29,12 +29,13 @@ import java.util.function.Consumer;
  */
 final class SessionWorkload {
     private static final int STEPS = 24;
-    private static final int POOL = 1;
+
     private static final int OTHER_POOL = 2;
+    private static final int REMOTE_POOL = 3;
 
     private final CommandScript script;
     private final Choices choose;
-    private final PoolEntry pool;
+    private final WorkloadPool pool;
     private final List<Consumer<RadiusSession>> variations;
     private final List<RadiusSession> sessions = new ArrayList<>();
     private PoolBackup backup;
@@ -42,16 +43,19 @@ final class SessionWorkload {
     SessionWorkload(CommandScript script, long seed) {
         this.script = script;
         choose = new Choices(seed);
-        pool = new PoolEntry(
-                PoolSpecs.pool("p", "10.0.0.0/26", "default", 32, 180, choose.poolTerms()),
-                POOL,
-                SegmentWorkload.SEGMENT);
+        pool = new WorkloadPool(script, choose);
         variations = choose.some(choose.of(2, 3, 5, 8), new SessionVariations(choose).all());
     }
 
-    void run() {
-        script.accept(new Command.OpenPool(pool));
-        RadiusSession first = new RadiusSession(script, POOL, "jane", "s1");
+    /** Mixes the events of these sources with the logins and reports. */
+    void run(List<EventSource.Factory> factories) {
+        List<EventSource> sources = factories.stream()
+                .map(factory -> factory.create(script, choose, pool))
+                .toList();
+        if (choose.oneIn(2)) {
+            script.accept(HighestLevels.setLimits(choose.of(60_000, 240_000, 600_000), choose.of(0, 60_000), false));
+        }
+        RadiusSession first = new RadiusSession(script, pool.instance(), "jane", "s1");
         new SessionVariations(choose).initialise(first);
         first.addresses = List.of(PoolSpecs.prefix("10.0.0.50"));
         sessions.add(first);
@@ -68,11 +72,18 @@ final class SessionWorkload {
         }
 
         List<Consumer<RadiusSession>> events = new ArrayList<>(List.of(this::redial, this::update));
-        events.addAll(choose.some(5, frequentEvents()));
+        events.addAll(choose.some(sources.isEmpty() ? 5 : 3, frequentEvents()));
+        for (EventSource source : sources) {
+            if (sources.size() == 1 || choose.oneIn(2)) {
+                source.prepare(first);
+                events.addAll(choose.some(choose.of(1, 3, 5), source.events()));
+            }
+        }
         events.addAll(choose.some(choose.below(3), rareEvents()));
         List<Integer> pauses = choose.some(3, List.of(0, 0, 1, 1, 2, 5, 6, 10, 29, 30, 60, 60, 121, 180));
         for (int step = 0; step < STEPS; step++) {
             script.advanceClock(1_000L * choose.of(pauses));
+            sessions.forEach(session -> session.pool = pool.instance());
             choose.of(events).accept(choose.of(sessions.subList(Math.max(0, sessions.size() - 4), sessions.size())));
         }
     }
@@ -82,6 +93,7 @@ final class SessionWorkload {
                 this::redial,
                 session -> logIn(varied(session)),
                 session -> next(session).start(),
+                this::connectOtherUser,
                 session -> packet(session).start(),
                 this::update,
                 this::update,
@@ -92,16 +104,19 @@ final class SessionWorkload {
     private List<Consumer<RadiusSession>> rareEvents() {
         return List.of(
                 RadiusSession::rollBack,
+                RadiusSession::relayHeartbeat,
+                this::rollBackRedial,
                 session -> packet(session).restartBng(choose.oneIn(4)),
-                session -> script.apply(new SessionCommand.FindBngs(POOL, varied(session).bng)),
+                session -> script.apply(new SessionCommand.FindBngs(pool.instance(), varied(session).bng)),
                 session -> allocateWithoutLogin(next(session)),
                 session -> logInToGroup(next(session)),
                 session -> reserve(varied(session)),
-                session -> script.apply(new Command.Release(POOL, session.holder, null)),
-                session -> script.apply(new Command.Decline(POOL, session.holder, null)),
-                session -> script.apply(new Command.Renew(POOL, session.holder, 200, 0, new Attachment("bng-2", ""))),
-                session -> script.apply(new Command.ReleaseGateway(POOL, "bng-1")),
-                session -> script.apply(new ExpiryCommand.SetLimits(new ExpiryLimits(choose.of(0, 60_000), 0))),
+                RadiusSession::release,
+                session -> script.apply(new Command.Decline(pool.instance(), session.holder, null)),
+                session -> script.apply(
+                        new Command.Renew(pool.instance(), session.holder, 200, 0, new Attachment("bng-2", ""))),
+                session -> script.apply(new Command.ReleaseGateway(pool.instance(), "bng-1")),
+                session -> script.apply(HighestLevels.setLimits(choose.of(0, 60_000), 0, choose.oneIn(3))),
                 session -> script.applyDue(),
                 session -> script.repeatLast(),
                 this::reportWithoutName,
@@ -120,6 +135,24 @@ final class SessionWorkload {
         }
     }
 
+    private void rollBackRedial(RadiusSession earlier) {
+        RadiusSession session = next(earlier);
+        session.logIn();
+        session.rollBack();
+    }
+
+    private void connectOtherUser(RadiusSession earlier) {
+        RadiusSession session = next(earlier);
+        session.holder = Identity.of("u" + sessions.size());
+        session.set(LineComponent.MAC, sessions.size());
+        session.requested = null;
+        if (choose.oneIn(4)) {
+            session.update();
+        } else {
+            session.logIn();
+        }
+    }
+
     /** Tries another identity after a rejection, as a node does. A node with a lagging replica may begin with any. */
     private void logIn(RadiusSession session) {
         if (choose.oneIn(4)) {
@@ -134,20 +167,38 @@ final class SessionWorkload {
     private void logInToGroup(RadiusSession session) {
         script.accept(new Command.OpenPool(
                 new PoolEntry(PoolSpecs.pool("q", "10.0.1.0/29"), OTHER_POOL, SegmentWorkload.SEGMENT)));
-        SeatCommand.GroupView group = new SeatCommand.GroupView(9, 0, List.of(POOL, OTHER_POOL));
+        SeatCommand.GroupView group = new SeatCommand.GroupView(9, 0, List.of(pool.instance(), OTHER_POOL));
         Identity holder = session.holder;
         byte[] mac = session.mac();
         Attachment attachment = session.attachment();
-        session.logIn(
+        Command login = session.loginCommand(
                 switch (choose.below(3)) {
-                    case 0 -> new Command.Offer(POOL, holder, mac, null, 30, attachment);
+                    case 0 -> new Command.Offer(pool.instance(), holder, mac, null, 30, attachment);
                     case 1 ->
                         new SeatCommand.KeepSeat(
-                                POOL, 1, true, -script.lastCommandId(), false, holder, mac, null, 180, attachment);
+                                pool.instance(),
+                                1,
+                                true,
+                                -script.lastCommandId(),
+                                false,
+                                holder,
+                                mac,
+                                null,
+                                180,
+                                attachment);
                     default ->
                         new SeatCommand.TakeSeat(
-                                group, choose.of(POOL, OTHER_POOL), false, holder, mac, null, null, 180, attachment);
+                                group,
+                                choose.of(pool.instance(), pool.instance(), OTHER_POOL, 0, REMOTE_POOL),
+                                false,
+                                holder,
+                                mac,
+                                null,
+                                null,
+                                180,
+                                attachment);
                 });
+        session.acquire(choose.oneIn(3) ? new LastResort(login) : login);
     }
 
     /** Creates a lease as the API or an import does. */
@@ -158,12 +209,13 @@ final class SessionWorkload {
         RadiusSession request = session.copy();
         request.bng = choose.oneIn(3) ? Bng.named("") : session.bng;
         request.line = choose.oneIn(3) ? AccessLine.UNKNOWN : session.line;
-        session.acquire(request.allocation(choose.oneIn(3) ? AllocType.PERMANENT : AllocType.SESSION));
+        Command.Allocate allocate = request.allocation(choose.oneIn(3) ? AllocType.PERMANENT : AllocType.SESSION);
+        session.acquire(choose.oneIn(2) ? new ImportAllocation(allocate, choose.oneIn(2)) : allocate);
     }
 
     private void reserve(RadiusSession session) {
-        script.apply(
-                new Command.Reserve(POOL, session.addresses.get(0), Claimant.subscriber(session.holder.subscriber())));
+        script.apply(new Command.Reserve(
+                pool.instance(), session.addresses.get(0), Claimant.subscriber(session.holder.subscriber())));
     }
 
     private void reportWithoutName(RadiusSession session) {
@@ -174,12 +226,12 @@ final class SessionWorkload {
 
     private void backUpOrRestore(RadiusSession session) {
         if (backup == null) {
-            backup = new PoolBackup(script, pool);
-            script.apply(new Command.Release(POOL, session.holder, null));
+            backup = new PoolBackup(script, pool.entry());
+            script.apply(new Command.Release(pool.instance(), session.holder, null));
         } else if (choose.oneIn(2)) {
-            backup.restore(POOL, () -> update(session));
+            backup.restore(pool.instance(), () -> update(session));
         } else {
-            backup.recover(POOL, () -> update(session));
+            backup.recover(pool.instance(), () -> update(session));
         }
     }
 

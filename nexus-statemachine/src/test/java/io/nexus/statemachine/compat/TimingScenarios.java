@@ -42,6 +42,7 @@ final class TimingScenarios {
     private static void stopBeforeLogin(Scenario s) {
         RadiusSession session = s.session(MAC);
         session.logIn();
+        s.maybe(session::release);
         session.beganAtMillis -= s.oneOf(List.of(2_001, 2_000));
         session.clockOffsetMillis = s.oneOf(List.of(30_000, 30_001, -2_000, -2_001));
         session.delayMillis = s.oneOf(List.of(0, 1_000, 1_001));
@@ -142,7 +143,8 @@ final class TimingScenarios {
         neighbour.leaseSeconds = 180;
         neighbour.logIn();
         neighbour.start();
-        Command heartbeat = new ExpiryCommand.RelayHeartbeat(POOL, BNG_1, new Heartbeat(0, 60_000, false, false));
+        Command heartbeat =
+                new ExpiryCommand.RelayHeartbeat(POOL, BNG_1, new Heartbeat(0, 60_000, false, false), session.path);
         s.pause(90, 91);
         for (int i = 0; i < 3; i++) {
             s.script().accept(heartbeat);
@@ -185,12 +187,12 @@ final class TimingScenarios {
                 .run();
     }
 
-    /** A lease has passed its deadline when the first command of feature level 2 arrives. */
+    /** A lease has passed its deadline when the first command above feature level 1 arrives. */
     private static void overdueAtUpgrade(Scenario s) {
         RadiusSession client = s.session();
         client.acquire(client.allocation(AllocType.SESSION));
         s.pause(184, 185, 186);
-        s.script().accept(new ExpiryCommand.SetLimits(ExpiryLimits.DEFAULT));
+        s.script().accept(new ExpiryCommand.SetLimits(ExpiryLimits.DEFAULT.at(HighestLevels.CLUSTER, false)));
         s.script().applyDue();
     }
 
@@ -200,7 +202,8 @@ final class TimingScenarios {
         parent.logIn();
         RadiusSession service = parent.next("service");
         service.parentId = parent.id;
-        Command heartbeat = new ExpiryCommand.RelayHeartbeat(POOL, BNG_1, new Heartbeat(0, 60_000, false, false));
+        Command heartbeat =
+                new ExpiryCommand.RelayHeartbeat(POOL, BNG_1, new Heartbeat(0, 60_000, false, false), parent.path);
         for (int minute = 1; minute <= 4; minute++) {
             s.pause(60);
             s.script().accept(heartbeat);
