@@ -24,11 +24,11 @@
     <!-- runtime -->
     <ratis.version>3.3.0</ratis.version>
     <rocksdb.version>11.8.1</rocksdb.version>
-    <roaringbitmap.version>1.6.14</roaringbitmap.version>
+    <roaringbitmap.version>1.6.30</roaringbitmap.version>
     <grpc.version>1.85.1</grpc.version>
     <protobuf.version>4.36.2</protobuf.version>
     <common-protos.version>2.80.0</common-protos.version>
-    <javalin.version>7.2.3</javalin.version>
+    <javalin.version>7.3.0</javalin.version>
     <uplot.version>1.6.30</uplot.version>
     <jackson.version>2.21.9</jackson.version>
     <metrics.version>4.2.39</metrics.version>
