@@ -42,5 +42,6 @@ class FormatNumbersTest {
         assertThat(FeatureLevel.formatVersion(FeatureLevel.BASE)).isEqualTo(2);
         assertThat(FeatureLevel.formatVersion(FeatureLevel.LEVEL_1)).isEqualTo(3);
         assertThat(FeatureLevel.formatVersion(FeatureLevel.LEVEL_2)).isEqualTo(4);
+        assertThat(FeatureLevel.formatVersion(FeatureLevel.LEVEL_3)).isEqualTo(5);
     }
 }

@@ -30,7 +30,7 @@ public record ExpiryLimits(long silenceMillis, long graceMillis, int featureLeve
         }
     }
 
-    /** Returns these limits for a cluster or segment at this feature level. Level 2 suspends nothing. */
+    /** Returns these limits for a cluster or segment at this feature level. Level 2 suspends nothing, and level 4 has the rules of level 3. */
     public ExpiryLimits at(int level, boolean suspends) {
         return level < FeatureLevel.LEVEL_3
                 ? this

@@ -8,7 +8,7 @@ package io.nexus.statemachine.model;
  * @param attempt unique to this handling of the request
  * @param leaseSeconds how long the login counts as a session without a report
  * @param rejectsSecondLine the user name may have only one line
- * @param featureLevel selects the rules that compare lines: 1 to 3
+ * @param featureLevel the {@link SessionRuleLevel}, which selects the rules that compare lines
  * @param takesOver the login gets its static address from another line of the user name that has missed a report; needs feature level 3
  */
 public record LoginAttempt(
@@ -47,7 +47,7 @@ public record LoginAttempt(
     }
 
     public LoginAttempt {
-        if (featureLevel < binding.line().requiredFeatureLevel() || featureLevel > FeatureLevel.LEVEL_3) {
+        if (featureLevel < binding.line().requiredFeatureLevel() || featureLevel > SessionRuleLevel.NEWEST) {
             throw new IllegalArgumentException("The feature level does not fit the login: " + featureLevel);
         }
         if (takesOver && (rejectsSecondLine || featureLevel < FeatureLevel.LEVEL_3)) {

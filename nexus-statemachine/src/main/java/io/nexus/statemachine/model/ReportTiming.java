@@ -42,7 +42,7 @@ public record ReportTiming(
 
     public ReportTiming {
         TextLimit.require("path", path, PATH_BYTES_MAX);
-        if (featureLevel < FeatureLevel.LEVEL_2 || featureLevel > FeatureLevel.LEVEL_3) {
+        if (featureLevel < FeatureLevel.LEVEL_2 || featureLevel > SessionRuleLevel.NEWEST) {
             throw new IllegalArgumentException("The feature level does not fit the report: " + featureLevel);
         }
         if (ageMillis < 0 || ageMillis > Expiry.MILLIS_MAX || eventMillis < 0 || eventMillis > Expiry.MILLIS_MAX) {

@@ -10,13 +10,13 @@ import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Bng;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.ReportTiming;
 import io.nexus.statemachine.model.SessionReport;
+import io.nexus.statemachine.model.SessionRuleLevel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -202,7 +202,7 @@ final class SessionRulesTest {
                 "id",
                 "id" + segment.newId(),
                 "level",
-                "" + FeatureLevel.HIGHEST));
+                "" + SessionRuleLevel.NEWEST));
         for (String word : words) {
             packet.put(word.split("=", -1)[0], word.substring(word.indexOf('=') + 1));
         }

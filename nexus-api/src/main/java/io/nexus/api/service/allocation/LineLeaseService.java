@@ -29,6 +29,7 @@ import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prospect;
 import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.model.SessionRuleLevel;
 import io.nexus.statemachine.rows.LineKeys;
 import java.time.Duration;
 import java.util.Iterator;
@@ -109,9 +110,9 @@ public final class LineLeaseService {
         return access.router().featureLevel() >= FeatureLevel.LEVEL_1;
     }
 
-    /** The feature level whose RADIUS rules apply: 1 to 3. */
+    /** The feature level whose RADIUS rules apply. */
     public int featureLevel() {
-        return Math.max(FeatureLevel.LEVEL_1, Math.min(access.router().featureLevel(), FeatureLevel.LEVEL_3));
+        return SessionRuleLevel.of(access.router().featureLevel());
     }
 
     /** Throws UPGRADE_REQUIRED for a limited caller at feature level 0, where RADIUS relies on session records that all tenants share. */

@@ -1,0 +1,20 @@
+package io.nexus.statemachine.model;
+
+import io.nexus.crdt.Internal;
+
+/**
+ * The {@link FeatureLevel} that a login or report carries, which selects its rules. A level that changes no session rule has
+ * no commands of its own. For example, a cluster at level 4 proposes the logins and reports of level 3.
+ */
+@Internal
+public final class SessionRuleLevel {
+    /** The last level that changed a session rule. Each level up to it has type bytes in {@code SessionCommandCodec}. */
+    public static final int NEWEST = FeatureLevel.LEVEL_3;
+
+    private SessionRuleLevel() {}
+
+    /** Returns the level of the rules that apply in a cluster at this feature level. */
+    public static int of(int clusterLevel) {
+        return Math.max(FeatureLevel.LEVEL_1, Math.min(clusterLevel, NEWEST));
+    }
+}
