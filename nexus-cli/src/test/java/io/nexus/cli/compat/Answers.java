@@ -25,8 +25,20 @@ final class Answers {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** Text for people, and values that depend on the moment of the request. */
-    private static final Set<String> ALWAYS_VARYING =
-            Set.of("error", "why", "as_of", "staleness_ms", "token", "resume_token", "forecast", "known_from", "owner");
+    private static final Set<String> ALWAYS_VARYING = Set.of(
+            "error",
+            "why",
+            "message",
+            "summary",
+            "time_warnings",
+            "expected_end",
+            "as_of",
+            "staleness_ms",
+            "token",
+            "resume_token",
+            "forecast",
+            "known_from",
+            "owner");
 
     /** Whether a RADIUS attribute replaces the server's own is a matter for the tests with FreeRADIUS. */
     private static final String RADIUS_OPERATOR = "op";
@@ -50,6 +62,7 @@ final class Answers {
             }
             ObjectNode answer = ask(caller, request);
             mask(answer.get("body"), masked);
+            answer.findValues("warnings").forEach(warnings -> warnings.forEach(Answers::maskOwnPeriod));
             if (request.equals("nexus export")) {
                 answer.get("body").forEach(Answers::maskNearExpiry);
             }
@@ -96,10 +109,17 @@ final class Answers {
         node.forEach(child -> mask(child, fields));
     }
 
-    /** An export gives the overdue lease of a silent BNG one more lease time, counted from the moment of the request. */
+    /** The answering node's start begins a misdated period, and its restore ends a period of lost writes. */
+    private static void maskOwnPeriod(JsonNode warning) {
+        if (Set.of("MISDATED", "LOST_WRITES").contains(warning.path("kind").asText())) {
+            mask(warning, Set.of("from", "to"));
+        }
+    }
+
+    /** An export extends an overdue suspect address, or lease of a silent BNG, from the moment of the request. */
     private static void maskNearExpiry(JsonNode line) {
         String expiry = line.at("/allocation/expires_at").asText(ANY);
-        if (!expiry.equals(ANY) && Instant.parse(expiry).isBefore(Instant.now().plus(Duration.ofDays(1)))) {
+        if (!expiry.equals(ANY) && Instant.parse(expiry).isBefore(Instant.now().plus(Duration.ofDays(30)))) {
             mask(line, Set.of("expires_at"));
         }
     }

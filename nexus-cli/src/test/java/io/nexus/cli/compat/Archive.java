@@ -14,7 +14,7 @@ import java.util.zip.ZipOutputStream;
 /** Packs a data directory into a zip file, and unpacks it. */
 final class Archive {
     /** Files that a node recreates and that describe the machine: native library, RocksDB info logs, Ratis locks. */
-    private static final Pattern SKIPPED = Pattern.compile("native(/.*)?|.*/(LOG(\\.old\\..*)?|in_use\\.lock)");
+    private static final Pattern SKIPPED = Pattern.compile("(.*/)?native(/.*)?|.*/(LOG(\\.old\\..*)?|in_use\\.lock)");
 
     private Archive() {}
 

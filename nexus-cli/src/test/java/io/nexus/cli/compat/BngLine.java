@@ -6,6 +6,20 @@ record BngLine(String user, int bng, int number) {
         return "POST /api/v1/radius/access {" + attributes(session) + "}";
     }
 
+    /** Returns a login to which the AAA server has assigned a static address. */
+    String login(String session, String address) {
+        return "POST /api/v1/radius/access {" + attributes(session) + ",\"reply:Framed-IP-Address\":\"" + address
+                + "\"}";
+    }
+
+    /** Returns the Accounting-On of the line's BNG. */
+    String accountingOn() {
+        return accounting(
+                "Accounting-On",
+                "\"Acct-Delay-Time\":0,\"NAS-Identifier\":\"bng-%1$d\",\"NAS-IP-Address\":\"192.0.2.%1$d\""
+                        .formatted(bng));
+    }
+
     String report(String type, String session) {
         return accounting(type, attributes(session));
     }

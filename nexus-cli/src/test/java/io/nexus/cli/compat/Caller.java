@@ -1,5 +1,6 @@
 package io.nexus.cli.compat;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.nexus.cli.NexusCommand;
@@ -10,6 +11,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +35,10 @@ final class Caller {
         this.ports = ports;
     }
 
+    NodePorts ports() {
+        return ports;
+    }
+
     Reply send(String request) throws IOException, InterruptedException {
         return request.startsWith("nexus ") ? run(words(request)) : exchange(request);
     }
@@ -46,6 +52,13 @@ final class Caller {
     void awaitLeaders() {
         await().atMost(TIMEOUT.multipliedBy(2))
                 .until(() -> send("GET /lookup?subscriber_id=nobody&owner=true").status() == 200);
+    }
+
+    /** Restores a backup, and ends the pools' wait for accounting reports. */
+    void restoreAndResume(Path backup, Path conflicts) {
+        requireCommand("nexus restore --conflicts", conflicts, backup);
+        assertThat(requireCommand("nexus pool resume --all --complete --accept-risk"))
+                .startsWith("resumed ");
     }
 
     /** Runs a command that must succeed. The operands, such as paths, may contain spaces. */

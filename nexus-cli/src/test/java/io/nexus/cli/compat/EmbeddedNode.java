@@ -7,6 +7,8 @@ import io.nexus.api.node.NexusNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -54,8 +56,27 @@ final class EmbeddedNode implements AutoCloseable {
         await().atMost(TIMEOUT).until(() -> failed.getNow(false) || node.ready());
     }
 
+    /**
+     * Waits until the segments have recorded that their time is behind, which adds a warning to their history. From feature
+     * level 3 on, a node continues from its last log entry if that is more than seven days old.
+     */
+    void awaitUnconfirmedClock() {
+        await().atMost(TIMEOUT).until(() -> internals().clockOffsets().min().orElse(0) > 0);
+    }
+
+    /** Moves the log's time to the wall time. The command is repeated, because midnight may pass before the node has it. */
+    void confirmClock() {
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> caller.require("nexus clock confirm " + LocalDate.now(ZoneOffset.UTC)));
+        await().atMost(TIMEOUT).until(() -> internals().clockOffsets().allMatch(offset -> offset == 0));
+    }
+
     Caller caller() {
         return caller;
+    }
+
+    NodeInternals internals() {
+        return new NodeInternals(node);
     }
 
     @Override

@@ -1,10 +1,12 @@
 package io.nexus.cli.compat;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.nexus.api.service.usage.UsageFiles;
 import io.nexus.api.v1.UsageSample;
+import io.nexus.cli.system.lab.SharedClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +23,7 @@ import java.util.stream.Stream;
 public final class FixtureGenerator {
     /** A restore or an import goes into a new cluster, whose node has a new id. It also pauses the blocks. */
     private static final Set<String> SET_BY_A_RESTORE =
-            Set.of("node_id", "answered_by", "version", "until", "blocks_paused_until");
+            Set.of("node_id", "answered_by", "version", "revision", "until", "blocks_paused_until");
 
     /** An import allocates each address again, so all times are new. */
     private static final Set<String> SET_BY_AN_IMPORT = Set.of(
@@ -38,18 +40,19 @@ public final class FixtureGenerator {
             "until_ms",
             "until",
             "blocks_paused_until",
+            "revision",
             "csv");
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration AGE = Duration.ofDays(10);
     private static final int POOLS_MAX = 100;
 
     /**
-     * The node writes the data ten days in the past. Every short period, up to the seven days of a silent BNG, is then over
-     * when the answers are recorded, as it is in every later test run. The full hour keeps the recent answers in the hour
+     * The node writes the data ten days in the past. The node that records the answers therefore continues from the time
+     * of the last write, as does the node of every later test run. The full hour keeps the recent answers in the hour
      * of the last usage sample.
      */
-    private final Instant firstPartTime =
-            Instant.now().minus(Duration.ofDays(10)).truncatedTo(ChronoUnit.HOURS);
+    private final Instant firstPartTime = Instant.now().minus(AGE).truncatedTo(ChronoUnit.HOURS);
 
     private final Instant secondPartTime = firstPartTime.plus(Duration.ofHours(1));
     private final Fixtures fixtures;
@@ -68,6 +71,7 @@ public final class FixtureGenerator {
                 new FixtureGenerator(new Fixtures(Path.of(args[0])), Path.of(args[1]), Path.of(args[2]));
         generator.writeFiles();
         List<String> tokenRequests = generator.writeData();
+        generator.writeIncidents();
         generator.recordAnswers(tokenRequests);
         generator.recordRecentAnswers();
         generator.recordSurface();
@@ -98,22 +102,51 @@ public final class FixtureGenerator {
             await().atMost(TIMEOUT)
                     .until(() ->
                             Files.readString(data.resolve("events"), ISO_8859_1).contains("ADDRESS_CONFLICT"));
-            tokenRequests = TokenRequests.issue(caller, ports);
             caller.requireCommand("nexus backup --since", fixtures.backup("full"), fixtures.backup("incremental"));
             export(node, ports);
+            // The tokens come last, because a backup writes its time to the meta group.
+            tokenRequests = TokenRequests.issue(caller, ports);
         }
         Archive.pack(data, fixtures.dataArchive());
         Archive.pack(security.directory(), fixtures.securityArchive());
         return tokenRequests;
     }
 
+    private void writeIncidents() throws IOException, InterruptedException {
+        IncidentFiles files = new IncidentFiles(Files.createDirectory(work.resolve("incidents")));
+        Path data = work.resolve("before-incidents");
+        try (ShiftedNode node = new ShiftedNode(launcher, data, NodePorts.free(), firstPartTime.minus(AGE))) {
+            IncidentWorkload.prepare(node.caller());
+            node.stop();
+            Files.move(data, files.data());
+            node.clock().jump(AGE.negated());
+            run(
+                    node.clock(),
+                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                    "-cp",
+                    System.getProperty("java.class.path"),
+                    IncidentWorkload.class.getName(),
+                    files.directory().toString());
+        }
+        Archive.pack(files.directory(), fixtures.incidentArchive());
+    }
+
     /** The command needs the node's clock, because it extends the overdue leases of silent BNGs from its own time. */
     private void export(ShiftedNode node, NodePorts ports) throws IOException, InterruptedException {
-        ProcessBuilder command = new ProcessBuilder(
-                launcher.toString(), "export", "--server=" + ports.grpc(), "--timeout=60", "--to=" + fixtures.export());
-        command.environment().putAll(node.clock().environment());
+        run(
+                node.clock(),
+                launcher.toString(),
+                "export",
+                "--server=" + ports.grpc(),
+                "--timeout=60",
+                "--to=" + fixtures.export());
+    }
+
+    private static void run(SharedClock clock, String... words) throws IOException, InterruptedException {
+        ProcessBuilder command = new ProcessBuilder(words);
+        command.environment().putAll(clock.environment());
         if (command.inheritIO().start().waitFor() != 0) {
-            throw new IOException("nexus export failed");
+            throw new IOException(String.join(" ", words) + " failed");
         }
     }
 
@@ -132,6 +165,7 @@ public final class FixtureGenerator {
 
     private void writeFiles() throws IOException, ReflectiveOperationException {
         Files.copy(launcher.resolveSibling("../systemd/nexus.service"), fixtures.unit());
+        Files.copy(launcher.resolveSibling("../systemd/nexus-backup.service"), fixtures.backupUnit());
         Files.copy(launcher.resolveSibling("../conf/routing/nexus-blocks"), fixtures.routingScript());
 
         RadiusSettingsFiles radius = new RadiusSettingsFiles(work.resolve("radius"));
@@ -142,6 +176,10 @@ public final class FixtureGenerator {
         MarkerFiles markers = new MarkerFiles(work.resolve("markers"));
         markers.create();
         Archive.pack(markers.directory(), fixtures.markerArchive());
+
+        RepairFiles repair = new RepairFiles(work.resolve("repair"));
+        repair.create();
+        Archive.pack(repair.directory(), fixtures.repairArchive());
     }
 
     private void recordRecentAnswers() throws IOException, InterruptedException {
@@ -157,15 +195,18 @@ public final class FixtureGenerator {
         Files.createDirectories(fixtures.answers("data").getParent());
         Archive.unpack(fixtures.dataArchive(), work.resolve("data"));
         try (EmbeddedNode node = EmbeddedNode.single(work.resolve("data"))) {
+            node.awaitUnconfirmedClock();
             List<String> requests = Stream.concat(Workload.questions().stream(), tokenRequests.stream())
                     .toList();
             Answers.record(node.caller(), requests, Set.of(), fixtures.answers("data"));
+            assertThat(fixtures.answers("data"))
+                    .content()
+                    .as("a watch that resumes")
+                    .doesNotContain("\"resync\"");
         }
         for (String backup : new String[] {"full", "incremental"}) {
             try (EmbeddedNode node = EmbeddedNode.single(work.resolve(backup))) {
-                node.caller()
-                        .requireCommand(
-                                "nexus restore --conflicts", work.resolve("conflicts.csv"), fixtures.backup(backup));
+                node.caller().restoreAndResume(fixtures.backup(backup), work.resolve("conflicts.csv"));
                 Answers.record(node.caller(), Workload.questions(), SET_BY_A_RESTORE, fixtures.answers(backup));
             }
         }

@@ -12,19 +12,34 @@ record Fixtures(Path directory) {
     /** The argument of {@code @MethodSource} for the files that only releases from feature level 2 on have. */
     static final String FROM_LEVEL_2 = "io.nexus.cli.compat.Fixtures#fromLevel2";
 
+    /** Like {@link #FROM_LEVEL_2}, from feature level 3 on. */
+    static final String FROM_LEVEL_3 = "io.nexus.cli.compat.Fixtures#fromLevel3";
+
     static List<Fixtures> all() {
         return Release.all().stream().map(Fixtures::of).toList();
     }
 
     static List<Fixtures> fromLevel2() {
+        return fromLevel(2);
+    }
+
+    static List<Fixtures> fromLevel3() {
+        return fromLevel(3);
+    }
+
+    private static List<Fixtures> fromLevel(int level) {
         return Release.all().stream()
-                .filter(release -> release.featureLevel() >= 2)
+                .filter(release -> release.featureLevel() >= level)
                 .map(Fixtures::of)
                 .toList();
     }
 
     static Fixtures of(Release release) {
         return new Fixtures(Path.of("src", "test", "fixtures", release.commit()));
+    }
+
+    boolean hasLevel3() {
+        return fromLevel3().contains(this);
     }
 
     Path dataArchive() {
@@ -54,6 +69,20 @@ record Fixtures(Path directory) {
     /** Returns the packed {@link MarkerFiles}. */
     Path markerArchive() {
         return directory.resolve("markers.zip");
+    }
+
+    /** Returns the packed {@link RepairFiles}. */
+    Path repairArchive() {
+        return directory.resolve("repair.zip");
+    }
+
+    /** Returns the packed {@link IncidentFiles}. */
+    Path incidentArchive() {
+        return directory.resolve("incidents.zip");
+    }
+
+    Path backupUnit() {
+        return directory.resolve("nexus-backup.service");
     }
 
     Path routingScript() {

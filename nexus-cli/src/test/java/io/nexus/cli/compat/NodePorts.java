@@ -7,6 +7,8 @@ import java.util.Map;
 
 /** Four consecutive loopback ports for a single node. */
 record NodePorts(int first) {
+    static final int SEGMENTS = 2;
+
     static NodePorts free() throws IOException {
         return new NodePorts(FreePorts.base());
     }
@@ -32,7 +34,7 @@ record NodePorts(int first) {
     Map<String, String> environment(Path data) {
         return Map.of(
                 "NEXUS_PEER_ID", "n1",
-                "NEXUS_SEGMENTS", "2",
+                "NEXUS_SEGMENTS", Integer.toString(SEGMENTS),
                 "NEXUS_DATA_DIR", data.toString(),
                 "NEXUS_GRPC_ADDR", grpc(),
                 "NEXUS_HTTP_ADDR", http(),

@@ -66,6 +66,7 @@ final class RadiusSurface {
     private static void addPacket(Surface surface, String sample, RadiusPacket packet) {
         addIdentity(surface, sample, PacketIdentity.of(packet, FeatureLevel.LEVEL_1));
         addIdentity(surface, sample + " at level 2", PacketIdentity.of(packet, FeatureLevel.LEVEL_2));
+        addIdentity(surface, sample + " at level 3", PacketIdentity.of(packet, FeatureLevel.LEVEL_3));
     }
 
     private static void addIdentity(Surface surface, String sample, PacketIdentity identity) {

@@ -32,7 +32,13 @@ class ReleasedDataTest {
         Archive.unpack(release.dataArchive(), data);
         JsonNode releasedIdentity = read(data.resolve("node.json"));
         try (EmbeddedNode node = EmbeddedNode.single(data)) {
+            if (release.hasLevel3()) {
+                node.awaitUnconfirmedClock();
+            }
             assertSameAnswers(node, release.answers("data"));
+            if (release.hasLevel3()) {
+                assertConfirmingTheClockEndsNoLease(node);
+            }
             node.caller().requireCommand("nexus backup", backup);
         }
         // The release refuses a field that it does not know, and the operator may still roll back to it.
@@ -69,13 +75,10 @@ class ReleasedDataTest {
 
     private void restore(Fixtures release, String backup) throws Exception {
         try (EmbeddedNode node = EmbeddedNode.single(work.resolve("data"))) {
-            node.caller()
-                    .requireCommand("nexus restore --conflicts", work.resolve("conflicts.csv"), release.backup(backup));
-            assertThat(node.caller().require("nexus pool resume --all --complete --accept-risk"))
-                    .startsWith("resumed ");
+            node.caller().restoreAndResume(release.backup(backup), work.resolve("conflicts.csv"));
             List<String> differences = new ArrayList<>(Answers.differences(node.caller(), release.answers(backup)));
-            // A new cluster has level 3. There, login B6 does not get the address of a Stop that did not name it.
-            if (differences.removeIf(difference -> difference.contains("\"B6\""))) {
+            // From level 3 on, login B6 does not get the address of a Stop that did not name it.
+            if (!release.hasLevel3() && differences.removeIf(difference -> difference.contains("\"B6\""))) {
                 assertThat(node.caller()
                                 .send("GET /api/v1/explain?ip=100.68.0.0")
                                 .body())
@@ -89,6 +92,19 @@ class ReleasedDataTest {
     private static void assertSameAnswers(EmbeddedNode node, Path answers) throws Exception {
         assertThat(Answers.differences(node.caller(), answers)).isEmpty();
         node.caller().require("nexus verify");
+    }
+
+    private static void assertConfirmingTheClockEndsNoLease(EmbeddedNode node) throws Exception {
+        List<String> before = allocatedAddresses(node);
+        node.confirmClock();
+        node.caller().require("nexus verify");
+        assertThat(allocatedAddresses(node)).isNotEmpty().isEqualTo(before);
+    }
+
+    private static List<String> allocatedAddresses(EmbeddedNode node) throws Exception {
+        return new ObjectMapper()
+                .readTree(node.caller().require("GET /api/v1/allocations"))
+                .findValuesAsText("ip");
     }
 
     private static JsonNode read(Path file) throws IOException {

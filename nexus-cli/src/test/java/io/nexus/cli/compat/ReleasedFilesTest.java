@@ -3,28 +3,24 @@ package io.nexus.cli.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.raft.log.RaftMeta;
+import io.nexus.api.replication.records.RecordSalvage;
+import io.nexus.statemachine.model.ClusterChanges;
 import io.nexus.statemachine.ratis.StoreAheadFlag;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The current code reads the files of a release whose content does not show in a single node's answers. */
-@ParameterizedClass
-@MethodSource(Fixtures.FROM_LEVEL_2)
 class ReleasedFilesTest {
-    @Parameter
-    Fixtures release;
-
     @TempDir
     Path work;
 
-    @Test
-    void radiusSettings_keepTheirMeaning() throws Exception {
+    @ParameterizedTest
+    @MethodSource(Fixtures.FROM_LEVEL_2)
+    void radiusSettings_keepTheirMeaning(Fixtures release) throws Exception {
         RadiusSettingsFiles files = new RadiusSettingsFiles(work);
         files.unpack(release.radiusArchive());
 
@@ -32,8 +28,9 @@ class ReleasedFilesTest {
                 .containsAll(Surface.read(release.radiusSettings()).lines());
     }
 
-    @Test
-    void markers_areRecognized() throws Exception {
+    @ParameterizedTest
+    @MethodSource(Fixtures.FROM_LEVEL_2)
+    void markers_areRecognized(Fixtures release) throws Exception {
         Archive.unpack(release.markerArchive(), work);
         MarkerFiles markers = new MarkerFiles(work);
 
@@ -42,8 +39,9 @@ class ReleasedFilesTest {
         assertThat(markers.formerMembership().reason()).isEqualTo(MarkerFiles.REMOVAL);
     }
 
-    @Test
-    void paddedVoteFiles_yieldTheTermAndTheVote() throws Exception {
+    @ParameterizedTest
+    @MethodSource(Fixtures.FROM_LEVEL_2)
+    void paddedVoteFiles_yieldTheTermAndTheVote(Fixtures release) throws Exception {
         Archive.unpack(release.dataArchive(), work);
         String identity = Files.readString(work.resolve("node.json"));
 
@@ -56,6 +54,21 @@ class ReleasedFilesTest {
                         assertThat(vote.term()).isPositive();
                         assertThat(vote.votedFor()).isNotEmpty().isSubstringOf(identity);
                     });
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource(Fixtures.FROM_LEVEL_3)
+    void repairFiles_areRecognized(Fixtures release) throws Exception {
+        Archive.unpack(release.repairArchive(), work);
+        RepairFiles files = new RepairFiles(work);
+
+        assertThat(files.verificationRequest()).exists();
+        assertThat(files.newestRemovals(ClusterChanges.NONE)).isEqualTo(RepairFiles.REMOVAL);
+        for (String state : RepairFiles.SALVAGE_STATES) {
+            Path marker = files.salvageMarker(state);
+            assertThat(marker).exists();
+            assertThat(RecordSalvage.mayHoldUniqueWrites(marker.getParent())).isTrue();
         }
     }
 }

@@ -58,6 +58,13 @@ final class Workload {
             nexus isp set block --realm block.example --pool shared
             nexus pool create quiet --cidr 100.72.0.0/28 --all-addresses --ttl 1800 TERMS
             nexus isp set quiet --realm quiet.example --pool quiet
+            nexus pool create fixed --cidr 100.73.0.0/28 --all-addresses --on-request 100.73.0.0/30 --ttl LIFETIME TERMS
+            POST /api/v1/pools/fixed/reservations {"ip":"100.73.0.14","subscriber_id":"zed","static_origin":"file"}
+            nexus isp set fixed --realm fixed.example --pool fixed --second-line takeover
+            nexus pool create cutover --cidr 100.74.0.0/28 --all-addresses TERMS
+            nexus pool share cutover --old 100.74.0.0-100.74.0.7
+            nexus pool create relearnt --cidr 100.75.0.0/28 --all-addresses --ttl LIFETIME TERMS
+            nexus isp set relearnt --realm relearnt.example --pool relearnt
             """;
 
     private static final String LATER_WRITES = """
@@ -86,6 +93,7 @@ final class Workload {
             nexus key revoke office
             POST /allocate {"subscriber_id":"pam","pool_id":"shared","gateway_id":"bng-6"}
             nexus block release 100.70.0.32/28 --pool shared
+            nexus pool learn relearnt
             """;
 
     private static final String LISTINGS = """
@@ -96,6 +104,7 @@ final class Workload {
             GET /api/v1/allocations?format=csv
             GET /api/v1/allocations?gateway_id=bng-2
             GET /api/v1/pools/spare/reservations
+            GET /api/v1/pools/fixed/reservations
             GET /api/v1/subscribers
             GET /api/v1/subscribers/bob
             GET /api/v1/sessions
@@ -122,6 +131,9 @@ final class Workload {
             POST /allocate {"subscriber_id":"late","pool_id":"homes","ip":"100.64.0.2"}
             POST /allocate {"subscriber_id":"new","pool_id":"low"}
             POST /allocate {"subscriber_id":"new","pool_id":"shared","gateway_id":"bng-4"}
+            POST /allocate {"subscriber_id":"new","pool_id":"fixed"}
+            POST /allocate {"subscriber_id":"new","pool_id":"cutover"}
+            POST /allocate {"subscriber_id":"new","pool_id":"relearnt"}
             """;
 
     /** The answers to these requests hold only for some minutes after the last write. */
@@ -147,14 +159,24 @@ final class Workload {
     /** The only line of its BNG, which sends nothing after the first part. */
     private static final BngLine SILENT = new BngLine("tom@quiet.example", 5, 9);
 
+    private static final BngLine STATIC = new BngLine("uma@fixed.example", 8, 1);
+    private static final BngLine RENUMBERED = new BngLine("val@fixed.example", 8, 2);
+    private static final BngLine RELEASED = new BngLine("wes@fixed.example", 8, 3);
+    private static final BngLine UNVERIFIED = new BngLine("xia@relearnt.example", 8, 4);
+    private static final BngLine RESTARTED = new BngLine("yul@fixed.example", 9, 5);
+
     private Workload() {}
 
     static void writeFirstPart(Caller caller) throws IOException, InterruptedException {
         write(caller, FIRST_WRITES);
-        for (BngLine line : List.of(MAX, MAX_SECOND, OLA, HOLDER, SILENT)) {
+        for (BngLine line : List.of(MAX, MAX_SECOND, OLA, HOLDER, SILENT, RELEASED, UNVERIFIED, RESTARTED)) {
             caller.require(line.login("A" + line.number()));
             caller.require(line.report("Start", "A" + line.number()));
         }
+        caller.require(STATIC.login("A1", "100.73.0.11"));
+        caller.require(STATIC.report("Start", "A1", "100.73.0.11"));
+        caller.require(RENUMBERED.login("A2", "100.73.0.12"));
+        caller.require(RENUMBERED.report("Start", "A2", "100.73.0.12"));
         // A node would delete this expired record in the background, while it answers the questions.
         caller.require("nexus session delete " + SILENT.user());
     }
@@ -168,6 +190,13 @@ final class Workload {
         caller.require("nexus session delete " + OLA.user());
         assertThat(caller.send(CONFLICTING.report("Start", "A8", "100.70.0.0")).body())
                 .contains("ADDRESS_TAKEN");
+        caller.require(RENUMBERED.report("Stop", "A2", "100.73.0.12"));
+        caller.require(RENUMBERED.login("B2", "100.73.0.13"));
+        caller.require(RENUMBERED.report("Start", "B2", "100.73.0.13"));
+        caller.require("DELETE /api/v1/allocations/" + RELEASED.user());
+        caller.require(RESTARTED.accountingOn());
+        caller.require("nexus session delete " + RELEASED.user());
+        caller.require("nexus session delete " + RESTARTED.user());
         write(caller, LATER_WRITES);
         importPausedBlock(caller);
     }
@@ -188,7 +217,8 @@ final class Workload {
     static List<String> questions() {
         List<String> questions = new ArrayList<>(LISTINGS.lines().toList());
         String subscribers = "once ann bob cy dee eve fay gus hal ida jon vip kim lee"
-                + " max@dial.example ned@solo.example ola@dial.example pam rex@block.example tom@quiet.example";
+                + " max@dial.example ned@solo.example ola@dial.example pam rex@block.example tom@quiet.example"
+                + " uma@fixed.example val@fixed.example wes@fixed.example xia@relearnt.example yul@fixed.example";
         for (String subscriber : subscribers.split(" ", -1)) {
             questions.add("GET /lookup?subscriber_id=" + subscriber);
             questions.add("GET /api/v1/explain?subscriber_id=" + subscriber);
@@ -196,7 +226,7 @@ final class Workload {
         String addresses = "100.63.0.2 100.64.0.2 100.64.0.3 100.64.0.4 100.64.0.5 100.64.0.6 100.64.0.7 100.65.0.3"
                 + " 100.65.0.4 100.66.0.2 100.66.0.3 100.67.0.2 100.67.0.3 2001:db8::1 2001:db8:0:100::1"
                 + " 100.68.0.0 100.68.0.1 100.68.0.2 100.68.0.3 100.69.0.10 100.69.0.20 2001:db8:1:1::1"
-                + " 100.70.0.0 100.70.0.16";
+                + " 100.70.0.0 100.70.0.16 100.73.0.11 100.73.0.12 100.73.0.4 100.73.0.5 100.75.0.0";
         for (String ip : addresses.split(" ", -1)) {
             questions.add("GET /api/v1/allocations/by-ip/" + ip);
             questions.add("GET /api/v1/explain?ip=" + ip);
@@ -211,7 +241,7 @@ final class Workload {
         return questions;
     }
 
-    private static void write(Caller caller, String requests) throws IOException, InterruptedException {
+    static void write(Caller caller, String requests) throws IOException, InterruptedException {
         String expanded = requests.replace("TERMS", TERMS.formatted(LIFETIME_SECONDS))
                 .replace("LIFETIME", Long.toString(LIFETIME_SECONDS));
         for (String request : expanded.lines().toList()) {
