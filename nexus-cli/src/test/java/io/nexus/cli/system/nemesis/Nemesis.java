@@ -73,11 +73,13 @@ final class Nemesis implements AutoCloseable {
      * @param secure true for TLS on all ports, and a stored key with the role bng for the load
      */
     record Settings(int nodes, int segments, long seconds, long seed, Path launcher, boolean secure) {
+        static final long MINUTES = Long.getLong("nexus.nemesis.minutes", 5);
+
         static Settings ofProperties() {
             return new Settings(
                     Integer.getInteger("nexus.nemesis.nodes", 3),
                     Integer.getInteger("nexus.nemesis.segments", 12),
-                    Long.getLong("nexus.nemesis.minutes", 5) * 60,
+                    Long.getLong("nexus.nemesis.pace", MINUTES) * 60,
                     Long.getLong("seed", BaseSeed.get()),
                     Path.of(System.getProperty("nexus.launcher")),
                     Boolean.parseBoolean(System.getProperty("nexus.nemesis.secure", "true")));

@@ -23,6 +23,9 @@ class NemesisSystemTest {
     /** False: the run skips the round in which each fault comes alone, and starts with the pairs. */
     private static final boolean EVERY_FAULT = Boolean.parseBoolean(System.getProperty("nexus.nemesis.all", "true"));
 
+    /** True: the run adds a round that has one pair of faults for each two layers. */
+    private static final boolean PAIRS = Boolean.getBoolean("nexus.nemesis.pairs");
+
     private static final List<String> GATE_FAULTS = List.of(
             "torn power cut of all",
             "stalled disk of a leader",
@@ -54,8 +57,7 @@ class NemesisSystemTest {
     @Test
     @Tag("release")
     void promises_holdUnderEveryFault() throws Exception {
-        Settings settings = Settings.ofProperties();
-        check(settings, (nemesis, report) -> run(nemesis, settings, report));
+        check(Settings.ofProperties(), NemesisSystemTest::run);
     }
 
     /** A fault after which the product does not do what it must ends the run; what was recorded is checked all the same. */
@@ -80,8 +82,8 @@ class NemesisSystemTest {
         Trees.delete(dir);
     }
 
-    private static void run(Nemesis nemesis, Settings settings, Report report) throws Exception {
-        long until = System.nanoTime() + Duration.ofSeconds(settings.seconds()).toNanos();
+    private static void run(Nemesis nemesis, Report report) throws Exception {
+        long until = System.nanoTime() + Duration.ofMinutes(Settings.MINUTES).toNanos();
         Fault companion = companion();
         if (companion != null && nemesis.possible(List.of(companion)).isEmpty()) {
             throw new IllegalArgumentException("not possible here: " + companion.name());
@@ -90,6 +92,9 @@ class NemesisSystemTest {
         plan.leftOut().forEach(fault -> report.leftOut(fault, "cannot come with the companion"));
         if (!EVERY_FAULT) {
             plan.skipFirstRound();
+        }
+        if (PAIRS) {
+            plan.addPairsOfLayers();
         }
         while (plan.unfinished() || System.nanoTime() - until < 0) {
             nemesis.step(plan.next());

@@ -4,8 +4,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +59,31 @@ final class Plan {
 
     void skipFirstRound() {
         once.clear();
+    }
+
+    /**
+     * Schedules one random pair for each two layers whose faults can be paired, such as "pause" with "clock + 1 hour"
+     * for PROCESS and CLOCK. With a companion, the first round already has every pair.
+     */
+    void addPairsOfLayers() {
+        if (companion != null) {
+            return;
+        }
+        List<List<Fault>> pairs = new ArrayList<>();
+        for (Fault first : faults) {
+            for (Fault second : faults) {
+                if (together(first, second)) {
+                    pairs.add(ordered(first, second));
+                }
+            }
+        }
+        Collections.shuffle(pairs, random);
+        Set<Set<Fault.Layer>> covered = new HashSet<>();
+        for (List<Fault> pair : pairs) {
+            if (covered.add(Set.of(pair.get(0).layer(), pair.get(1).layer()))) {
+                once.add(pair);
+            }
+        }
     }
 
     /** Never empty. */
