@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The functions that .ci/quick, .ci/run and .ci/release share. A stage is a named command with its own log. A failed stage
+# The functions that the scripts in this directory share. A stage is a named command with its own log. A failed stage
 # does not end the run: `summarize` lists all failures. The caller's working directory is the root of the clone.
 
 logs=$PWD/.nexus/ci/$(basename "$0")
@@ -26,6 +26,7 @@ stage() {
 run_stage() {
   local - name=$1 status
   shift
+  current_stage=$name
   results=$logs/$name.results
   rm -f "$logs/$name".*
   touch "$results"
@@ -59,25 +60,27 @@ problems() {
 }
 
 # Runs a Maven command so that a failed test stops no later module. It fails if no test ran.
+# Surefire deletes its tempDir at the end, so concurrent stages cannot share one.
 # Usage: tests mvn ARGUMENT...
 tests() {
   local before
   before=$(wc -l <"$results")
-  "$@" "${test_options[@]}" -Dnexus.results="$results"
+  "$@" "${test_options[@]}" -Dnexus.results="$results" -DtempDir="surefire-$current_stage"
   [ "$(wc -l <"$results")" -gt "$before" ] || { echo "ci: no test ran" && false; }
 }
 
 # These two reuse the last build and leave its jars alone. Maven 3.8 finds the other modules' classes only after the phase
 # test-compile, which is told to compile only changed sources.
-no_compilation=(test-compile -Dmaven.main.skip -Dmaven.compiler.useIncrementalCompilation=false)
+no_compilation=(test-compile -Dmaven.main.skip -Dprotobuf.skip -Dmaven.compiler.useIncrementalCompilation=false)
 
 unit_tests() {
   tests mvn -B "${no_compilation[@]}" surefire:test "$@"
 }
 
 system_tests() {
-  rm -f ./*/target/failsafe-reports/failsafe-summary.xml # Failsafe would add to the last stage's counts
-  tests mvn -B -Psystem "${no_compilation[@]}" failsafe:integration-test failsafe:verify -Dfailsafe.failIfNoSpecifiedTests=false "$@"
+  # Failsafe adds to the counts in its summary file, so each stage has its own.
+  tests mvn -B -Psystem "${no_compilation[@]}" failsafe:integration-test failsafe:verify -Dfailsafe.failIfNoSpecifiedTests=false \
+    -Dsystem.summary="$logs/$current_stage.xml" "$@"
 }
 
 install_tools() {

@@ -52,6 +52,7 @@
     <test.sources>src/test/java</test.sources>
     <test.classes>test-classes</test.classes>
     <system.forks>1</system.forks>
+    <system.summary>${project.build.directory}/failsafe-reports/failsafe-summary.xml</system.summary>
   </properties>
 
   <build>
@@ -339,6 +340,7 @@
               <environmentVariables><NEXUS_PROFILE>/dev/null</NEXUS_PROFILE><NEXUS_API_KEY/><XDG_STATE_HOME>${project.build.directory}/state</XDG_STATE_HOME></environmentVariables>
               <argLine>-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 ${test.jvm}</argLine>
               <forkCount>${system.forks}</forkCount>
+              <summaryFile>${system.summary}</summaryFile>
               <!-- This order starts the longest classes first: those in subpackages, then Upgrade. -->
               <runOrder>reversealphabetical</runOrder>
               <redirectTestOutputToFile>false</redirectTestOutputToFile>

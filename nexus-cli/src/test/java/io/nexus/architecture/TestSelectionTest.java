@@ -42,10 +42,17 @@ final class TestSelectionTest {
 
     @Test
     void testThatTheGateLeavesOut_isInAStageOfTheReleaseRun() throws IOException {
-        List<String> words =
-                List.of(Files.readString(ROOT.resolve(".ci/release")).split("\\W+", -1));
+        assertThat(classesMatching(RELEASE_TAG)).isNotEmpty().isSubsetOf(wordsOfTheReleaseRun());
+    }
 
-        assertThat(classesMatching(RELEASE_TAG)).isNotEmpty().isSubsetOf(words);
+    /** The stage {@code seeds} selects every {@code *Properties} class by a pattern, and runs no system test. */
+    @Test
+    void seededTest_getsAFreshSeedInTheReleaseRun() throws IOException {
+        assertThat(classesMatching("\\b(BaseSeed|Seeds|Seeded|RandomPackets)[.(]|extends InstallContract"))
+                .filteredOn(name -> name.endsWith("Test") && !name.endsWith("SystemTest"))
+                .as("tests that belong in the list `seeded` of .ci/long-runs.sh")
+                .isNotEmpty()
+                .isSubsetOf(wordsOfTheReleaseRun());
     }
 
     @Test
@@ -63,6 +70,12 @@ final class TestSelectionTest {
                         "new (Splittable)?Random\\(\\)|(Random\\(|\"seed\", |[sS]eed = )System\\.(nano|current)Time"))
                 .as("tests that should use BaseSeed")
                 .isEmpty();
+    }
+
+    private static List<String> wordsOfTheReleaseRun() throws IOException {
+        String scripts =
+                Files.readString(ROOT.resolve(".ci/release")) + Files.readString(ROOT.resolve(".ci/long-runs.sh"));
+        return List.of(scripts.split("\\W+", -1));
     }
 
     private static List<String> classesMatching(String regex) {
