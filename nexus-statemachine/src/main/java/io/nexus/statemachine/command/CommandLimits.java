@@ -3,6 +3,7 @@ package io.nexus.statemachine.command;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.PoolRange;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.PoolTerms;
 import java.nio.charset.StandardCharsets;
@@ -102,7 +103,10 @@ public final class CommandLimits {
 
     private static @Nullable String check(PoolSpec spec) {
         PoolTerms terms = spec.terms();
-        if (terms.holdSeconds() > UNSIGNED_INT_MAX) {
+        PoolRange range = spec.range();
+        if (range != null && range.addresses().first().family() != spec.cidr().family()) {
+            return "range";
+        } else if (terms.holdSeconds() > UNSIGNED_INT_MAX) {
             return "hold_seconds";
         } else if (terms.quarantineSeconds() > UNSIGNED_INT_MAX) {
             return "quarantine_seconds";

@@ -38,7 +38,7 @@ final class OutOfRangeCommandTest {
         Map<String, String> failures = new TreeMap<>();
         int applied = 0;
         for (CommandSample sample : SAMPLES) {
-            for (FieldMutations.Mutation mutation : FieldMutations.of(sample.command())) {
+            for (FieldMutations.Mutation mutation : FieldMutations.includingAbsentFields(sample.command())) {
                 Command command = (Command) mutation.value();
                 if (isAdmitted(command)) {
                     applied++;
