@@ -1,6 +1,7 @@
 package io.nexus.api.service.radius.simulation;
 
-import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.api.service.radius.simulation.Violation.Kind;
+import io.nexus.statemachine.rows.UnitRow;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -10,18 +11,20 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that a lease ends within about 1.5 lease times after its last use, for example after a lost Stop, provided that
  * its BNG is healthy. A BNG is healthy while Interim-Updates of any of its sessions reach the cluster in every interval.
  * A session's first Interim-Update does not count, because an event may have caused it at a BNG that sends no further ones.
  */
-final class AbandonedLeases implements SimulatedCluster.LeaseListener {
+final class AbandonedLeases implements Observer {
     private static final int CHECK_PERIOD_MILLIS = 20_000;
     /** Covers the period of the expiry, the precision of the stored times and the lag of a replica. */
     private static final int SLACK_MILLIS = 20_000;
 
-    private final class Lease {
+    /** The packets that may have concerned one lease. */
+    private final class Activity {
         final Set<Bng> bngs = new LinkedHashSet<>();
         final Set<AccessLine> lines = new LinkedHashSet<>();
         final MeasuredIntervals intervals = new MeasuredIntervals(run.isp());
@@ -29,12 +32,15 @@ final class AbandonedLeases implements SimulatedCluster.LeaseListener {
         long usedMillis;
         /** The lease may wait for a silent BNG, such as one with the same names at the second proxy. */
         boolean hasUnknownBng;
+
+        /** The value of {@link #usedMillis} when the lease was last found overdue. */
+        long judgedMillis = -1;
     }
 
     private final Run run;
     private final EventLoop loop;
     private final Predicate<String> isInUse;
-    private final Map<String, Lease> leases = new TreeMap<>();
+    private final Map<String, Activity> leases = new TreeMap<>();
     private final Map<String, Set<String>> addressesByClass = new HashMap<>();
     private final Map<String, Set<String>> addressesBySession = new HashMap<>();
     private final Map<String, Long> firstUpdateMillisBySession = new HashMap<>();
@@ -49,8 +55,9 @@ final class AbandonedLeases implements SimulatedCluster.LeaseListener {
     }
 
     @Override
-    public void leaseBegan(String address) {
-        leases.put(address, new Lease());
+    public void leaseBegan(Lease began) {
+        String address = began.address;
+        leases.put(address, new Activity());
         Packet cause = loop.cause();
         if (cause == null || cause.line() == null || cause.isStop()) {
             leases.get(address).hasUnknownBng =
@@ -61,7 +68,8 @@ final class AbandonedLeases implements SimulatedCluster.LeaseListener {
     }
 
     @Override
-    public void leaseEnded(String address) {
+    public void leaseEnded(Lease ended, @Nullable UnitRow row) {
+        String address = ended.address;
         if (loop.cause() == null
                 && !leases.get(address).bngs.stream().allMatch(bng -> heard.isHeardSince(bng, loop.now()))) {
             run.trace().reached(Scenario.LEASE_OF_SILENT_BNG_EXPIRED);
@@ -70,7 +78,7 @@ final class AbandonedLeases implements SimulatedCluster.LeaseListener {
     }
 
     private void use(String address, Packet packet, boolean isCommitted) {
-        Lease lease = leases.get(address);
+        Activity lease = leases.get(address);
         if (lease != null) {
             lease.usedMillis = loop.now();
             lease.hasUnknownBng |= packet.isThroughSecondProxy();
@@ -84,14 +92,14 @@ final class AbandonedLeases implements SimulatedCluster.LeaseListener {
 
     /** True for a Stop whose session ended before a late duplicate of its login arrived. A server must take it for an earlier session's. */
     private boolean isOlderThanItsLogin(Packet report) {
-        long delayMillis = 1_000 * Long.parseLong(report.attributes().getOrDefault("Acct-Delay-Time", "0"));
+
         return report.isStop()
-                && loop.now() - delayMillis
+                && loop.now() - report.delayMillis()
                         < loginMillisByClass.getOrDefault(report.attributes().getOrDefault("Class", ""), 0L);
     }
 
-    /** A node has answered the packet. */
-    void answered(Packet packet, Answer answer) {
+    @Override
+    public void answered(Packet packet, Answer answer) {
         if (packet.line() == null) {
             return;
         }
@@ -171,10 +179,10 @@ final class AbandonedLeases implements SimulatedCluster.LeaseListener {
         }
     }
 
-    private void check(String address, Lease lease, BiPredicate<Bng, Long> wasInterrupted) {
+    private void check(String address, Activity lease, BiPredicate<Bng, Long> wasInterrupted) {
         boolean isOverdue = !isInUse.test(address)
-                && !lease.hasUnknownBng
-                && (run.featureLevel() < FeatureLevel.LEVEL_3 || lease.intervals.areAllKnown())
+                && lease.judgedMillis != lease.usedMillis
+                && !lease.bngs.isEmpty()
                 && lease.bngs.stream().allMatch(bng -> {
                     long leaseMillis = Math.max(run.isp().longestLeaseMillis(), 3 * bng.longestIntervalMillis());
                     // Reports that came through a flapping path look like those of a BNG with a long interval of its
@@ -187,7 +195,11 @@ final class AbandonedLeases implements SimulatedCluster.LeaseListener {
                 });
         if (isOverdue) {
             String what = address + " has been unused for " + (loop.now() - lease.usedMillis) / 1_000 + " s";
-            run.trace().violated(Violation.Kind.ABANDONED_LEASE_KEPT, null, address, what);
+            lease.judgedMillis = lease.usedMillis;
+            run.finding(Kind.SLOW_EXPIRY, null, address)
+                    .unless(Exemption.FAULT, lease.hasUnknownBng)
+                    .unless(Exemption.UNKNOWN_INTERVAL, !lease.intervals.areAllKnown())
+                    .report(what);
         }
     }
 }

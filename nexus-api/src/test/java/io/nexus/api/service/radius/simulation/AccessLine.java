@@ -1,5 +1,6 @@
 package io.nexus.api.service.radius.simulation;
 
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -12,9 +13,17 @@ final class AccessLine {
 
     private final Run run;
     private final EventLoop loop;
-    private final Checker checker;
+    final RandomStream random;
+
     private final List<Bng> reachable;
     private final Subscriber subscriber;
+
+    /** When each reason for a doubt last occurred; see {@link #doubt}. */
+    private final Map<Exemption, Long> doubtMillis = new EnumMap<>(Exemption.class);
+
+    /** When the line lost a connection in a reboot that Nexus may not know of; 0 if it has not. */
+    private long lostBngMillis;
+
     private Bng bng;
     private int device;
     private @Nullable Connection connection;
@@ -26,7 +35,7 @@ final class AccessLine {
     private int plan;
     private int successors;
     private long secondProxyMillis;
-    private long disturbedMillis;
+
     private long changedMillis;
     private long lastRequestMillis;
     private long quietUntilMillis;
@@ -42,19 +51,15 @@ final class AccessLine {
             int line, String user, int device, @Nullable String staticAddress) {}
 
     /** @param reachable the BNGs that can serve the line */
-    AccessLine(Run run, Checker checker, List<Bng> reachable, Subscriber subscriber) {
+    AccessLine(Run run, List<Bng> reachable, Subscriber subscriber) {
         this.run = run;
         this.loop = run.loop();
-        this.checker = checker;
+        this.random = run.random("line" + subscriber.line());
+
         this.reachable = reachable;
         this.subscriber = subscriber;
-        this.bng = loop.oneOf(reachable);
+        this.bng = random.oneOf(reachable);
         this.device = subscriber.device();
-    }
-
-    /** True if no other line or device has ever used the user name. */
-    boolean hasOwnName() {
-        return !user().equals(SHARED_USER) && device == subscriber.device();
     }
 
     String user() {
@@ -98,14 +103,31 @@ final class AccessLine {
     }
 
     /** Notes that the server may now be in doubt about this line, and may keep its leases until they expire. */
-    void disturb() {
-        disturbedMillis = loop.now();
+    void doubt(Exemption reason) {
+        doubtMillis.put(reason, loop.now());
+    }
+
+    /** Returns a reason for a doubt that has occurred since then, or null. */
+    @Nullable
+    Exemption doubtSince(long millis) {
+        return doubtMillis.keySet().stream()
+                .filter(reason -> doubtMillis.get(reason) >= millis)
+                .findFirst()
+                .orElse(lostBngMillis >= millis ? Exemption.MISSING_START_OR_STOP : null);
+    }
+
+    boolean hasHad(Exemption reason) {
+        return doubtMillis.containsKey(reason);
+    }
+
+    boolean hasHadFaultSince(long millis) {
+        return doubtMillis.getOrDefault(Exemption.FAULT, 0L) >= millis;
     }
 
     /** Notes that the line has another device, BNG or remote id, or a further physical line in its bundle. */
     void change() {
         changedMillis = loop.now();
-        checker.forgetAddresses(this);
+        run.publish(observer -> observer.changed(this));
     }
 
     /** True while Start and Interim-Update packets from before the latest {@link #change} may still arrive. */
@@ -122,21 +144,17 @@ final class AccessLine {
     /** Counts the line's reports that enter or leave a {@link DetailFile}. */
     void reportsInFile(int added) {
         reportsInFile += added;
-        disturb();
+        doubt(Exemption.FAULT);
     }
 
     /** Notes that a packet of the line takes the second proxy, so that it may seem to come from another BNG. */
     void takeSecondProxy() {
         secondProxyMillis = loop.now();
-        disturb();
+        doubt(Exemption.FAULT);
     }
 
     boolean hasTakenSecondProxySince(long millis) {
         return secondProxyMillis >= millis - Bng.DRAIN_MILLIS;
-    }
-
-    long disturbedMillis() {
-        return disturbedMillis;
     }
 
     long lastRequestMillis() {
@@ -154,20 +172,21 @@ final class AccessLine {
         lastRequestMillis = loop.now();
         from.request(this, attributes, delivery, holdMillis, answer -> {
             if (answer == null || holdMillis > 0) {
-                disturb();
+                doubt(Exemption.FAULT);
             }
             done.accept(answer);
             if (--requestsInFlight == 0 && connection == null) {
-                checker.offline(this, rejected);
+                run.publish(observer -> observer.offline(
+                        this, rejected ? Scenario.NOTHING_KEPT_AFTER_REJECT : Scenario.RELEASE_BY_LAST_STOP));
             }
         });
     }
 
     void dialLater() {
-        int millis = switch (loop.between(0, 3)) {
-            case 0 -> loop.between(0, 30);
-            case 1 -> loop.between(30, 5_000);
-            default -> loop.between(5_000, 120_000);
+        int millis = switch (random.between(0, 3)) {
+            case 0 -> random.between(0, 30);
+            case 1 -> random.between(30, 5_000);
+            default -> random.between(5_000, 120_000);
         };
         loop.after(millis, this::dial);
     }
@@ -176,21 +195,26 @@ final class AccessLine {
         if (retired) {
             return;
         }
-        if (loop.chance(0.1)) {
-            moveTo(loop.oneOf(reachable));
-        } else if (loop.chance(0.03)) {
+        if (random.chance(0.1)) {
+            moveTo(random.oneOf(reachable));
+        } else if (random.chance(0.03)) {
             device += 256; // the subscriber replaces the router
             change();
-        } else if (run.model().hasChurn() && !user().equals(SHARED_USER) && loop.chance(0.3)) {
+        } else if (run.model().hasChurn() && !user().equals(SHARED_USER) && random.chance(0.3)) {
             successors++; // a new subscriber, for whom the pool holds no address
             device += 256;
+            change();
         }
-        if (!bng.admitsLogins() || loop.now() < quietUntilMillis || (drains && reportsInFile > 0)) {
-            loop.after(loop.between(1_000, 8_000), this::dial);
+        if (!mayLogIn()) {
+            loop.after(random.between(1_000, 8_000), this::dial);
             return;
         }
         drains = false;
         logIn(Packet.Delivery.UNRELIABLE);
+    }
+
+    boolean mayLogIn() {
+        return bng.admitsLogins() && loop.now() >= quietUntilMillis && !(drains && reportsInFile > 0);
     }
 
     void logIn(Packet.Delivery delivery) {
@@ -209,38 +233,31 @@ final class AccessLine {
     private void answered(Login login, @Nullable Answer answer) {
         rejected = answer != null && answer.refusal() != null;
         if (rejected) {
-            checker.rejected(this, login, answer);
+            run.publish(observer -> observer.rejected(this, login, answer));
         }
-        boolean fails = answer != null && !rejected && run.meets(Hazard.LOGINS_WITHOUT_START, 0.2);
+        boolean fails = answer != null && !rejected && run.meets(random, Hazard.LOGINS_WITHOUT_START, 0.2);
         if (fails) {
             run.trace().reached(Scenario.LOGIN_WITHOUT_START);
             run.trace().log(this, () -> "does not start");
-            disturb();
+            doubt(Exemption.MISSING_START_OR_STOP);
         }
         if (answer == null || rejected || fails || answer.addresses().isEmpty()) {
-            if (answer != null && !rejected && !fails) {
-                run.trace().violated(Violation.Kind.UNEXPECTED_ANSWER, this, null, "an Access-Accept has no address");
-            }
+
             bng.closePort(login.unit());
-            loop.after(loop.between(1_000, run.model().hasChurn() ? 120_000 : 30_000), this::dialLater);
+            loop.after(random.between(1_000, run.model().hasChurn() ? 120_000 : 30_000), this::dialLater);
             return;
         }
         Connection accepted = new Connection(run, this, login, answer);
         run.trace().log(this, () -> "is online with " + accepted.addresses().values());
-        checker.accepted(this, login, answer);
+        run.publish(observer -> observer.accepted(accepted));
         connection = accepted;
         accepted.start();
-        int seconds = loop.oneOf(run.model().connectionSeconds());
-        loop.after(loop.between(1, seconds * 1_000), () -> {
-            if (accepted.equals(connection)) {
-                hangUp(loop.chance(0.85));
+        int seconds = random.oneOf(run.model().connectionSeconds());
+        loop.after(random.between(1, seconds * 1_000), () -> {
+            if (accepted.equals(connection) && !retired) {
+                hangUp(random.chance(0.85));
             }
         });
-    }
-
-    /** The BNG has received the answer to a re-authentication of the current connection. */
-    void reauthenticated(Login login, Answer answer) {
-        checker.reauthenticated(this, login, answer);
     }
 
     /** Ends the connection, if there is one, and dials again later. */
@@ -248,15 +265,32 @@ final class AccessLine {
         if (connection == null) {
             return;
         }
+        if (!withStops) {
+            doubt(Exemption.MISSING_START_OR_STOP);
+        }
+        end(withStops);
+    }
+
+    /** The connection ends in a reboot. Its Stops are missing until {@link #restartAnswered}. */
+    void loseBng() {
+        if (lostBngMillis != 0) {
+            doubtMillis.merge(Exemption.MISSING_START_OR_STOP, lostBngMillis, Math::max);
+        }
+        lostBngMillis = loop.now();
+        end(false);
+    }
+
+    /** Nexus has processed the Accounting-On after {@link #loseBng}, and the line has sent nothing since. */
+    void restartAnswered() {
+        lostBngMillis = 0;
+        run.publish(observer -> observer.offline(this, Scenario.RELEASE_BY_ACCOUNTING_ON));
+    }
+
+    private void end(boolean withStops) {
         Connection ended = connection;
         connection = null;
         run.trace().log(this, () -> withStops ? "hangs up" : "goes offline without a Stop");
-        checker.hungUp(ended);
-        if (withStops) {
-            checker.stopped(this);
-        } else {
-            disturb();
-        }
+        run.publish(observer -> observer.hungUp(ended));
         ended.end(withStops);
         dialLater();
     }
@@ -265,7 +299,7 @@ final class AccessLine {
         return retired;
     }
 
-    /** The line does not dial again. */
+    /** The line no longer dials, changes its sessions or hangs up by itself. */
     void retire() {
         retired = true;
     }

@@ -18,7 +18,7 @@ final class AccountingPaths {
     private final Run run;
     private final EventLoop loop;
     private final SimulatedCluster cluster;
-    private final RunningSessions checker;
+    private final ImpatientLimits limits;
     private final Outages outages;
     private final List<RadiusEndpoint> endpoints = new ArrayList<>();
     private final Map<String, Integer> pathBySession = new HashMap<>();
@@ -29,21 +29,22 @@ final class AccountingPaths {
     /** The cut-off node to which the BNGs have moved the sessions of the next path. */
     private int failoverPath = NONE;
 
-    AccountingPaths(Run run, SimulatedCluster cluster, RunningSessions checker, Outages outages) {
+    AccountingPaths(Run run, SimulatedCluster cluster, ImpatientLimits limits, Outages outages) {
         this.run = run;
         this.loop = run.loop();
         this.cluster = cluster;
-        this.checker = checker;
+        this.limits = limits;
         this.outages = outages;
         for (SimulatedNode node : cluster.nodes()) {
-            boolean usesUdp = !run.isp().releasedConfiguration() && loop.chance(0.5);
+            boolean usesUdp =
+                    !run.isp().releasedConfiguration() && run.setupRandom().chance(0.5);
             endpoints.add(new RadiusEndpoint(loop, node, run.isp(), "n" + endpoints.size(), usesUdp));
         }
     }
 
     /** One path delivers nothing for this long, while its node stays in the cluster. */
     void failPath(long millis) {
-        int path = anyPath();
+        int path = anyPath(run.scheduleRandom());
         run.trace().log(null, () -> "path n" + path + " fails for " + millis + " ms");
         failedPath = path;
         failureMillis = millis;
@@ -51,11 +52,11 @@ final class AccountingPaths {
     }
 
     void cutOffNode(long millis) {
-        int path = anyPath();
+        int path = anyPath(run.scheduleRandom());
         run.trace().log(null, () -> "node n" + path + " is cut off for " + millis + " ms");
         SimulatedNode node = cluster.nodes().get(path);
         node.cutOff();
-        failoverPath = loop.chance(0.5) ? path : NONE;
+        failoverPath = run.scheduleRandom().chance(0.5) ? path : NONE;
         loop.after(DETECTION_MILLIS, cluster::detectFailures);
         loop.after(millis, () -> {
             node.reconnect();
@@ -72,10 +73,11 @@ final class AccountingPaths {
 
     void receive(Packet packet, Consumer<Answer> bng) {
         boolean isReport = packet.line() != null && !packet.isAccessRequest();
-        int path = isReport ? pathOf(packet) : anyPath();
-        if (isReport && loop.chance(lossByLine.getOrDefault(packet.line(), 0.0))) {
+        int path = isReport ? pathOf(packet) : anyPath(run.networkRandom(packet));
+        if (isReport && run.networkRandom(packet).chance(lossByLine.getOrDefault(packet.line(), 0.0))) {
             run.trace().log(packet.line(), () -> "dropped " + packet.attributes());
-            checker.lost(packet);
+            limits.lost(packet);
+            packet.noteFault();
             bng.accept(Answer.BUFFERED);
         } else if (path == failedPath && !Outages.spares(packet, failureMillis)) {
             run.trace().reached(Scenario.PATH_FAILED);
@@ -86,42 +88,43 @@ final class AccountingPaths {
 
     /** The leaders of some or all of the login's pools fail before the Start arrives. */
     private void maybeFailOver(Packet login, Answer answer) {
-        if (!run.model().hasFailovers() || login.line().isRetired() || !loop.chance(0.4)) {
+        RandomStream random = run.random("failovers after " + login.line());
+        if (!run.model().hasFailovers() || login.line().isRetired() || !random.chance(0.4)) {
             return;
         }
-        int millis = loop.between(500, 3_000);
+        int millis = random.between(500, 3_000);
         for (String address : answer.addresses().values()) {
             PoolEntry pool = cluster.poolOf(address);
-            if (pool != null && loop.chance(0.8)) {
+            if (pool != null && random.chance(0.8)) {
                 failoverEndsMillis = Math.max(failoverEndsMillis, loop.now() + millis);
                 outages.failOver(pool.segment(), millis);
             }
         }
     }
 
-    private int anyPath() {
-        return loop.between(0, endpoints.size() - 1);
+    private int anyPath(RandomStream random) {
+        return random.between(0, endpoints.size() - 1);
     }
 
     private int pathOf(Packet report) {
-        int own = pathBySession.computeIfAbsent(report.session(), session -> anyPath());
+        int own = pathBySession.computeIfAbsent(report.session(), session -> anyPath(run.networkRandom(report)));
         return failoverPath != NONE && own == (failoverPath + 1) % endpoints.size() ? failoverPath : own;
     }
 
     private void deliver(Packet packet, int path, Consumer<Answer> bng) {
         run.trace().received(packet, " at n" + path);
-        checker.received(packet);
+        run.publish(observer -> observer.received(packet));
         long receivedMillis = loop.now();
         var unused = endpoints
                 .get(path)
                 .ask(packet, receivedMillis)
                 .thenAccept(answer -> loop.after(0, packet, () -> {
                     run.trace().answered(packet, answer);
-                    checker.answered(packet, answer);
+                    run.publish(observer -> observer.answered(packet, answer));
                     if (packet.isAccessRequest()) {
                         maybeFailOver(packet, answer);
                     } else if (receivedMillis <= failoverEndsMillis && !answer.isTransient()) {
-                        checker.answeredWithoutALeader(packet);
+                        limits.answeredWithoutALeader(packet);
                     }
                     SimulatedNode node = cluster.nodes().get(path);
                     if (!answer.isTransient()) {
@@ -131,8 +134,9 @@ final class AccountingPaths {
                             run.trace().reached(Scenario.ACKNOWLEDGED_BY_CUT_OFF_NODE);
                         }
                         bng.accept(Answer.BUFFERED);
-                    } else {
-                        checker.unanswered(packet, node.replicatedUntilMillis());
+                    } else if (packet.line() != null && !packet.isAccessRequest()) {
+                        limits.failedAt(node, packet);
+                        run.publish(observer -> observer.unanswered(packet));
                     }
                 }));
     }

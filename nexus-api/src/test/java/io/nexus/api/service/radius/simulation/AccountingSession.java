@@ -40,10 +40,6 @@ final class AccountingSession {
         return acknowledged;
     }
 
-    boolean isOpen() {
-        return open;
-    }
-
     void start() {
         keepAlive("Start");
     }
@@ -52,8 +48,9 @@ final class AccountingSession {
         if (!open) {
             return;
         }
-        boolean reliable =
-                !type.equals("Start") && (!previousWasReliable || run.loop().chance(0.3));
+        boolean reliable = !type.equals("Start")
+                && (!previousWasReliable
+                        || run.random("reports of " + connection.line()).chance(0.3));
         Packet.Delivery delivery = reliable ? Packet.Delivery.RELIABLE : Packet.Delivery.UNRELIABLE;
         if (run.model().isExtended() && !type.equals("Start") && !previousWasAnswered) {
             delivery = Packet.Delivery.ESSENTIAL;
@@ -64,7 +61,7 @@ final class AccountingSession {
             previousWasAnswered = answer != null && !answer.equals(Answer.BUFFERED);
             acknowledged |= previousWasAnswered;
             if (previousWasAnswered) {
-                connection.acknowledge(this);
+                connection.acknowledge();
             }
             connection.keepAliveFinished();
             if (answer == null && open && connection.bng().hangsUpOnSilence) {

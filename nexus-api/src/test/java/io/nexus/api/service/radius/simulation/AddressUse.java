@@ -1,11 +1,13 @@
 package io.nexus.api.service.radius.simulation;
 
 import io.nexus.statemachine.model.PoolEntry;
+import org.jspecify.annotations.Nullable;
 
 /** One connection's use of one address or prefix of a pool, and what the cluster can know of it. All times are real. */
 final class AddressUse {
     static final long NEVER = Long.MAX_VALUE;
 
+    final Connection connection;
     final AccessLine line;
     final Login login;
     final String address;
@@ -27,15 +29,25 @@ final class AddressUse {
 
     boolean hasOutlivedLoss;
 
-    /** The address has lost its protection in a situation that {@link DisasterSimulation} excludes. */
-    boolean isExempt;
+    /** Why the address has lost its lease while in use; null if it has not. */
+    @Nullable
+    Exemption whyLeaseEnded;
 
-    AddressUse(AccessLine line, Login login, String address, PoolEntry pool, long fromMillis) {
-        this.line = line;
-        this.login = login;
+    /** Why Nexus may have given the address to another line; null while it must not. */
+    @Nullable
+    Exemption whyUnprotected;
+
+    AddressUse(Connection connection, String address, PoolEntry pool) {
+        this.connection = connection;
+        this.line = connection.line();
+        this.login = connection.login();
         this.address = address;
         this.pool = pool;
-        this.fromMillis = fromMillis;
+        this.fromMillis = connection.sinceMillis();
         this.knownMillis = fromMillis;
+    }
+
+    boolean isReportedBy(Packet report) {
+        return line.equals(report.line()) && connection.hasSession(report.sessionId());
     }
 }

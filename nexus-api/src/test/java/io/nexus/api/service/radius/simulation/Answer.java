@@ -37,6 +37,24 @@ record Answer(Map<String, String> attributes, @Nullable Reason refusal) {
         return refusal != null && TRANSIENT.contains(refusal);
     }
 
+    /** True if Nexus has refused the address that the request names. */
+    boolean refusesAddress() {
+        return refusal == Reason.ADDRESS_TAKEN
+                || refusal == Reason.ADDRESS_DECLINED
+                || refusal == Reason.ADDRESS_RESERVED
+                || isForHold();
+    }
+
+    /** True if the requested address is held or quarantined after another subscriber's lease. */
+    boolean isForHold() {
+        return refusal == Reason.ADDRESS_HELD || refusal == Reason.ADDRESS_QUARANTINED;
+    }
+
+    @Override
+    public String toString() {
+        return refusal == null ? addresses().values().toString() : refusal.name();
+    }
+
     /** The assigned address and prefix, by attribute. */
     Map<String, String> addresses() {
         Map<String, String> addresses = new TreeMap<>(attributes);

@@ -30,6 +30,7 @@ final class Bng {
 
     private final Run run;
     private final EventLoop loop;
+    private final RandomStream random;
     private final Network network;
     private final Identity identity;
     private final Map<AccessLine, Integer> vlans = new HashMap<>();
@@ -53,12 +54,13 @@ final class Bng {
     Bng(Run run, Network network, BngProfile profile, Identity identity) {
         this.run = run;
         this.loop = run.loop();
+        this.random = run.random("BNG " + identity.usual());
         this.network = network;
         this.profile = profile;
         this.identity = identity;
-        this.clock = new BngClock(run);
+        this.clock = new BngClock(run, random);
         this.sessionIds = new SessionIds(run, clock);
-        this.hangsUpOnSilence = run.model().isImpatient() && loop.chance(0.4);
+        this.hangsUpOnSilence = run.model().isImpatient() && random.chance(0.4);
     }
 
     String name() {
@@ -87,7 +89,7 @@ final class Bng {
         return profile.sessionIdInLogin()
                 && profile.sessions() == BngProfile.Sessions.SINGLE
                 && !profile.reusesSessionIds()
-                && !profile.vendor().restartsSessionIds;
+                && !profile.restartsSessionIds();
     }
 
     boolean admitsLogins() {
@@ -98,12 +100,12 @@ final class Bng {
         return sessionIds.fresh();
     }
 
-    String sessionIdForLogin() {
-        return profile.reusesSessionIds() && loop.chance(0.8) ? sessionIds.reusedOrFresh() : sessionIds.fresh();
+    String sessionIdForLogin(AccessLine line) {
+        return profile.reusesSessionIds() && line.random.chance(0.8) ? sessionIds.reusedOrFresh() : sessionIds.fresh();
     }
 
     boolean hasReusedSessionIds() {
-        return profile.reusesSessionIds() || (boots > 0 && profile.vendor().restartsSessionIds);
+        return profile.reusesSessionIds() || (boots > 0 && profile.restartsSessionIds());
     }
 
     int openPort() {
@@ -185,7 +187,7 @@ final class Bng {
                 return;
             }
             if (left < TRANSMISSIONS_MAX && line != null) {
-                line.disturb();
+                line.doubt(Exemption.FAULT);
             }
             if (left == (hangsUpOnSilence ? TRANSMISSIONS_MAX - 2 : 0) || boot != boots) {
                 finish(null);
@@ -199,7 +201,8 @@ final class Bng {
                 sent.put("Event-Timestamp", timestamp);
             }
             String source = identity.source();
-            if (run.meets(Hazard.SECOND_PROXY, left == TRANSMISSIONS_MAX ? 0.1 : 0.6)) {
+            RandomStream route = run.random("proxies of " + (line == null ? name() : line));
+            if (run.meets(route, Hazard.SECOND_PROXY, left == TRANSMISSIONS_MAX ? 0.1 : 0.6)) {
                 run.trace().reached(Scenario.PACKET_THROUGH_SECOND_PROXY);
                 source = SECOND_PROXY;
                 if (line != null) {
@@ -207,7 +210,7 @@ final class Bng {
                 } else {
                     bootOfSecondProxy = boots;
                 }
-                if (loop.chance(0.5)) {
+                if (route.chance(0.5)) {
                     sent.computeIfPresent("Packet-Authentication-Vector", (name, vector) -> vector + "0" + left);
                 }
             }
@@ -236,9 +239,9 @@ final class Bng {
     void reboot(Runnable announced) {
         run.trace().log(null, () -> identity.usual() + " goes down");
         boots++;
-        sessionIds.reboot(profile.vendor().restartsSessionIds);
+        sessionIds.reboot(profile.restartsSessionIds());
         clock.reboot();
-        if (profile.accountingOn() && loop.chance(0.3)) {
+        if (profile.accountingOn() && random.chance(0.3)) {
             Map<String, String> off = status("Accounting-Off");
             if (datesReportsCorrectly()) {
                 off.put("Event-Timestamp", clock.timestamp());
@@ -247,8 +250,8 @@ final class Bng {
                     new Packet(this, null, off, identity.source(), Packet.Delivery.UNRELIABLE, true), answer -> {});
         }
         // Two identical Accounting-On packets may be one that is repeated.
-        boolean distinct = (boots == 1 && !hasReloaded) || !profile.vendor().restartsSessionIds;
-        int downMillis = DRAIN_MILLIS + loop.between(0, 30_000);
+        boolean distinct = (boots == 1 && !hasReloaded) || !profile.restartsSessionIds();
+        int downMillis = DRAIN_MILLIS + random.between(0, 30_000);
         boolean timed = profile.delayTime() || datesReportsCorrectly();
         // A timestamp from a clock that is somewhat slow looks like that of an old packet.
         boolean credible = !profile.eventTimestamp() || clock.isAlwaysRight() || clock.isYearsOff();
@@ -281,7 +284,7 @@ final class Bng {
     private Map<String, String> status(String type) {
         Map<String, String> attributes = new TreeMap<>(identity.inAccountingOn());
         attributes.put("Acct-Status-Type", type);
-        attributes.put("Acct-Session-Id", profile.vendor().restartsSessionIds ? "00000000" : newSessionId());
+        attributes.put("Acct-Session-Id", profile.restartsSessionIds() ? "00000000" : newSessionId());
         return attributes;
     }
 

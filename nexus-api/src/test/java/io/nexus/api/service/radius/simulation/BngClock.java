@@ -23,22 +23,24 @@ final class BngClock {
 
     private final Run run;
     private final EventLoop loop;
+    private final RandomStream random;
     private final boolean resetsAtBoot;
     private final boolean startsWrong;
     private final List<Long> earlierOffsets = new ArrayList<>();
     private long offsetMillis;
     private long changedMillis;
 
-    BngClock(Run run) {
+    BngClock(Run run, RandomStream random) {
         this.run = run;
         this.loop = run.loop();
-        this.startsWrong = run.meets(Hazard.WRONG_CLOCKS, 0.6);
+        this.random = random;
+        this.startsWrong = run.meets(random, Hazard.WRONG_CLOCKS, 0.6);
         this.offsetMillis = startsWrong ? randomOffset() : 0;
-        this.resetsAtBoot = run.meets(Hazard.WRONG_CLOCKS, 0.5);
+        this.resetsAtBoot = run.meets(random, Hazard.WRONG_CLOCKS, 0.5);
     }
 
     private long randomOffset() {
-        return loop.oneOf(List.of(MINUTE, HOUR, YEAR)) * loop.between(1, 20) * loop.oneOf(List.of(-1, 1));
+        return random.oneOf(List.of(MINUTE, HOUR, YEAR)) * random.between(1, 20) * random.oneOf(List.of(-1, 1));
     }
 
     /** The Event-Timestamp of an event that happens now. */
@@ -68,8 +70,8 @@ final class BngClock {
     void reboot() {
         if (resetsAtBoot) {
             run.trace().reached(Scenario.CLOCK_RESET);
-            set(loop.chance(0.7) ? -loop.now() : randomOffset());
-            loop.after(loop.between(60_000, 600_000), () -> set(0));
+            set(random.chance(0.7) ? -loop.now() : randomOffset());
+            loop.after(random.between(60_000, 600_000), () -> set(0));
         }
     }
 

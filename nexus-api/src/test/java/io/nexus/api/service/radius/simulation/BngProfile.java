@@ -9,6 +9,7 @@ import java.util.List;
  * @param circuitId packets carry the access node's ADSL-Agent-Circuit-Id
  * @param ownIntervalSeconds overrides Acct-Interim-Interval; 0 for none
  * @param reusesSessionIds a new session may get the id of one that has ended
+ * @param restartsSessionIds the session ids begin at the same value after every reboot
  */
 record BngProfile(
         Vendor vendor,
@@ -23,7 +24,8 @@ record BngProfile(
         NasPort nasPort,
         boolean accountingOn,
         int ownIntervalSeconds,
-        boolean reusesSessionIds) {
+        boolean reusesSessionIds,
+        boolean restartsSessionIds) {
 
     /** What NAS-Port names. */
     enum NasPort {
@@ -64,65 +66,97 @@ record BngProfile(
         MISSING
     }
 
+    /** Draws a BNG of the run's {@link Population}. */
     static BngProfile random(Run run) {
-        EventLoop loop = run.loop();
-        if (run.model().hasFailovers() && loop.chance(0.7)) {
+        BngProfile drawn = any(run);
+        return switch (run.population()) {
+            case IDENTIFIED ->
+                drawn.vendor.showsMac(false) || drawn.vendor == Vendor.L2TP_LNS ? drawn.asRecommended() : random(run);
+            case ORDINARY -> drawn.vendor.showsMac(run.isp().releasedConfiguration()) ? drawn : random(run);
+            case AMBIGUOUS -> drawn;
+        };
+    }
+
+    private BngProfile asRecommended() {
+        return new BngProfile(
+                vendor,
+                sessions,
+                Addresses.ALL,
+                userName,
+                /* sessionIdInLogin= */ true,
+                /* echoesClass= */ true,
+                /* delayTime= */ true,
+                eventTimestamp,
+                /* circuitId= */ true,
+                nasPort,
+                accountingOn,
+                ownIntervalSeconds,
+                /* reusesSessionIds= */ false,
+                /* restartsSessionIds= */ false);
+    }
+
+    private static BngProfile any(Run run) {
+        RandomStream random = run.setupRandom();
+        if (run.model().hasFailovers() && random.chance(0.7)) {
             return withUnnamedPrefix(run);
         }
-        boolean isPoor = run.meets(Hazard.POOR_IDENTITIES, 0.75);
-        Vendor vendor = loop.oneOf(isPoor ? Vendor.POOR : Vendor.WIRELINE);
-        Sessions sessions = isPoor || run.meets(Hazard.REUSED_SESSION_IDS, 0.6)
+        boolean isPoor = run.meets(random, Hazard.POOR_IDENTITIES, 0.75);
+        Vendor vendor = random.oneOf(isPoor ? Vendor.POOR : Vendor.WIRELINE);
+        Sessions sessions = isPoor || run.meets(random, Hazard.REUSED_SESSION_IDS, 0.6)
                 ? Sessions.SINGLE
-                : loop.oneOf(List.of(Sessions.values()));
-        UserName userName = loop.chance(0.6) ? UserName.AS_LOGIN : loop.oneOf(List.of(UserName.values()));
-        boolean echoesClass = loop.chance(0.5);
+                : random.oneOf(List.of(Sessions.values()));
+        UserName userName = random.chance(0.6) ? UserName.AS_LOGIN : random.oneOf(List.of(UserName.values()));
+        boolean echoesClass = random.chance(0.5);
         List<Addresses> addresses = echoesClass || (userName == UserName.AS_LOGIN && !isPoor)
                 ? List.of(Addresses.values())
                 : List.of(Addresses.ALL, Addresses.IPV4_ONLY);
         return new BngProfile(
                 vendor,
                 sessions == Sessions.SERVICES && !vendor.hasServiceSessions() ? Sessions.SINGLE : sessions,
-                loop.chance(0.4) ? Addresses.ALL : loop.oneOf(addresses),
+                random.chance(0.4) ? Addresses.ALL : random.oneOf(addresses),
                 userName,
-                loop.chance(0.5),
+                random.chance(0.5),
                 echoesClass,
-                loop.chance(0.6),
-                loop.chance(0.5),
-                loop.chance(0.4) && (!isPoor || vendor == Vendor.L2TP_LNS),
+                random.chance(0.6),
+                random.chance(0.5),
+                random.chance(0.4) && (!isPoor || vendor == Vendor.L2TP_LNS),
                 nasPort(run, vendor),
-                loop.chance(0.8),
-                run.meets(Hazard.OWN_INTERVALS, 0.7) ? loop.oneOf(List.of(30, 150, 200, 330)) : 0,
-                sessions == Sessions.SINGLE && run.model().has(Hazard.REUSED_SESSION_IDS));
+                random.chance(0.8),
+                run.meets(random, Hazard.OWN_INTERVALS, 0.7) ? random.oneOf(List.of(30, 150, 200, 330)) : 0,
+                sessions == Sessions.SINGLE && run.model().has(Hazard.REUSED_SESSION_IDS),
+                vendor.restartsSessionIds);
     }
 
     /** Only the user name leads the Start of this BNG's IPv6 session to its leases. */
     private static BngProfile withUnnamedPrefix(Run run) {
-        EventLoop loop = run.loop();
-        Vendor vendor = loop.oneOf(Vendor.WIRELINE);
+        RandomStream random = run.setupRandom();
+        Vendor vendor = random.oneOf(Vendor.WIRELINE);
         return new BngProfile(
                 vendor,
                 Sessions.PER_FAMILY,
                 Addresses.IPV4_ONLY,
                 UserName.AS_LOGIN,
-                /* sessionIdInLogin= */ loop.chance(0.2),
+                /* sessionIdInLogin= */ random.chance(0.2),
                 /* echoesClass= */ false,
-                /* delayTime= */ loop.chance(0.6),
-                /* eventTimestamp= */ loop.chance(0.5),
-                /* circuitId= */ loop.chance(0.4),
+                /* delayTime= */ random.chance(0.6),
+                /* eventTimestamp= */ random.chance(0.5),
+                /* circuitId= */ random.chance(0.4),
                 nasPort(run, vendor),
                 /* accountingOn= */ true,
                 /* ownIntervalSeconds= */ 0,
-                /* reusesSessionIds= */ false);
+                /* reusesSessionIds= */ false,
+                vendor.restartsSessionIds);
     }
 
     private static NasPort nasPort(Run run, Vendor vendor) {
+        RandomStream random = run.setupRandom();
         if (vendor == Vendor.OCSERV || vendor == Vendor.PORTLESS_PPPOE) {
             return NasPort.MISSING;
         }
-        if (run.meets(Hazard.POOR_IDENTITIES, 0.5)) {
-            return run.loop().oneOf(List.of(NasPort.ALWAYS_ZERO, NasPort.ALWAYS_ONE, NasPort.MISSING));
+        if (run.meets(random, Hazard.POOR_IDENTITIES, 0.5)) {
+            return random.oneOf(List.of(NasPort.ALWAYS_ZERO, NasPort.ALWAYS_ONE, NasPort.MISSING));
         }
-        return vendor.portId == Vendor.PortId.PER_LINE && run.loop().chance(0.5) ? NasPort.LINE : NasPort.CONNECTION;
+        return vendor.portId == Vendor.PortId.PER_LINE && random.chance(0.5) ? NasPort.LINE : NasPort.CONNECTION;
     }
 
     /** True if two sessions of one connection may report the same address in turns, as two devices with one MAC address do. */
@@ -133,12 +167,5 @@ record BngProfile(
     /** True if the packets tell apart two lines whose devices have the same MAC address. */
     boolean identifiesLines() {
         return circuitId || vendor.portId == Vendor.PortId.PER_LINE || !vendor.showsMac(false);
-    }
-
-    /** True if a redial can be told from a login of an identical device on another line. */
-    boolean identifiesRedials(boolean releasedConfiguration) {
-        return circuitId
-                || nasPort == NasPort.LINE
-                || (vendor.showsMac(releasedConfiguration) && vendor.portId != Vendor.PortId.PER_CONNECTION);
     }
 }

@@ -2,11 +2,8 @@ package io.nexus.api.service.radius.simulation;
 
 import io.nexus.statemachine.model.LeaseUsage;
 import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -14,11 +11,14 @@ import java.util.TreeMap;
  * accounting sessions start and stop as the BNG's profile says.
  */
 final class Connection {
+    static final int STOP_BUFFER_MILLIS_MAX = 400_000;
+
     private static final int SESSIONS_MAX = 3;
     private static final int DEFAULT_INTERVAL_SECONDS = 60;
 
     private final Run run;
     private final EventLoop loop;
+    private final RandomStream random;
     private final AccessLine line;
     private final Login login;
     private final Answer accept;
@@ -30,11 +30,9 @@ final class Connection {
     final long ownIntervalMillis;
 
     private long acknowledgedMillis = Long.MAX_VALUE;
-    private final Map<AccountingSession, Long> lastAcknowledgedMillis = new LinkedHashMap<>();
-    private long lastOverdueMillis;
+
     private boolean up = true;
-    private boolean beganWithIpv6;
-    private final Set<String> omittedByFailedStart = new HashSet<>();
+
     private int sessionsOpened;
     private int links;
     private int keepAlivesInFlight;
@@ -42,14 +40,15 @@ final class Connection {
     Connection(Run run, AccessLine line, Login login, Answer accept) {
         this.run = run;
         this.loop = run.loop();
+        this.random = line.random;
         this.line = line;
         this.login = login;
         this.accept = accept;
         this.addresses = accept.addresses();
-        this.beganWithIpv6 = !addresses.containsKey(Answer.IPV4);
+
         this.sinceMillis = loop.now();
         this.ownIntervalMillis =
-                run.model().isImpatient() && loop.chance(0.2) ? loop.oneOf(List.of(60_000, 140_000, 300_000)) : 0;
+                run.model().isImpatient() && random.chance(0.2) ? random.oneOf(List.of(60_000, 140_000, 300_000)) : 0;
     }
 
     AccessLine line() {
@@ -78,36 +77,8 @@ final class Connection {
     }
 
     /** Notes that Nexus has answered a report. */
-    void acknowledge(AccountingSession session) {
+    void acknowledge() {
         acknowledgedMillis = Math.min(acknowledgedMillis, loop.now());
-        if (mayBeOverdueSince(Long.MAX_VALUE)) {
-            lastOverdueMillis = loop.now();
-        }
-        lastAcknowledgedMillis.put(session, loop.now());
-    }
-
-    /** True if, at some time since then, the server had answered for no open session for about the shortest lease. */
-    boolean mayBeOverdueSince(long millis) {
-        long answeredMillis = lastAcknowledgedMillis.entrySet().stream()
-                .filter(entry -> entry.getKey().isOpen())
-                .mapToLong(Map.Entry::getValue)
-                .max()
-                .orElse(0);
-        return lastOverdueMillis >= millis
-                || loop.now() - Math.max(sinceMillis, answeredMillis) > 180_000 - Bng.DRAIN_MILLIS;
-    }
-
-    void noteFailedStart(Packet start) {
-        if (loop.now() <= sinceMillis + run.faults().lagMillisMax()) {
-            addresses.values().stream()
-                    .filter(address -> !start.addresses().containsValue(address))
-                    .forEach(omittedByFailedStart::add);
-        }
-    }
-
-    /** True if a Start did not name the address, and one of its commands failed while a replica could still lack the lease. */
-    boolean mayHaveMissedStart(String address) {
-        return omittedByFailedStart.contains(address);
     }
 
     boolean hasSession(String id) {
@@ -144,8 +115,8 @@ final class Connection {
             case SINGLE, SERVICES -> open(login, accept, login.sessionId(), Map.of(), addresses);
             case MULTILINK -> openLink(login, accept, login.sessionId());
             case PER_FAMILY -> {
-                String first = loop.oneOf(List.copyOf(addresses.keySet()));
-                beganWithIpv6 = first.equals(Answer.PREFIX);
+                String first = random.oneOf(List.copyOf(addresses.keySet()));
+
                 open(login, accept, login.sessionId(), Map.of(), Map.of(first, addresses.get(first)));
             }
         }
@@ -156,10 +127,10 @@ final class Connection {
     }
 
     private void changeLater() {
-        loop.after(loop.between(1, loop.chance(0.4) ? 2_000 : 120_000), () -> {
-            if (up && !(run.model().isImpatient() && line.isRetired())) {
+        loop.after(random.between(1, random.chance(0.4) ? 2_000 : 120_000), () -> {
+            if (up && !line.isRetired()) {
                 change();
-                if (run.meets(Hazard.REAUTHENTICATION, 0.15)) {
+                if (run.meets(random, Hazard.REAUTHENTICATION, 0.15)) {
                     reauthenticate();
                 }
                 changeLater();
@@ -169,7 +140,7 @@ final class Connection {
 
     /** Starts or stops one accounting session while the connection stays up. */
     private void change() {
-        boolean starts = sessions.size() == 1 || (sessions.size() < SESSIONS_MAX && loop.chance(0.3));
+        boolean starts = sessions.size() == 1 || (sessions.size() < SESSIONS_MAX && random.chance(0.3));
         switch (bng().profile.sessions()) {
             case SINGLE -> {}
             case SERVICES -> {
@@ -182,7 +153,7 @@ final class Connection {
                     open(login, accept, id, bng().profile.vendor().service(login.sessionId(), id), addresses);
                 } else {
                     run.trace().reached(Scenario.SERVICE_SESSION_STOPPED);
-                    stop(sessions.remove(loop.between(1, sessions.size() - 1)));
+                    stop(sessions.remove(random.between(1, sessions.size() - 1)));
                 }
             }
             case PER_FAMILY -> {
@@ -209,7 +180,7 @@ final class Connection {
         if (!isRecognizable || links > 0 || !sessions.get(0).id().equals(login.sessionId())) {
             return;
         }
-        if (bng().profile.sessionIdInLogin() && loop.chance(0.5)) {
+        if (bng().profile.sessionIdInLogin() && random.chance(0.5)) {
             line.changePlan();
             changedAttributes.put(Bng.REMOTE_ID, line.remoteId());
         }
@@ -219,16 +190,14 @@ final class Connection {
         keepAliveSent();
         line.request(bng(), again.accessRequest(), Packet.Delivery.UNRELIABLE, 0, answer -> {
             keepAliveFinished();
-            if (!bng().profile.sessionIdInLogin()
-                    || addresses.size() < run.isp().families()) {
-                line.disturb(); // no Start follows this login, and it may get an address that the connection does
-                // not use
+            if (addresses.size() < run.isp().families()) {
+                line.doubt(Exemption.UNUSED_GRANT);
             }
             if (up && answer != null && sessions.get(0).id().equals(login.sessionId())) {
-                line.reauthenticated(again, answer);
+                run.publish(observer -> observer.reauthenticated(this, again, answer));
                 if (answer.addresses().equals(addresses)
                         && answer.attributes().containsKey("Class")
-                        && loop.chance(0.5)) {
+                        && random.chance(0.5)) {
                     changedAttributes.put("Class", answer.attributes().get("Class"));
                 }
             }
@@ -246,14 +215,14 @@ final class Connection {
     /** A further link either shares the login, or logs in on a line of its own; the bundle keeps its addresses. */
     private void addLink() {
         boolean namesAddresses = bng().profile.addresses() == BngProfile.Addresses.ALL;
-        if (!namesAddresses || loop.chance(0.6)) {
+        if (!namesAddresses || random.chance(0.6)) {
             openLink(login, accept, bng().newSessionId());
             return;
         }
         Login own = Login.of(run, line, bng(), links);
-        line.disturb(); // the bundle does not use the addresses of this login, so they may stay leased
+        line.doubt(Exemption.UNUSED_GRANT);
         line.request(bng(), own.accessRequest(), Packet.Delivery.UNRELIABLE, 0, answer -> {
-            line.disturb();
+            line.doubt(Exemption.UNUSED_GRANT);
             if (up && answer != null && answer.refusal() == null) {
                 run.trace().reached(Scenario.LINK_WITH_OWN_LOGIN);
                 line.change();
@@ -268,7 +237,7 @@ final class Connection {
     }
 
     private void stopSibling(Scenario ifFirst) {
-        AccountingSession stopping = loop.oneOf(sessions);
+        AccountingSession stopping = random.oneOf(sessions);
         if (sessions.stream().anyMatch(other -> !other.equals(stopping) && other.isAcknowledged())) {
             if (stopping.id().equals(login.sessionId())) {
                 run.trace().reached(ifFirst);
@@ -301,15 +270,15 @@ final class Connection {
 
     private void stop(AccountingSession session) {
         if (keepAlivesInFlight > 0) {
-            line.disturb(); // a report that arrives after the Stop may renew the lease
+            line.doubt(Exemption.STOP_OVERTOOK_REPORT);
         }
         boolean buffered = !drainIfAmbiguous(session)
-                && (loop.chance(run.faults().loss() / 2) || run.meets(Hazard.REUSED_SESSION_IDS, 0.3));
+                && (random.chance(run.faults().loss() / 2) || run.meets(random, Hazard.REUSED_SESSION_IDS, 0.3));
         if (buffered) {
             run.trace().reached(Scenario.BUFFERED_STOP);
-            line.disturb();
+            line.doubt(Exemption.FAULT);
         }
-        session.stop(buffered ? loop.between(10_000, 400_000) : 0);
+        session.stop(buffered ? random.between(10_000, STOP_BUFFER_MILLIS_MAX) : 0);
     }
 
     /** Ends the connection; its Stops reach the server in any order. */
@@ -348,29 +317,12 @@ final class Connection {
         return ambiguous;
     }
 
-    /**
-     * Without a session id in the login, the server cannot be sure that it has seen the login's own session if the first
-     * report names only IPv6, or has an id that stopped before a reboot.
-     */
     private void noteDoubt() {
-        BngProfile profile = bng().profile;
-        boolean isTied = profile.sessionIdInLogin()
-                || (profile.echoesClass() && !run.isp().releasedConfiguration())
-                || (profile.userName() != BngProfile.UserName.REPLACED
-                        && (profile.echoesClass() || profile.addresses() == BngProfile.Addresses.ALL));
-        if (!isTied
-                && Vendor.POOR.contains(profile.vendor())
-                && !login.visible().identifiesLine()) {
-            line.disturb(); // nothing shows that the reports belong to the login, or which prefix it has
-        }
         if (links >= LeaseUsage.SESSIONS_MAX) {
-            line.disturb(); // a lease cannot list all links, so it cannot tell that each has stopped
-        }
-        if ((beganWithIpv6 || bng().hasReusedSessionIds()) && !bng().profile.sessionIdInLogin()) {
-            line.disturb();
+            line.doubt(Exemption.TOO_MANY_LINKS);
         }
         if (bng().profile.eventTimestamp() && bng().clock.hasJumpedSince(login.sentMillis())) {
-            line.disturb(); // the Stop may look older than the login
+            line.doubt(Exemption.WRONG_CLOCK); // the Stop may look older than the login
         }
     }
 }

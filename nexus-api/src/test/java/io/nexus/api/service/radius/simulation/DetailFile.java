@@ -28,6 +28,7 @@ final class DetailFile {
 
     private final Run run;
     private final EventLoop loop;
+    private final RandomStream random;
     private final BiConsumer<Packet, Consumer<Answer>> nexus;
     private final Queue<Entry> entries = new ArrayDeque<>();
     private Mode mode = Mode.COPY;
@@ -41,16 +42,17 @@ final class DetailFile {
     DetailFile(Run run, BiConsumer<Packet, Consumer<Answer>> nexus) {
         this.run = run;
         this.loop = run.loop();
+        this.random = run.random("detail file");
         this.nexus = nexus;
     }
 
     /** Plans one period of writing and its replay. */
     void plan() {
-        mode = loop.oneOf(List.of(Mode.values()));
-        addsDelayTime = loop.chance(0.5);
-        pauseMillisMax = addsDelayTime ? loop.oneOf(List.of(20, 500, 4_000)) : 20;
-        fromMillis = loop.now() + loop.between(0, run.model().trafficMillis() / 2);
-        untilMillis = fromMillis + loop.between(10_000, loop.oneOf(List.of(60_000, 300_000, 800_000)));
+        mode = random.oneOf(List.of(Mode.values()));
+        addsDelayTime = random.chance(0.5);
+        pauseMillisMax = addsDelayTime ? random.oneOf(List.of(20, 500, 4_000)) : 20;
+        fromMillis = loop.now() + random.between(0, run.model().trafficMillis() / 2);
+        untilMillis = fromMillis + random.between(10_000, random.oneOf(List.of(60_000, 300_000, 800_000)));
         loop.after(fromMillis - loop.now(), () -> run.trace().log(null, () -> "detail file opens: " + mode));
         loop.after(untilMillis - loop.now(), () -> {
             run.trace().log(null, () -> "detail file is replayed");
@@ -72,6 +74,11 @@ final class DetailFile {
         return mode != Mode.COPY;
     }
 
+    /** True if the file is not planned, or has been replayed. */
+    boolean isOver() {
+        return fromMillis == Long.MAX_VALUE || emptiedMillis != Long.MAX_VALUE;
+    }
+
     /** True if the file has held reports at any time since the given one. */
     boolean wasInUseSince(long millis) {
         return fromMillis <= loop.now() && emptiedMillis >= millis;
@@ -84,7 +91,7 @@ final class DetailFile {
             return;
         }
         Packet packet = dated(entry);
-        packet.disturbLine();
+        packet.noteFault();
         loop.after(
                 0,
                 packet,
@@ -96,7 +103,7 @@ final class DetailFile {
                     if (packet.line() != null) {
                         packet.line().reportsInFile(-1);
                     }
-                    loop.after(loop.between(1, pauseMillisMax), null, () -> {
+                    loop.after(random.between(1, pauseMillisMax), null, () -> {
                         entries.remove();
                         replayNext();
                     });

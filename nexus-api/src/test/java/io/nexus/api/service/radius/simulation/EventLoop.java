@@ -1,14 +1,11 @@
 package io.nexus.api.service.radius.simulation;
 
 import java.util.Comparator;
-import java.util.List;
 import java.util.Queue;
-import java.util.SplittableRandom;
 import java.util.concurrent.PriorityBlockingQueue;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Simulated time, the tasks that wait for it, and the seeded random choices of one run. Runs one task at a time. */
+/** Simulated time and the tasks that wait for it. Runs one task at a time. */
 final class EventLoop {
     static final long START_MILLIS = 1_790_000_000_000L;
 
@@ -19,18 +16,9 @@ final class EventLoop {
     private final Queue<Event> events = new PriorityBlockingQueue<>(
             64, Comparator.comparingLong(Event::atMillis).thenComparingLong(Event::order));
 
-    private final RandomGenerator random;
     private long nowMillis = START_MILLIS;
     private long order;
     private @Nullable Packet cause;
-
-    EventLoop(long seed) {
-        this(new SplittableRandom(seed));
-    }
-
-    EventLoop(RandomGenerator random) {
-        this.random = random;
-    }
 
     long now() {
         return nowMillis;
@@ -68,18 +56,5 @@ final class EventLoop {
     /** Returns the number of tasks scheduled so far. */
     long tasks() {
         return order;
-    }
-
-    boolean chance(double probability) {
-        return random.nextDouble() < probability;
-    }
-
-    /** Both bounds are included. */
-    int between(int min, int max) {
-        return random.nextInt(min, max + 1);
-    }
-
-    <T> T oneOf(List<T> choices) {
-        return choices.get(random.nextInt(choices.size()));
     }
 }

@@ -28,10 +28,10 @@ record Faults(
         return new Faults(delay, loss, duplication, commandFailure, LAG_MILLIS_MAX, recordsReplicate);
     }
 
-    static Faults random(EventLoop loop) {
-        int lag = loop.oneOf(List.of(0, 50, LAG_MILLIS_MAX));
-        boolean records = loop.chance(0.5);
-        return switch (loop.between(0, 4)) {
+    static Faults random(RandomStream random) {
+        int lag = random.oneOf(List.of(0, 50, LAG_MILLIS_MAX));
+        boolean records = random.chance(0.5);
+        return switch (random.between(0, 4)) {
             case 0 -> new Faults(0, 0, 0, 0, lag, records);
             case 1 -> new Faults(0.3, 0, 0, 0, lag, records);
             case 2 -> new Faults(0.1, 0.05, 0.05, 0.02, lag, records);

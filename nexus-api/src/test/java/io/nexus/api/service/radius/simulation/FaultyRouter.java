@@ -20,6 +20,7 @@ final class FaultyRouter implements CommandRouter {
 
     private final Run run;
     private final EventLoop loop;
+    private final RandomStream random;
     private final LocalRouter leaders;
     private final IntPredicate isUnreachable;
 
@@ -27,6 +28,7 @@ final class FaultyRouter implements CommandRouter {
         this.isUnreachable = isUnreachable;
         this.run = run;
         this.loop = run.loop();
+        this.random = run.clusterRandom();
         this.leaders = leaders;
     }
 
@@ -54,26 +56,24 @@ final class FaultyRouter implements CommandRouter {
         double rate = packet == null || packet.reliable() ? 0 : run.faults().commandFailure() / 3;
         if (isUnreachable.test(segment)) {
             fail(answer, Reason.NO_LEADER);
-        } else if (run.injects(rate, packet, Scenario.COMMAND_FAILED)) {
+        } else if (run.injects(random, rate, packet, Scenario.COMMAND_FAILED)) {
             log(command, "fails");
-            if (packet.isStart() && packet.line().connection() != null) {
-                packet.line().connection().noteFailedStart(packet);
-            }
+
             fail(answer, Reason.NO_LEADER);
-        } else if (run.injects(rate, packet, Scenario.COMMAND_UNANSWERED)) {
+        } else if (run.injects(random, rate, packet, Scenario.COMMAND_UNANSWERED)) {
             log(command, "is applied without an answer");
             loop.after(latency(), applyOnly);
             fail(answer, Reason.OUTCOME_UNKNOWN);
-        } else if (run.injects(rate, packet, Scenario.COMMAND_REPLAYED)) {
+        } else if (run.injects(random, rate, packet, Scenario.COMMAND_REPLAYED)) {
             log(command, "is applied twice");
             loop.after(latency(), () -> {
                 applyOnly.run();
-                loop.after(loop.between(1, Faults.COMMAND_DELAY_MILLIS_MAX), applyAndAnswer);
+                loop.after(random.between(1, Faults.COMMAND_DELAY_MILLIS_MAX), applyAndAnswer);
             });
         } else {
             int latency = latency();
             if (packet != null && command instanceof RollBackLogin && latency > USUAL_LATENCY_MILLIS_MAX) {
-                packet.disturbLine(); // the Access-Reject may not wait for it
+                packet.noteFault(); // the Access-Reject may not wait for it
             }
             loop.after(latency, applyAndAnswer);
         }
@@ -81,9 +81,9 @@ final class FaultyRouter implements CommandRouter {
     }
 
     private int latency() {
-        return loop.between(
+        return random.between(
                 1,
-                loop.chance(run.faults().commandFailure())
+                random.chance(run.faults().commandFailure())
                         ? Faults.COMMAND_DELAY_MILLIS_MAX
                         : USUAL_LATENCY_MILLIS_MAX);
     }

@@ -2,9 +2,11 @@ package io.nexus.api.service.radius.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.api.service.radius.simulation.Violation.Category;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A situation that the simulation excludes may cause a duplicate, so operators must hear of it. */
@@ -23,5 +25,19 @@ class GuaranteesPageTest {
                 .filteredOn(line -> line.matches("\\| \\d+ \\|.*"))
                 .isNotEmpty()
                 .hasSize((int) exclusions);
+    }
+
+    @Test
+    void eachExemptionFromSafetyOrRecovery_linksToItsLimitInTheManual() throws IOException {
+        List<String> rows = Files.readAllLines(Path.of("../docs/development/radius-simulation.md"));
+
+        for (Exemption exemption : Exemption.values()) {
+            if (exemption.category != Category.QUALITY) {
+                assertThat(rows)
+                        .as("the row of %s", exemption)
+                        .anyMatch(row ->
+                                row.startsWith("| ") && row.contains("`" + exemption + "`") && row.contains("](../"));
+            }
+        }
     }
 }

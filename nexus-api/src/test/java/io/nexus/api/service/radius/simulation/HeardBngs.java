@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** Records for each BNG since when Interim-Updates of any of its sessions have reached the cluster in every interval. */
-final class HeardBngs {
+final class HeardBngs implements Observer {
     /** Two Interim-Updates of a healthy BNG are at most this much further apart than its interval. */
     private static final int JITTER_MILLIS = 2_000;
 
@@ -17,8 +17,8 @@ final class HeardBngs {
         this.run = run;
     }
 
-    /** A node has answered the packet. */
-    void answered(Packet packet, Answer answer) {
+    @Override
+    public void answered(Packet packet, Answer answer) {
         if (packet.isInterimUpdate() && answer.refusal() == null && !packet.isThroughSecondProxy()) {
             long now = run.loop().now();
             Bng bng = packet.bng();

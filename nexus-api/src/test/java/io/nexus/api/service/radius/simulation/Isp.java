@@ -2,13 +2,14 @@ package io.nexus.api.service.radius.simulation;
 
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Requests;
+import io.nexus.statemachine.model.FeatureLevel;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
 /**
- * The ISP of one run. Its pools are small, so that they are often full and a freed address is soon reused.
+ * The ISP of one run.
  *
  * @param ipv4 the CIDRs of the IPv4 pools; several form a pool group
  * @param ipv6 the CIDRs of the pools of /56 prefixes; none for a single-stack ISP
@@ -33,25 +34,17 @@ record Isp(
     /** Three times the shortest Acct-Interim-Interval of RFC 2869, section 5.16. */
     private static final int LEASE_SECONDS_MIN = 180;
 
-    /** @param upgraded false for a released installation, which has no login policies */
-    static Isp random(EventLoop loop, boolean upgraded) {
+    static Isp random(RandomStream random, Setup setup) {
+        boolean upgraded = setup.featureLevel() >= FeatureLevel.LEVEL_1; // level 0 has no login policies
         List<Integer> ttls = List.of(45, 180, 180, 300);
         return new Isp(
-                loop.oneOf(List.of(
-                        List.of("10.0.0.0/29"),
-                        List.of("10.0.0.0/28"),
-                        List.of("10.0.0.0/30", "10.0.1.0/29"),
-                        List.of("10.0.0.0/29", "10.0.1.0/30", "10.0.2.0/29"))),
-                loop.oneOf(List.of(
-                        List.of(),
-                        List.of("2001:db8::/54"),
-                        List.of("2001:db8::/52"),
-                        List.of("2001:db8::/55", "2001:db8:1::/54"))),
-                loop.oneOf(ttls),
-                loop.oneOf(ttls),
-                upgraded && loop.chance(0.3),
-                upgraded && loop.chance(0.4),
-                !upgraded || loop.chance(0.25));
+                random.oneOf(setup.poolSize().ipv4Layouts),
+                random.oneOf(setup.poolSize().ipv6Layouts),
+                random.oneOf(ttls),
+                random.oneOf(ttls),
+                upgraded && random.chance(0.3),
+                upgraded && random.chance(0.4),
+                !upgraded || (setup.population() != Population.IDENTIFIED && random.chance(0.25)));
     }
 
     int families() {
@@ -90,7 +83,7 @@ record Isp(
         Set<Integer> segments = new HashSet<>();
         for (String cidr : cidrs) {
             // The id decides the segment.
-            String id = name + "-" + ids.size() + "-" + run.loop().between(0, 99);
+            String id = name + "-" + ids.size() + "-" + run.setupRandom().between(0, 99);
             Requests.NewPool pool = settings.pool(id, cidr, prefixLength, ttlSeconds);
             segments.add(cluster.await(node.pools.create(pool, "", Idempotency.NONE, node.context()))
                     .pool()

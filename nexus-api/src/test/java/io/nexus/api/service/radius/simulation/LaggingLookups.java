@@ -57,7 +57,7 @@ final class LaggingLookups implements Lookups {
         if (IntStream.rangeClosed(1, LocalCluster.SEGMENTS).anyMatch(isUnreachable)) {
             return unreachable();
         }
-        Executor network = task -> loop.after(loop.between(1, 10), task);
+        Executor network = task -> loop.after(run.clusterRandom().between(1, 10), task);
         return CompletableFuture.supplyAsync(() -> lookup.apply(leaders).join(), network)
                 .thenApplyAsync(answer -> answer, network);
     }

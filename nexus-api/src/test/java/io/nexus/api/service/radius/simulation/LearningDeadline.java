@@ -1,16 +1,17 @@
 package io.nexus.api.service.radius.simulation;
 
-import io.nexus.statemachine.command.Command;
+import io.nexus.api.service.radius.simulation.Violation.Kind;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.LearningRow;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.LongPredicate;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /** Checks that a pool that has lost writes resumes within three intervals if its BNGs report. */
-final class LearningDeadline {
+final class LearningDeadline implements Observer {
     private static final int CHECK_PERIOD_MILLIS = 5_000;
 
     /** Covers the time in the network and the period of the check. */
@@ -33,8 +34,8 @@ final class LearningDeadline {
         }
     }
 
-    /** A node has answered the packet. */
-    void answered(Packet packet, Answer answer) {
+    @Override
+    public void answered(Packet packet, Answer answer) {
         for (String address : (packet.isAccessRequest() ? answer.addresses() : packet.addresses()).values()) {
             PoolEntry pool = cluster.poolOf(address);
             if (pool != null) {
@@ -45,20 +46,32 @@ final class LearningDeadline {
     }
 
     /** A login has reached the pool, although its answer may lack the address. */
-    void leased(String address, Packet login) {
-        bngs.get(cluster.poolOf(address)).add(login.bng());
+    @Override
+    public void leaseBegan(Lease lease) {
+        if (loop.cause() != null && loop.cause().isAccessRequest()) {
+            bngs.get(cluster.poolOf(lease.address)).add(loop.cause().bng());
+        }
+    }
+
+    /** True if the pool shows that it waits for a silent BNG, and a BNG or proxy has really stopped reporting the pool's addresses. */
+    boolean awaitsSilentBng(PoolEntry pool) {
+        return cluster.learning(pool).bngs().stream()
+                        .anyMatch(bng -> bng.isSilent(cluster.clocks.timestamp(pool.segment())))
+                && (run.model().has(Hazard.SECOND_PROXY)
+                        || !bngs.get(pool).stream()
+                                .allMatch(bng -> heard.get(pool).isHeardSince(bng, loop.now())));
     }
 
     /** Lets the time after a repair pass. */
-    void watch(long millis, LongPredicate isExemptSince) {
+    void watch(long millis, LongFunction<@Nullable Exemption> exemptionSince) {
         learningSinceMillis.clear();
         for (long left = millis; left > 0; left -= CHECK_PERIOD_MILLIS) {
-            cluster.pools().forEach(pool -> check(pool, isExemptSince));
+            cluster.pools().forEach(pool -> check(pool, exemptionSince));
             cluster.run(CHECK_PERIOD_MILLIS);
         }
     }
 
-    private void check(PoolEntry pool, LongPredicate isExemptSince) {
+    private void check(PoolEntry pool, LongFunction<@Nullable Exemption> exemptionSince) {
         LearningRow row = cluster.learning(pool);
         if (row == null || row.phase() != LearningRow.Phase.LEARNING) {
             if (learningSinceMillis.remove(pool) != null) {
@@ -72,17 +85,12 @@ final class LearningDeadline {
                 .reduce(run.isp().longestLeaseMillis() / 3, Math::max);
         long since = loop.now() - 3 * interval - SLACK_MILLIS;
         if (learningSinceMillis.computeIfAbsent(pool, first -> loop.now()) <= since
-                && !isExemptSince.test(since)
-                && bngs.get(pool).stream().allMatch(bng -> heard.get(pool).isHeardSince(bng, since + interval))) {
-            cluster.commit(pool.segment(), new Command.Tick()); // like a login, any entry ends a wait that is over
-            if (cluster.learning(pool).phase() == LearningRow.Phase.LEARNING) {
-                run.trace()
-                        .violated(
-                                Violation.Kind.POOL_DID_NOT_RESUME,
-                                null,
-                                null,
-                                pool.spec().cidr() + " has " + row);
-            }
+                && bngs.get(pool).stream().allMatch(bng -> heard.get(pool).isHeardSince(bng, since + interval))
+                && cluster.isLearning(pool)) {
+            run.finding(Kind.SLOW_LEARNING, null, null)
+                    .unless(exemptionSince.apply(since))
+                    .report(pool.spec().cidr() + " has " + row);
+            learningSinceMillis.put(pool, loop.now());
         }
     }
 }

@@ -27,13 +27,13 @@ record Login(
     /** @param link 0, or the number of a further link of a bundle */
     static Login of(Run run, AccessLine line, Bng bng, int link) {
         int unit = bng.openPort();
-        String realm = run.loop().chance(0.1) ? Isp.REALM.toUpperCase(Locale.ROOT) : Isp.REALM;
+        String realm = line.random.chance(0.1) ? Isp.REALM.toUpperCase(Locale.ROOT) : Isp.REALM;
         return new Login(
                 bng,
                 unit,
                 bng.portAttributes(line, unit, link),
                 line.user() + "@" + realm,
-                bng.sessionIdForLogin(),
+                bng.sessionIdForLogin(line),
                 link == 0 ? line.staticAddress() : null,
                 run.loop().now(),
                 run.isp().releasedConfiguration());

@@ -24,21 +24,8 @@ record Lookalikes(Isp isp, HeardBngs heard) {
                 && !earlier.wasAcknowledgedBefore(login.sentMillis());
     }
 
-    /** True if the BNG has given the id of an ended session to a device with the same user name and MAC address. */
-    static boolean seemsToReauthenticate(Login login, Login earlier) {
-        VisibleLine now = login.visible();
-        VisibleLine before = earlier.visible();
-        return now.bng().equals(before.bng())
-                && login.userName().equalsIgnoreCase(earlier.userName())
-                && !now.sessionId().isEmpty()
-                && now.sessionId().equals(before.sessionId())
-                && !now.mac().isEmpty()
-                && now.mac().equals(before.mac())
-                && !now.hasOtherCircuit(before);
-    }
-
     /** A server that refused such a login would lock out subscribers who redial. */
-    static boolean isLikelyRedial(Login login, Connection earlier) {
+    private static boolean isLikelyRedial(Login login, Connection earlier) {
         VisibleLine now = login.visible();
         VisibleLine before = earlier.login().visible();
         boolean seemsUnstarted = !earlier.wasAcknowledgedBefore(login.sentMillis()) && !now.hasOtherCircuit(before);

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 /**
  * What may happen in a run. The basic model has packet and command faults, redials and reboots. The extended model adds
  * {@link Hazard}s and longer sessions, and expects the session logic of feature level 2. The impatient model
- * and the disaster model extend it further; see {@link ImpatientSimulation} and {@link DisasterSimulation}.
+ * and the disaster model extend it further; see {@link ImpatientSchedule} and {@link DisasterSchedule}.
  *
  * @param queuesRestarts the segments queue every restart, as they do for a BNG with thousands of leases
  * @param hasFailovers leaders often fail just after a login, which the replicas then lack, and few BNGs send a Class attribute
@@ -27,31 +27,45 @@ record Model(
     }
 
     /** Runs differ in their hazards, because one hazard can hide the effect of another. */
-    static Model random(EventLoop loop) {
-        double share = loop.oneOf(List.of(0.25, 0.5, 0.8));
-        return extended(
-                Stream.of(Hazard.values()).filter(hazard -> loop.chance(share)).toArray(Hazard[]::new));
+    static Model random(RandomStream random) {
+        double share = random.oneOf(List.of(0.25, 0.5, 0.8));
+        return extended(Stream.of(Hazard.values())
+                .filter(hazard -> random.chance(share))
+                .toArray(Hazard[]::new));
     }
 
     /** A session stays with one server, so this model has no second proxy and no detail file. */
-    static Model impatient(EventLoop loop) {
+    static Model impatient(RandomStream random) {
         Set<Hazard> hazards = new TreeSet<>(List.of(Hazard.values()));
-        hazards.removeIf(hazard -> hazard == Hazard.SECOND_PROXY || hazard == Hazard.DETAIL_FILES || loop.chance(0.7));
+        hazards.removeIf(
+                hazard -> hazard == Hazard.SECOND_PROXY || hazard == Hazard.DETAIL_FILES || random.chance(0.7));
         return new Model(true, true, false, hazards, false, false);
     }
 
     /** The disasters of this model bring their own outages. */
-    static Model withDisasters(EventLoop loop) {
+    static Model withDisasters(RandomStream random) {
         Set<Hazard> hazards = new TreeSet<>(List.of(Hazard.values()));
-        hazards.removeIf(hazard -> hazard == Hazard.OUTAGES || loop.chance(0.8));
+        hazards.removeIf(hazard -> hazard == Hazard.OUTAGES || random.chance(0.8));
         return new Model(true, false, true, hazards, false, false);
+    }
+
+    /** Removes the hazards that contradict the population. */
+    Model limitedTo(Population population) {
+        Set<Hazard> possible = new TreeSet<>(hazards);
+        if (population != Population.AMBIGUOUS) {
+            possible.remove(Hazard.CLONES_ON_TWO_BNGS);
+        }
+        if (population == Population.IDENTIFIED) {
+            possible.remove(Hazard.REUSED_SESSION_IDS);
+        }
+        return new Model(isExtended, isImpatient, hasDisasters, possible, queuesRestarts, hasFailovers);
     }
 
     Model withQueuedRestarts() {
         return new Model(isExtended, isImpatient, hasDisasters, hazards, true, hasFailovers);
     }
 
-    /** Only the {@link ImpatientSimulation} has failovers. */
+    /** Only the {@link ImpatientSchedule} has failovers. */
     Model withFailovers() {
         return new Model(isExtended, isImpatient, hasDisasters, hazards, queuesRestarts, true);
     }

@@ -8,44 +8,38 @@ final class Network {
     private final Run run;
     private final EventLoop loop;
     private final BiConsumer<Packet, Consumer<Answer>> server;
-    private Faults faults;
 
     Network(Run run, BiConsumer<Packet, Consumer<Answer>> server) {
         this.run = run;
         this.loop = run.loop();
         this.server = server;
-        this.faults = run.faults();
-    }
-
-    /** From now on the network delivers every packet once and promptly. */
-    void heal() {
-        faults = Faults.NONE;
     }
 
     /** @param bng receives no answer, one answer, or two if the packet is duplicated */
     void send(Packet packet, Consumer<Answer> bng) {
-        double loss = packet.reliable() ? 0 : faults.loss();
-        if (run.injects(loss, packet, Scenario.PACKET_LOST)) {
+        double loss = packet.reliable() ? 0 : run.faults().loss();
+        if (run.injects(run.networkRandom(packet), loss, packet, Scenario.PACKET_LOST)) {
             run.trace().log(packet.line(), () -> "lost " + packet.attributes());
             return;
         }
         loop.after(transit(packet), packet, () -> server.accept(packet, answer -> reply(packet, answer, bng)));
-        if (run.injects(faults.duplication(), packet, Scenario.PACKET_DUPLICATED)) {
+        if (run.injects(run.networkRandom(packet), run.faults().duplication(), packet, Scenario.PACKET_DUPLICATED)) {
             loop.after(transit(packet), packet, () -> server.accept(packet, answer -> reply(packet, answer, bng)));
         }
     }
 
     private int transit(Packet packet) {
-        if (packet.prompt() || !loop.chance(faults.delay())) {
-            return loop.between(1, 20);
+        RandomStream random = run.networkRandom(packet);
+        if (packet.prompt() || !random.chance(run.faults().delay())) {
+            return random.between(1, 20);
         }
         run.trace().reached(Scenario.PACKET_DELAYED);
-        return loop.between(20, Faults.TRANSIT_MILLIS_MAX);
+        return random.between(20, Faults.TRANSIT_MILLIS_MAX);
     }
 
     private void reply(Packet packet, Answer answer, Consumer<Answer> bng) {
         boolean unanswered = answer.isTransient() && !packet.isAccessRequest();
-        if (!unanswered && !run.injects(faults.loss(), packet, Scenario.ANSWER_LOST)) {
+        if (!unanswered && !run.injects(run.networkRandom(packet), run.faults().loss(), packet, Scenario.ANSWER_LOST)) {
             loop.after(transit(packet), null, () -> bng.accept(answer));
         }
     }

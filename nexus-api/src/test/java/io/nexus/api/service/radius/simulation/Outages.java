@@ -54,29 +54,31 @@ final class Outages {
 
     private final Run run;
     private final EventLoop loop;
+    private final RandomStream random;
     private final List<Outage> outages = new ArrayList<>();
     private final Set<Integer> lostSegments = new HashSet<>();
 
     Outages(Run run) {
         this.run = run;
         this.loop = run.loop();
+        this.random = run.scheduleRandom();
     }
 
     /** Plans the outages of a run. All of them end before the lines stop dialling. */
     void plan(List<Bng> bngs, List<Integer> segments) {
         long endMillis = loop.now() + run.model().trafficMillis();
-        for (int series = loop.between(1, 3); series > 0; series--) {
-            Component component = loop.oneOf(List.of(Component.values()));
-            int segment = loop.chance(0.1) ? 0 : loop.oneOf(segments);
-            Bng bng = loop.oneOf(bngs);
-            boolean flaps = loop.chance(0.35);
-            int secondsMax = loop.oneOf(flaps ? List.of(20, 60, 150, 300) : List.of(50, 200, 500, 1_400));
-            int breakSecondsMax = loop.oneOf(List.of(5, 40, 150));
-            long from = loop.now() + loop.between(0, run.model().trafficMillis() * 2 / 3);
-            for (int left = flaps ? loop.between(3, 10) : 1; left > 0 && from < endMillis; left--) {
-                long until = Math.min(endMillis, from + loop.between(secondsMax * 200, secondsMax * 1_000));
+        for (int series = random.between(1, 3); series > 0; series--) {
+            Component component = random.oneOf(List.of(Component.values()));
+            int segment = random.chance(0.1) ? 0 : random.oneOf(segments);
+            Bng bng = random.oneOf(bngs);
+            boolean flaps = random.chance(0.35);
+            int secondsMax = random.oneOf(flaps ? List.of(20, 60, 150, 300) : List.of(50, 200, 500, 1_400));
+            int breakSecondsMax = random.oneOf(List.of(5, 40, 150));
+            long from = loop.now() + random.between(0, run.model().trafficMillis() * 2 / 3);
+            for (int left = flaps ? random.between(3, 10) : 1; left > 0 && from < endMillis; left--) {
+                long until = Math.min(endMillis, from + random.between(secondsMax * 200, secondsMax * 1_000));
                 add(new Outage(component, segment, bng, from, until), flaps);
-                from = until + loop.between(500, breakSecondsMax * 1_000);
+                from = until + random.between(500, breakSecondsMax * 1_000);
             }
         }
     }
@@ -125,7 +127,7 @@ final class Outages {
             boolean isCurrent = outage.fromMillis <= loop.now() && loop.now() < outage.untilMillis;
             if (isCurrent && applies.test(outage) && !spares(packet, outage.untilMillis - outage.fromMillis)) {
                 if (packet != null) {
-                    packet.disturbLine();
+                    packet.noteFault();
                 }
                 return true;
             }

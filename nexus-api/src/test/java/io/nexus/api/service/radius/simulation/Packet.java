@@ -65,11 +65,24 @@ record Packet(
         return new Packet(bng, line, changed, source, delivery, prompt);
     }
 
-    /** Notes that a fault has hit the packet; see {@link AccessLine#disturb}. */
-    void disturbLine() {
+    /** Notes at the line that a fault has hit the packet. */
+    void noteFault() {
         if (line != null) {
-            line.disturb();
+            line.doubt(Exemption.FAULT);
         }
+    }
+
+    String type() {
+        return attributes.getOrDefault("Acct-Status-Type", "Access-Request");
+    }
+
+    long delayMillis() {
+        return 1_000 * Long.parseLong(attributes.getOrDefault("Acct-Delay-Time", "0"));
+    }
+
+    boolean isOfRunningSession() {
+        Connection connection = line == null || isStop() ? null : line.connection();
+        return connection != null && connection.bng().equals(bng) && connection.hasSession(sessionId());
     }
 
     /** Identifies the accounting session of a report, unless the BNG reuses its id. */

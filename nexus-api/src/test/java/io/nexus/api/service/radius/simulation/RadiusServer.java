@@ -13,16 +13,16 @@ final class RadiusServer {
     private final Run run;
     private final EventLoop loop;
     private final SimulatedCluster cluster;
-    private final Checker checker;
+
     private final List<RadiusEndpoint> nodes;
     private final Outages outages;
     private final DetailFile detailFile;
     private int nextNode;
 
-    RadiusServer(Run run, SimulatedCluster cluster, Checker checker, Outages outages) {
+    RadiusServer(Run run, SimulatedCluster cluster, Outages outages) {
         this.outages = outages;
         this.detailFile = new DetailFile(run, this::forward);
-        this.checker = checker;
+
         this.run = run;
         this.loop = run.loop();
         this.cluster = cluster;
@@ -53,12 +53,12 @@ final class RadiusServer {
 
     private void forward(Packet packet, Consumer<Answer> done) {
         run.trace().received(packet, packet.isThroughSecondProxy() ? " through the second proxy" : "");
-        checker.received(packet);
+        run.publish(observer -> observer.received(packet));
         ask(packet, loop.now(), nextNode++, nodes.size(), answer -> {
             run.trace().answered(packet, answer);
-            checker.answered(packet, answer);
-            if (packet.line() == null && answer.refusal() == null) {
-                cluster.afterQueuedRestarts(() -> checker.restartFinished(packet));
+            run.publish(observer -> observer.answered(packet, answer));
+            if (answer.isTransient() && packet.line() != null && !packet.isAccessRequest()) {
+                run.publish(observer -> observer.unanswered(packet));
             }
             done.accept(answer);
         });

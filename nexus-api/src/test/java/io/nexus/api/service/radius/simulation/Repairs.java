@@ -77,7 +77,7 @@ final class Repairs {
                     new Command.BeginIncarnation(new Incarnation(
                             segment, incarnation, incarnation, image.position(), List.of(LocalCluster.NODE), true)));
         });
-        cluster.run(run.loop().between(0, 20_000));
+        cluster.run(run.scheduleRandom().between(0, 20_000));
         survivors.forEach((segment, image) -> {
             List<Orphan> orphans = new ArrayList<>();
             for (PoolEntry pool : cluster.pools()) {
@@ -125,7 +125,7 @@ final class Repairs {
     }
 
     private void send(int segment, Command command) {
-        cluster.run(run.loop().between(1, 500));
+        cluster.run(run.scheduleRandom().between(1, 500));
         cluster.commit(segment, command);
     }
 }

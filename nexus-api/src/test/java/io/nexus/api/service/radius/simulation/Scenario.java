@@ -1,8 +1,5 @@
 package io.nexus.api.service.radius.simulation;
 
-import java.util.EnumSet;
-import java.util.Set;
-
 /** The situations that the runs must reach; a test fails if one of them never occurs. */
 enum Scenario {
     SHARED_NAME_ON_TWO_LIVE_LINES,
@@ -76,20 +73,5 @@ enum Scenario {
     POOL_RESUMED,
 
     RESTART_QUEUED,
-    MISSED_START_LEFT_SUSPECT;
-
-    static Set<Scenario> ofDisasterModel() {
-        return EnumSet.range(RESTORE, POOL_RESUMED);
-    }
-
-    static Set<Scenario> ofImpatientModel() {
-        return EnumSet.range(HANG_UP_ON_SILENCE, RETURN_TO_FULL_POOL);
-    }
-
-    /** The scenarios from {@link #CLUSTER_OUTAGE} on need the extended {@link Model}. */
-    static Set<Scenario> of(boolean extendedModel) {
-        return extendedModel
-                ? EnumSet.range(CLUSTER_OUTAGE, CLOCK_RESET)
-                : EnumSet.range(SHARED_NAME_ON_TWO_LIVE_LINES, PACKET_AT_LAGGING_NODE);
-    }
+    MISSED_START_LEFT_SUSPECT
 }

@@ -62,10 +62,12 @@ final class ScriptedCluster implements AutoCloseable {
 
     /** The script creates its own pools and ISP. The model makes the leaders tick and compare their clocks. */
     private static Run newRun(int featureLevel, boolean releasedConfiguration, boolean queuesRestarts) {
-        EventLoop loop = new EventLoop(new LowestDraws());
+
         Isp isp = new Isp(List.of(), List.of(), 0, 0, false, false, releasedConfiguration);
         Model model = new Model(true, false, true, Set.of(), queuesRestarts, false);
-        return new Run(featureLevel, loop, new Trace(loop), Faults.NONE, isp, model);
+        Setup setup = new Setup(
+                0, featureLevel, Population.AMBIGUOUS, PoolSize.SMALL, random -> model, random -> Faults.NONE);
+        return new Run(setup, random -> isp, part -> new RandomStream(new LowestDraws()));
     }
 
     long now() {

@@ -12,22 +12,21 @@ import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AddressText;
-import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.ExpiryLimits;
-import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
-import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.CollisionRow;
 import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.NexusIndexRule;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.rows.UnitRow;
 import io.nexus.statemachine.storage.InMemoryNodeStore;
-import io.nexus.statemachine.storage.RowUpdate;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
@@ -53,22 +52,11 @@ final class SimulatedCluster implements AutoCloseable {
 
     private final List<LockstepRecords> records = new ArrayList<>();
     private final List<SimulatedNode> nodes = new ArrayList<>();
+    private final List<BiConsumer<String, @Nullable UnitRow>> rowListeners = new ArrayList<>();
     private ExpiryLimits limits = ExpiryLimits.DEFAULT;
+    private boolean isInstalling;
     private boolean isNodeDown;
     private boolean isDropAnnounced;
-
-    /** Hears when an address becomes leased and when it stops being leased. */
-    interface LeaseListener {
-        void leaseBegan(String address);
-
-        /** The lease has begun or was extended, and lasts this long. */
-        default void leaseGranted(String address, long millis) {}
-
-        /** The pool stores the lease under this identity. */
-        default void leaseHeldBy(String address, Identity holder) {}
-
-        void leaseEnded(String address);
-    }
 
     SimulatedCluster(Run run, Outages outages) {
         int featureLevel = run.featureLevel();
@@ -79,6 +67,7 @@ final class SimulatedCluster implements AutoCloseable {
         leaders.timestamps(clocks::timestamp);
         leaders.featureLevel(featureLevel);
         leaders.listen(directory::learn);
+        store.listen((position, updates) -> updates.forEach(update -> rowChanged(update.key(), update.after())));
         Lookups atLeaders = new ScanningLookups(store, directory, leaders, LocalCluster.SEGMENTS);
         boolean hasRecords = !run.model().isImpatient() && !run.model().hasDisasters();
         for (int node = 0; node < NODES; node++) {
@@ -142,16 +131,16 @@ final class SimulatedCluster implements AutoCloseable {
 
     /** Tells the listener of each change to the row of an address. A free address has the row null. */
     void listenToRows(BiConsumer<String, @Nullable UnitRow> listener) {
-        store.listen((position, updates) -> {
-            for (RowUpdate update : updates) {
-                if (update.key()[0] == RowKeys.ALLOCATION) {
-                    PoolEntry pool = directory.byInstance(RowKeys.instance(update.key()));
-                    listener.accept(
-                            text(AddressPlan.prefix(pool.spec(), RowKeys.unit(update.key()))),
-                            update.after() == null ? null : UnitRow.decode(update.after()));
-                }
-            }
-        });
+        rowListeners.add(listener);
+    }
+
+    private void rowChanged(byte[] key, byte @Nullable [] value) {
+        if (key[0] == RowKeys.ALLOCATION) {
+            String address = text(AddressPlan.prefix(
+                    directory.byInstance(RowKeys.instance(key)).spec(), RowKeys.unit(key)));
+            UnitRow row = value == null ? null : UnitRow.decode(value);
+            rowListeners.forEach(listener -> listener.accept(address, row));
+        }
     }
 
     Collection<PoolEntry> pools() {
@@ -215,39 +204,6 @@ final class SimulatedCluster implements AutoCloseable {
         run.loop().after(TICK_PERIOD_MILLIS, null, this::tick);
     }
 
-    void listen(LeaseListener listener) {
-        store.listen((position, updates) -> {
-            for (RowUpdate update : updates) {
-                Allocation before = lease(update.key(), update.before());
-                Allocation after = lease(update.key(), update.after());
-                boolean isSame = before != null && after != null && before.causalLength() == after.causalLength();
-                if (before != null && !isSame) {
-                    listener.leaseEnded(text(before.prefix()));
-                }
-                if (after != null) {
-                    run.trace()
-                            .stored(
-                                    text(after.prefix()),
-                                    AllocationRow.decode(update.after()).usage());
-                }
-                if (after != null && !isSame) {
-                    listener.leaseBegan(text(after.prefix()));
-                }
-                if (after != null) {
-                    AllocationRow row = AllocationRow.decode(update.after());
-                    listener.leaseGranted(text(after.prefix()), row.expiresAtMillis() - row.renewedAtMillis());
-                    listener.leaseHeldBy(text(after.prefix()), row.holder());
-                }
-            }
-        });
-    }
-
-    private @Nullable Allocation lease(byte[] key, byte @Nullable [] row) {
-        return row != null && key[0] == RowKeys.ALLOCATION && UnitRow.isAllocation(row)
-                ? AllocationRow.decode(row).toAllocation(directory.byInstance(RowKeys.instance(key)), RowKeys.unit(key))
-                : null;
-    }
-
     private static String text(Prefix prefix) {
         return prefix.isAddress() ? prefix.address() : prefix.toString();
     }
@@ -286,9 +242,45 @@ final class SimulatedCluster implements AutoCloseable {
 
     /** Replaces the segment's rows at its leader and at every node. */
     void install(SegmentImage image) {
+        isInstalling = true;
+        image(image.position().stream()).rows().keySet().forEach(key -> rowChanged(key, null));
+        image.rows().forEach(this::rowChanged);
+        isInstalling = false;
         image.installInto(store);
         leaders.reload();
         nodes.forEach(node -> node.install(image));
+    }
+
+    /** True while rows change because of {@link #install}, and not by a command. */
+    boolean isInstalling() {
+        return isInstalling;
+    }
+
+    /** Returns the addresses that a forced recovery has found leased to two subscribers. */
+    Set<String> collisions() {
+        Set<String> addresses = new HashSet<>();
+        for (PoolEntry pool : pools()) {
+            store.segment(pool.segment())
+                    .scan(
+                            CollisionRow.prefix(pool.instance()),
+                            (key, value) -> addresses.add(text(AddressPlan.prefix(
+                                    pool.spec(), CollisionRow.decode(value).unit()))));
+        }
+        return addresses;
+    }
+
+    List<PoolEntry> learningPools() {
+        return pools().stream().filter(this::isLearning).toList();
+    }
+
+    /** True if the pool would refuse a login now. Like a login, a tick first ends a wait that is over. */
+    boolean isLearning(PoolEntry pool) {
+        LearningRow row = learning(pool);
+        if (row == null || row.phase() != LearningRow.Phase.LEARNING) {
+            return false;
+        }
+        commit(pool.segment(), new Command.Tick());
+        return learning(pool).phase() == LearningRow.Phase.LEARNING;
     }
 
     /** Commits an operator's command without a fault. */

@@ -81,8 +81,14 @@ final class SimulatedNode {
         this.clock = clock;
         this.run = run;
         this.records = records;
-        IntPredicate isUnreachable =
-                segment -> isCutOff() || outages.stops(segment, run.loop().cause());
+        IntPredicate isUnreachable = segment -> {
+            Packet cause = run.loop().cause();
+            boolean fails = isCutOff() || outages.stops(segment, cause);
+            if (fails && cause != null) {
+                cause.noteFault();
+            }
+            return fails;
+        };
         router = new ScriptedRouter(run.loop(), new FaultyRouter(run, leaders, isUnreachable));
         Meters meters = new Meters(MetricNames.base());
         directory.start();
@@ -165,7 +171,7 @@ final class SimulatedNode {
         }
         Queue<Step> steps = unapplied.computeIfAbsent(step.stream(), segment -> new ArrayDeque<>());
         steps.add(step);
-        run.loop().after(run.loop().between(0, run.faults().lagMillisMax()), () -> apply(steps.remove()));
+        run.loop().after(run.clusterRandom().between(0, run.faults().lagMillisMax()), () -> apply(steps.remove()));
     }
 
     void install(SegmentImage image) {

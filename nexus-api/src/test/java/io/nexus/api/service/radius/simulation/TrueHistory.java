@@ -2,10 +2,11 @@ package io.nexus.api.service.radius.simulation;
 
 import io.nexus.api.service.history.HistoryEntry;
 import io.nexus.api.service.history.HistoryReader;
+import io.nexus.api.service.radius.simulation.Violation.Kind;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.Doubt;
 import io.nexus.statemachine.rows.LearningRow;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -14,9 +15,10 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
-/** Records which line really had which address, and compares the cluster's history with that. */
-final class TrueHistory {
+/** Checks that the history names the line that really had an address, or warns, and that it does not warn about an undisturbed period. */
+final class TrueHistory implements Observer {
     private static final int STEP_MILLIS = 10_000;
 
     /** A log this close to the wall clock counts as right. */
@@ -25,27 +27,46 @@ final class TrueHistory {
     private final Run run;
     private final EventLoop loop;
     private final SimulatedCluster cluster;
-    private final List<AddressUse> uses = new ArrayList<>();
+    private final SessionTables tables;
+
+    /** The addresses with a report that may look like a second line's. */
     private final Set<String> disputed = new HashSet<>();
+
     private final Map<Integer, Long> lostFromMillisBySegment = new HashMap<>();
+
+    /** The results for the use that is being checked, so that each counts once. */
+    private final Set<Verdict.Excuse> judged = new HashSet<>();
 
     /** The times at which each pool was seen to learn, or to watch for RADIUS packets. */
     private final Map<PoolEntry, NavigableSet<Long>> learningMillis = new HashMap<>();
 
-    TrueHistory(Run run, SimulatedCluster cluster) {
+    TrueHistory(Run run, SimulatedCluster cluster, SessionTables tables) {
+        this.tables = tables;
         this.run = run;
         this.loop = run.loop();
         this.cluster = cluster;
         followLearning();
     }
 
-    void add(AddressUse use) {
-        uses.add(use);
+    @Override
+    public void received(Packet packet) {
+        for (String address : packet.addresses().values()) {
+            AddressUse use = tables.useOf(address);
+            boolean isRegular =
+                    use != null && use.isReportedBy(packet) && !use.hasOutlivedLoss && !packet.isThroughSecondProxy();
+            if (!isRegular && !packet.isStop()) {
+                disputed.add(address);
+            }
+        }
     }
 
-    /** A report has named the address, and may look like a second line's. */
-    void dispute(String address) {
-        disputed.add(address);
+    /** A link of a bundle that reports before the first link looks like a second line. */
+    @Override
+    public void answered(Packet packet, Answer answer) {
+        if (answer.refusal() == Reason.ADDRESS_TAKEN
+                && packet.bng().profile.sessions() == BngProfile.Sessions.MULTILINK) {
+            disputed.addAll(packet.addresses().values());
+        }
     }
 
     /** The segments return to these images, which were taken at the given real time. */
@@ -64,11 +85,13 @@ final class TrueHistory {
         loop.after(STEP_MILLIS, null, this::followLearning);
     }
 
-    /** Asks about the first and last moment of each use, and about every ten seconds between them. */
+    /** Asks about the first and last moment of each use, and between them about every minute, or every ten seconds in a disaster. */
     void check() {
-        for (AddressUse use : uses) {
+        int step = run.model().hasDisasters() ? STEP_MILLIS : 60_000;
+        for (AddressUse use : tables.all()) {
             long last = Math.min(use.untilMillis, loop.now()) - 1;
-            for (long millis = use.fromMillis; millis < last + STEP_MILLIS; millis += STEP_MILLIS) {
+            judged.clear();
+            for (long millis = use.fromMillis; millis < last + step; millis += step) {
                 check(use, Math.min(millis, last));
             }
         }
@@ -81,44 +104,48 @@ final class TrueHistory {
         boolean isLearning = !learning.subSet(millis, millis + STEP_MILLIS).isEmpty();
         boolean isDisturbed = millis >= lostFromMillisBySegment.getOrDefault(use.pool.segment(), Long.MAX_VALUE)
                 && learning.ceiling(millis - STEP_MILLIS) != null;
-        boolean isKnowable =
-                millis < use.forgottenMillis || isLearning || (use.knownMillis != AddressUse.NEVER && !use.isExempt);
-        if (answer.entries().stream().noneMatch(entry -> names(entry, use, millis))) {
-            if (!answer.warnings().isEmpty()) {
-                run.trace().reached(Scenario.HISTORY_ONLY_WARNS);
-            } else if (isKnowable) {
-                violated(
-                        Violation.Kind.HISTORY_WRONG,
-                        use,
-                        millis,
-                        answer.entries().stream()
-                                .map(entry -> entry.holder().subscriber() + " "
-                                        + HexFormat.of().formatHex(entry.mac()))
-                                .toList());
+        boolean isNamed = answer.entries().stream().anyMatch(entry -> hasLoginName(entry, use) && hasMac(entry, use));
+        if (!isNamed && answer.warnings().isEmpty()) {
+            List<String> names = answer.entries().stream()
+                    .map(entry ->
+                            entry.holder().subscriber() + " " + HexFormat.of().formatHex(entry.mac()))
+                    .toList();
+            Exemption exemption = null;
+            if (answer.entries().stream().anyMatch(entry -> hasReportedIdentity(entry, use, millis))) {
+                exemption = Exemption.REPORTED_IDENTITY;
+            } else if (millis >= use.forgottenMillis && !isLearning) {
+                exemption = use.knownMillis == AddressUse.NEVER ? Exemption.FORGOTTEN_ADDRESS : use.whyUnprotected;
             }
+            report(Kind.HISTORY_WRONG, exemption, use, millis, names);
+        } else if (!isNamed) {
+            run.trace().reached(Scenario.HISTORY_ONLY_WARNS);
         } else if (!isDisturbed && millis > cluster.clocks.wrongUntilMillis() + STEP_MILLIS) {
             run.trace().reached(Scenario.UNDISTURBED_HISTORY);
-            if (answer.warnings().stream()
-                    .anyMatch(warning -> warning.doubt().fromMillis() <= millis - slack
-                            && millis + slack < warning.doubt().toMillis()
-                            && !isJustified(warning.doubt(), use))) {
-                violated(Violation.Kind.NEEDLESS_WARNING, use, millis, answer.warnings());
-            }
+            answer.warnings().stream()
+                    .map(warning -> warning.doubt())
+                    .filter(doubt -> doubt.fromMillis() <= millis - slack && millis + slack < doubt.toMillis())
+                    .forEach(doubt -> report(Kind.NEEDLESS_WARNING, exemptionOf(doubt, use), use, millis, doubt));
         }
     }
 
-    private boolean isJustified(Doubt doubt, AddressUse use) {
+    private @Nullable Exemption exemptionOf(Doubt doubt, AddressUse use) {
         boolean mayBeFromTheFuture = doubt.toMillis() != Doubt.OPEN
                 && cluster.clocks.wrongUntilMillis()
                         >= lostFromMillisBySegment.getOrDefault(use.pool.segment(), Long.MAX_VALUE);
         return switch (doubt.kind()) {
-            case LOST_WRITES, RESTORING -> false;
-            case MISDATED ->
-                mayBeFromTheFuture
-                        || uses.stream().anyMatch(other -> mayStopUndated(other, use, doubt))
-                        || run.model().has(Hazard.WRONG_CLOCKS)
-                        || run.model().has(Hazard.DETAIL_FILES);
-            case SUSPECT -> disputed.contains(use.address) || mayBeFromTheFuture || wasEndedByLostLogin(doubt, use);
+            case LOST_WRITES, RESTORING -> null;
+            case MISDATED -> {
+                if (mayBeFromTheFuture || run.model().has(Hazard.WRONG_CLOCKS)) {
+                    yield Exemption.WRONG_CLOCK;
+                }
+                yield run.model().has(Hazard.DETAIL_FILES) ? Exemption.FAULT : null;
+            }
+            case SUSPECT -> {
+                if (mayBeFromTheFuture || wasEndedByLostLogin(doubt, use)) {
+                    yield Exemption.LOST_WRITES;
+                }
+                yield disputed.contains(use.address) ? Exemption.FOREIGN_REPORT : use.whyLeaseEnded;
+            }
         };
     }
 
@@ -129,46 +156,38 @@ final class TrueHistory {
                 && doubt.toMillis() <= Math.min(use.knownMillis, loop.now()) + CLOCK_SLACK_MILLIS;
     }
 
-    /** The MAC address tells apart the lines of one user name. If the login is lost, only the name in the reports remains. */
-    private static boolean names(HistoryEntry entry, AddressUse use, long millis) {
+    private static boolean hasLoginName(HistoryEntry entry, AddressUse use) {
+        return entry.holder().subscriber().equalsIgnoreCase(use.login.userName());
+    }
+
+    /** The MAC address tells apart the lines of one user name. Its last two octets are the same on all links of a bundle. */
+    private static boolean hasMac(HistoryEntry entry, AddressUse use) {
+        String mac = use.login.visible().mac();
+        return mac.isEmpty()
+                || entry.mac().length == 0
+                || mac.endsWith(HexFormat.of().formatHex(entry.mac(), 4, 6));
+    }
+
+    /** If the login is lost, only the name in the reports remains. */
+    private static boolean hasReportedIdentity(HistoryEntry entry, AddressUse use, long millis) {
         String name = entry.holder().subscriber();
-        boolean hasName = name.equalsIgnoreCase(use.login.userName())
+        boolean hasName = hasLoginName(entry, use)
                 || switch (use.login.bng().profile.userName()) {
                     case AS_LOGIN -> false;
                     case WITHOUT_REALM -> use.login.userName().startsWith(name + "@");
                     case REPLACED -> name.startsWith("wholesale@");
                     case MISSING -> name.startsWith("session:");
                 };
-        String mac = use.login.visible().mac();
         boolean isUnreportedStatic = use.address.equals(use.line.staticAddress()) && millis < use.reportedMillis;
-        // The last two octets are the same on all links of a bundle.
-        return hasName
-                && (isUnreportedStatic
-                        || mac.isEmpty()
-                        || entry.mac().length == 0
-                        || mac.endsWith(HexFormat.of().formatHex(entry.mac(), 4, 6)));
+        return hasName && (isUnreportedStatic || hasMac(entry, use));
     }
 
-    private void violated(Violation.Kind kind, AddressUse use, long millis, List<?> answer) {
-        run.trace()
-                .violated(
-                        kind,
-                        use.line,
-                        use.address,
-                        use.line + " had " + use.address + " as " + use.login.userName() + ", and the history says "
-                                + answer,
-                        millis);
-    }
-
-    /**
-     * Without Acct-Delay-Time, a buffered Stop looks like a current one with a wrong Event-Timestamp. The doubt then lasts from
-     * the session's real start until the Stop arrives, so it covers that use and later ones.
-     */
-    private static boolean mayStopUndated(AddressUse stopped, AddressUse use, Doubt doubt) {
-        BngProfile profile = stopped.login.bng().profile;
-        return stopped.address.equals(use.address)
-                && stopped.untilMillis <= (stopped.equals(use) ? doubt.toMillis() : use.fromMillis)
-                && profile.eventTimestamp()
-                && !profile.delayTime();
+    private void report(Kind kind, @Nullable Exemption exemption, AddressUse use, long millis, Object answer) {
+        if (judged.add(new Verdict.Excuse(kind, exemption))) {
+            run.verdict().new Finding(kind, use.line, use.address, millis)
+                    .unless(exemption)
+                    .report(use.line + " had " + use.address + " as " + use.login.userName() + ", and the history says "
+                            + answer);
+        }
     }
 }

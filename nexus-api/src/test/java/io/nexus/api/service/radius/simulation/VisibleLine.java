@@ -10,6 +10,7 @@ import java.util.Map;
  */
 record VisibleLine(
         Bng bng,
+        String userName,
         String mac,
         String circuit,
         String remote,
@@ -26,6 +27,7 @@ record VisibleLine(
                 : request.getOrDefault("Calling-Station-Id", "");
         return new VisibleLine(
                 bng,
+                request.get("User-Name").toLowerCase(Locale.ROOT),
                 vendor.showsMac(releasedConfiguration)
                         ? device.replaceAll("[-:.]", "").toLowerCase(Locale.ROOT)
                         : "",

@@ -1,0 +1,168 @@
+package io.nexus.api.service.radius.simulation;
+
+import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.rows.UnitRow;
+import java.util.IdentityHashMap;
+import java.util.Set;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The limits of a {@link DisasterSchedule}. A full pool is none of them. An address is <em>forgotten</em> if only lost writes show its use.
+ * Until a report names it, such an address is protected only for 1.25 requested intervals after the repair, or until the operator ends
+ * the wait. If the pool still knows a running session of its BNG, that time counts from the return of the BNG's accounting.
+ */
+final class DisasterLimits implements Limits {
+    private final Run run;
+    private final EventLoop loop;
+    private final SessionTables tables;
+    private final IdentityHashMap<Packet, Long> receivedMillis = new IdentityHashMap<>();
+    private long repairedMillis;
+
+    DisasterLimits(Run run, SessionTables tables) {
+        this.run = run;
+        this.loop = run.loop();
+        this.tables = tables;
+    }
+
+    void outageBegan() {
+        repairedMillis = AddressUse.NEVER;
+    }
+
+    void outageEnded() {
+        repairedMillis = loop.now();
+    }
+
+    /**
+     * These segments are about to lose their writes since the given time.
+     *
+     * @param accountingFromMillis when the reports of a BNG reach the cluster again
+     */
+    void forget(Set<Integer> segments, long sinceMillis, ToLongFunction<Bng> accountingFromMillis) {
+
+        for (AddressUse use : tables.current()) {
+            use.hasOutlivedLoss = true;
+            if (segments.contains(use.pool.segment()) && use.knownMillis >= sinceMillis) {
+                Bng bng = use.login.bng();
+                boolean isBngKnown = tables.current().stream()
+                        .anyMatch(other -> other.pool.equals(use.pool)
+                                && other.login.bng().equals(bng)
+                                && other.reportedMillis < sinceMillis);
+                use.knownMillis = AddressUse.NEVER;
+                use.forgottenMillis = use.forgottenMillis == 0 ? loop.now() : use.forgottenMillis;
+                use.protectedUntilMillis = Math.max(loop.now(), isBngKnown ? accountingFromMillis.applyAsLong(bng) : 0)
+                        + Math.min(bng.shortestIntervalMillis(), run.isp().shortestLeaseMillis() / 3) * 5 / 4;
+            }
+            if (segments.contains(use.pool.segment()) && use.reportedMillis >= sinceMillis) {
+                use.reportedMillis = AddressUse.NEVER;
+            }
+        }
+    }
+
+    void riskAccepted() {
+        tables.current()
+                .forEach(use -> use.protectedUntilMillis = use.knownMillis == AddressUse.NEVER
+                        ? Math.min(use.protectedUntilMillis, loop.now())
+                        : use.protectedUntilMillis);
+    }
+
+    @Override
+    public void received(Packet packet) {
+        receivedMillis.putIfAbsent(packet, loop.now());
+    }
+
+    @Override
+    public void answered(Packet packet, Answer answer) {
+        if (packet.isAccessRequest()) {
+            answer.addresses().values().forEach(address -> granted(tables.useOf(address), packet));
+        } else if (!answer.isTransient() && !packet.isStop()) {
+            packet.addresses().values().forEach(address -> reported(tables.useOf(address), packet));
+        }
+    }
+
+    private void granted(@Nullable AddressUse use, Packet login) {
+        if (use != null
+                && !use.line.equals(login.line())
+                && use.knownMillis >= receivedMillis.get(login)
+                && loop.now() > use.protectedUntilMillis) {
+            use.whyUnprotected = Exemption.FORGOTTEN_ADDRESS;
+        }
+    }
+
+    private void reported(@Nullable AddressUse use, Packet report) {
+        if (use != null && use.isReportedBy(report) && use.knownMillis == AddressUse.NEVER) {
+            run.trace().reached(Scenario.FORGOTTEN_ADDRESS_REPORTED);
+            use.knownMillis = loop.now();
+        }
+    }
+
+    @Override
+    public @Nullable Exemption ofLeaseEnd(AddressUse use, @Nullable UnitRow row) {
+        Packet cause = loop.cause();
+        boolean isStopOfSibling = cause != null
+                && cause.isStop()
+                && use.line.equals(cause.line())
+                && use.login.bng().profile.sessions() != BngProfile.Sessions.SINGLE;
+        return use.hasOutlivedLoss && isStopOfSibling ? Exemption.FORGOTTEN_SIBLING : use.whyUnprotected;
+    }
+
+    @Override
+    public @Nullable Exemption ofSilence(Packet report) {
+        return report.reliable() && receivedMillis.get(report) > repairedMillis ? null : Exemption.NO_QUORUM;
+    }
+
+    @Override
+    public @Nullable Exemption ofDuplicate(AddressUse earlier, Connection later) {
+        return earlier.whyUnprotected == null && seemsToBeRestoredSession(later.line(), later.login(), earlier)
+                ? Exemption.RESTORED_SESSION_ID
+                : earlier.whyUnprotected;
+    }
+
+    /** True if the login has the id and the attributes of a session that had the address before its forgotten user. */
+    private boolean seemsToBeRestoredSession(AccessLine line, Login login, AddressUse forgotten) {
+        VisibleLine now = login.visible();
+        return forgotten.knownMillis > login.sentMillis()
+                && !now.sessionId().isEmpty()
+                && tables.all().stream()
+                        .filter(use -> use.untilMillis != AddressUse.NEVER
+                                && use.address.equals(forgotten.address)
+                                && use.line.user().equals(line.user()))
+                        .map(use -> use.login.visible())
+                        .anyMatch(before -> before.bng().equals(now.bng())
+                                && before.sessionId().equals(now.sessionId())
+                                && before.mac().equals(now.mac())
+                                && !before.hasOtherCircuit(now)
+                                && (!now.mac().isEmpty()
+                                        || !now.circuit().isEmpty()
+                                        || before.portId().equals(now.portId())));
+    }
+
+    @Override
+    public void rejected(AccessLine line, Login login, Answer answer) {
+        if (answer.refusal() == Reason.SEGMENT_RECOVERING && login.sentMillis() > repairedMillis) {
+            run.trace().reached(Scenario.LOGIN_REFUSED_WHILE_LEARNING);
+        }
+    }
+
+    @Override
+    public @Nullable Exemption ofReauthentication(Connection connection, Login login, Answer answer) {
+        if (login.sentMillis() <= repairedMillis) {
+            return Exemption.NO_QUORUM;
+        }
+        for (AddressUse use : tables.usesOf(connection).toList()) {
+            if (use.whyUnprotected != null) {
+                return use.whyUnprotected;
+            }
+            if (use.forgottenMillis != 0
+                    && use.knownMillis >= login.sentMillis() - run.faults().lagMillisMax()) {
+                return Exemption.FORGOTTEN_ADDRESS;
+            }
+        }
+        BngProfile profile = login.bng().profile;
+        boolean isKnown = profile.sessionIdInLogin()
+                && profile.userName() == BngProfile.UserName.AS_LOGIN
+                && !connection.line().hasTakenSecondProxySince(connection.sinceMillis())
+                && connection.addresses().size() == run.isp().families();
+        return answer.refusal() == Reason.SEGMENT_RECOVERING && !isKnown ? Exemption.UNKNOWN_WHILE_LEARNING : null;
+    }
+}

@@ -1,0 +1,209 @@
+package io.nexus.api.service.radius.simulation;
+
+import io.nexus.statemachine.rows.UnitRow;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The limits of an {@link ImpatientSchedule}. A lease in use may end only if the packets suggest that its connection has ended.
+ * Even then, no other line gets the address while its pools have a spare one. A failed path, a cut-off node or a long
+ * interval therefore causes no duplicate even in a full pool.
+ */
+final class ImpatientLimits implements Limits {
+    /** A grant of an address that the login has requested, or for which no spare address was left. */
+    private record ForcedGrant(long atMillis, Exemption reason) {}
+
+    private final Run run;
+    private final EventLoop loop;
+    private final Observations seen;
+    private final Map<String, ForcedGrant> forcedGrants = new HashMap<>();
+    private final IdentityHashMap<Packet, Long> receivedMillis = new IdentityHashMap<>();
+    private final IdentityHashMap<Packet, SimulatedNode> receivers = new IdentityHashMap<>();
+    private final Map<AccessLine, Long> lossMillis = new HashMap<>();
+    private final Map<Bng, Long> accountingOnMillis = new HashMap<>();
+
+    /** When the first report of each session of a connection was committed. */
+    private final Map<Connection, Map<String, Long>> committedMillis = new HashMap<>();
+
+    /** The connections with a session whose first report may have missed a lease. */
+    private final Set<Connection> mayBeUnlisted = new HashSet<>();
+
+    ImpatientLimits(Run run, Observations seen) {
+        this.run = run;
+        this.loop = run.loop();
+        this.seen = seen;
+    }
+
+    @Override
+    public @Nullable Exemption ofDuplicate(AddressUse earlier, Connection later) {
+        ForcedGrant grant = forcedGrants.get(earlier.address);
+        if (grant == null || grant.atMillis < Math.min(later.login().sentMillis(), earlier.fromMillis)) {
+            return null;
+        }
+        run.trace().reached(Scenario.LIVE_ADDRESS_REUSED_IN_FULL_POOL);
+        return grant.reason;
+    }
+
+    @Override
+    public @Nullable Exemption ofLeaseEnd(AddressUse use, @Nullable UnitRow row) {
+        Exemption inference = whyItMayLoseALease(use.connection);
+        if (inference == null && row != null && row.suspicion() != null && mayBeUnlisted.contains(use.connection)) {
+            run.trace().reached(Scenario.MISSED_START_LEFT_SUSPECT);
+            return Exemption.MISSED_START;
+        }
+        if (loop.cause() == null) {
+            run.trace().reached(Scenario.LIVE_LEASE_ENDED_BY_SILENCE);
+        } else if (loop.cause().line() == null) {
+            run.trace().reached(Scenario.LIVE_LEASE_ENDED_BY_ACCOUNTING_ON);
+        }
+        return inference;
+    }
+
+    /** A node must answer each Interim-Update of a session whose first report has reached its replica. */
+    @Override
+    public @Nullable Exemption ofSilence(Packet report) {
+        if (!report.isInterimUpdate()
+                || !report.isOfRunningSession()
+                || firstCommitMillis(report) >= receivers.get(report).replicatedUntilMillis()) {
+            return Exemption.NO_QUORUM;
+        }
+        Connection connection = report.line().connection();
+        Exemption ended = whyItSeemsEnded(connection);
+        return ended == null && mayBeUnlisted.contains(connection) ? Exemption.MISSED_START : ended;
+    }
+
+    /** A session cannot get back an address that another login has had to take. */
+    @Override
+    public @Nullable Exemption ofReauthentication(Connection connection, Login login, Answer answer) {
+        return whyUnprotected(connection);
+    }
+
+    private @Nullable Exemption whyItMayLoseALease(Connection connection) {
+        Exemption ended = whyItSeemsEnded(connection);
+        boolean isUnreported = committedMillis.getOrDefault(connection, Map.of()).keySet().stream()
+                .noneMatch(connection::hasSession);
+        return ended == null && isUnreported ? Exemption.UNREPORTED_SESSION : ended;
+    }
+
+    private @Nullable Exemption whyItSeemsEnded(Connection connection) {
+        long since = connection.login().sentMillis();
+        if (accountingOnMillis.getOrDefault(connection.bng(), 0L) >= since) {
+            return Exemption.FALSE_RESTART;
+        }
+        if (lossMillis.getOrDefault(connection.line(), 0L) >= since) {
+            return Exemption.LOST_REPORTS;
+        }
+        return seen.tables()
+                .usesOf(connection)
+                .map(use -> use.whyLeaseEnded)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+
+    @Override
+    public void leaseBegan(Lease lease) {
+        if (loop.cause() != null && loop.cause().isAccessRequest()) {
+            granted(lease.address, loop.cause());
+        }
+    }
+
+    private void granted(String address, Packet login) {
+        String attribute = Answer.attributeOf(address);
+        if (address.equals(login.line().staticAddress())) {
+            forced(address, login, Exemption.STATIC_REQUEST);
+        } else if (!seen.spare().hasSpareSince(attribute, receivedMillis.get(login))) {
+            forced(address, login, Exemption.FULL_POOL);
+        } else if (seen.tables().current().stream()
+                .anyMatch(use -> !seen.leases().isLeased(use.address)
+                        && Answer.attributeOf(use.address).equals(attribute))) {
+            run.trace().reached(Scenario.LIVE_ADDRESS_PASSED_OVER);
+        }
+    }
+
+    private void forced(String address, Packet login, Exemption reason) {
+        forcedGrants.put(address, new ForcedGrant(loop.now(), reason));
+        AddressUse use = seen.tables().useOf(address);
+        if (use != null && !use.line.equals(login.line())) {
+            use.whyUnprotected = reason;
+        }
+    }
+
+    /** A report is lost, although its path works and the session's previous report may be lost too. */
+    void lost(Packet report) {
+        lossMillis.put(report.line(), loop.now());
+    }
+
+    /** The node could not commit the report, and stays silent. */
+    void failedAt(SimulatedNode node, Packet report) {
+        receivers.put(report, node);
+    }
+
+    @Override
+    public void received(Packet packet) {
+        receivedMillis.putIfAbsent(packet, loop.now());
+        if (packet.line() == null) {
+            accountingOnMillis.put(packet.bng(), loop.now());
+        }
+    }
+
+    @Override
+    public void answered(Packet packet, Answer answer) {
+        AddressUse use = seen.tables().useOf(answer.attributes().getOrDefault(Answer.IPV4, ""));
+        if (use != null
+                && !use.line.equals(packet.line())
+                && use.address.equals(packet.line().staticAddress())
+                && whyItMayLoseALease(use.connection) != null) {
+            granted(use.address, packet); // a line of the same user name takes over the lease, so no new lease begins
+        }
+        if (!packet.isAccessRequest()
+                && answer.refusal() == null
+                && packet.isOfRunningSession()
+                && !hasFormerRemoteId(packet)) {
+            committedMillis
+                    .computeIfAbsent(packet.line().connection(), first -> new HashMap<>())
+                    .putIfAbsent(packet.sessionId(), loop.now());
+        }
+    }
+
+    /** A node has answered the report while a segment had no leader. */
+    void answeredWithoutALeader(Packet report) {
+        if (report.isOfRunningSession() && firstCommitMillis(report) == loop.now()) {
+            mayBeUnlisted.add(report.line().connection());
+        }
+    }
+
+    private long firstCommitMillis(Packet report) {
+        return committedMillis
+                .getOrDefault(report.line().connection(), Map.of())
+                .getOrDefault(report.sessionId(), Long.MAX_VALUE);
+    }
+
+    /** A report that a re-authentication with a new remote id has overtaken looks like another line's. */
+    private static boolean hasFormerRemoteId(Packet report) {
+        String current = report.line().remoteId();
+        return !report.attributes().getOrDefault(Bng.REMOTE_ID, current).equals(current);
+    }
+
+    /** True if the line is online with every address family, and no other login has had to take one of its addresses. */
+    boolean ownsAllAddresses(AccessLine line) {
+        Connection connection = line.connection();
+        return connection != null
+                && connection.addresses().size() == run.isp().families()
+                && whyUnprotected(connection) == null;
+    }
+
+    private @Nullable Exemption whyUnprotected(Connection connection) {
+        return seen.tables()
+                .usesOf(connection)
+                .map(use -> use.whyUnprotected)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+}

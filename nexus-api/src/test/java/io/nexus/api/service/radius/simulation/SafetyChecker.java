@@ -1,0 +1,151 @@
+package io.nexus.api.service.radius.simulation;
+
+import io.nexus.api.service.radius.simulation.Violation.Kind;
+import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.UnitRow;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks at every step, against the {@link SessionTables}, that no address is on two lines and that Nexus gives no BNG a reason to
+ * end a running session. {@link TrueHistory} checks the history, and {@link AnswerChecker} the form of the answers.
+ */
+final class SafetyChecker implements Observer {
+    private final Run run;
+    private final SimulatedCluster cluster;
+    private final SessionTables tables;
+    private final Leases leases;
+    private final Lookalikes lookalikes;
+    private final Limits limits;
+
+    /** The connections whose static address another line of their user name was granted. */
+    private final Set<Connection> displaced = new HashSet<>();
+
+    SafetyChecker(Run run, SimulatedCluster cluster, Observations seen, Limits limits) {
+        this.run = run;
+        this.cluster = cluster;
+        this.tables = seen.tables();
+        this.leases = seen.leases();
+        this.lookalikes = new Lookalikes(run.isp(), seen.heard());
+        this.limits = limits;
+    }
+
+    @Override
+    public void accepted(Connection connection) {
+        for (String address : connection.addresses().values()) {
+            PoolEntry pool = cluster.poolOf(address);
+            if (pool == null) {
+                continue; // the line's own static address, as AnswerChecker verifies
+            }
+            AddressUse earlier = tables.useOf(address);
+            if (earlier != null) {
+                duplicated(earlier, connection);
+            }
+            AddressUse use = new AddressUse(connection, address, pool);
+            tables.add(use);
+            if (!leases.isLeased(address)) {
+                lostLease(use, null);
+            }
+        }
+    }
+
+    /** After a duplicate, the run continues as if the first line had gone offline without a Stop. */
+    private void duplicated(AddressUse earlier, Connection later) {
+        run.finding(Kind.ADDRESS_ON_TWO_LINES, earlier.line, earlier.address)
+                .unless(
+                        Exemption.LOOKALIKE_LINE,
+                        lookalikes.areIndistinguishable(later.line(), later.login(), earlier.connection))
+                .unless(limits.ofDuplicate(earlier, later))
+                .report(later.line() + " and " + earlier.line + " use " + earlier.address);
+        leases.latest(earlier.address).isDisputed = true;
+        earlier.line.hangUp(false);
+    }
+
+    @Override
+    public void leaseEnded(Lease lease, @Nullable UnitRow row) {
+        AddressUse use = tables.useOf(lease.address);
+        if (use != null && use.knownMillis != AddressUse.NEVER && !cluster.isInstalling()) {
+            lostLease(use, row);
+        }
+    }
+
+    private void lostLease(AddressUse use, @Nullable UnitRow row) {
+        Packet cause = run.loop().cause();
+        boolean isPassedOn = row instanceof AllocationRow
+                && (cause == null
+                        || cause.line() == null
+                        || cause.isStop()
+                        || (use.hasOutlivedLoss && !cause.isAccessRequest() && use.line.equals(cause.line())));
+        Exemption excuse = run.finding(Kind.LEASE_ENDED_IN_USE, use.line, use.address)
+                .unless(Exemption.LEASE_PASSED_ON, isPassedOn && run.featureLevel() >= FeatureLevel.LEVEL_2)
+                .unless(limits.ofLeaseEnd(use, row))
+                .report(use.line + " uses " + use.address);
+        if (excuse != Exemption.LEASE_PASSED_ON) {
+            use.whyLeaseEnded = excuse;
+        }
+        if (excuse == Exemption.FORGOTTEN_SIBLING) {
+            use.whyUnprotected = excuse;
+        } else if (excuse == Exemption.REGULAR_OUTAGES) {
+            use.line.hangUp(false); // the packets are those of a lost Stop
+        }
+    }
+
+    @Override
+    public void unanswered(Packet report) {
+        run.finding(Kind.RUNNING_SESSION_UNANSWERED, report.line(), null)
+                .unless(limits.ofSilence(report))
+                .report(report.line() + " got no Accounting-Response");
+    }
+
+    @Override
+    public void answered(Packet packet, Answer answer) {
+        AddressUse use = tables.useOf(answer.attributes().getOrDefault(Answer.IPV4, ""));
+        if (use != null
+                && !use.line.equals(packet.line())
+                && use.line.user().equals(packet.line().user())
+                && use.address.equals(packet.line().staticAddress())) {
+            displaced.add(use.connection);
+        }
+    }
+
+    @Override
+    public void reauthenticated(Connection connection, Login login, Answer answer) {
+        run.trace().reached(Scenario.REAUTHENTICATION);
+        List<String> lost = connection.addresses().values().stream()
+                .filter(address -> !answer.addresses().containsValue(address))
+                .toList();
+        if (lost.isEmpty()) {
+            return;
+        }
+        AccessLine line = connection.line();
+        List<Lease> own =
+                tables.usesOf(connection).map(use -> leases.latest(use.address)).toList();
+        boolean lacksALeader = answer.refusal() == null
+                ? lost.stream().map(Answer::attributeOf).noneMatch(answer.addresses()::containsKey)
+                : answer.isTransient() && answer.refusal() != Reason.SEGMENT_RECOVERING;
+        // If a connection lacks one family, the refusal may give that family's reason.
+        lacksALeader |= answer.refusal() == Reason.POOL_EXHAUSTED
+                && connection.addresses().size() < run.isp().families();
+        run.finding(Kind.REAUTHENTICATION_FAILED, line, lost.get(0))
+                .unless(Exemption.NO_QUORUM, lacksALeader && line.hasHadFaultSince(login.sentMillis()))
+                .unless(limits.ofReauthentication(connection, login, answer))
+                .unless(
+                        Exemption.DISPLACED_LINE,
+                        displaced.contains(connection) && !connection.wasAcknowledgedBefore(login.sentMillis()))
+                .unless(
+                        Exemption.APPARENT_MOVE,
+                        login.visible().sessionId().isEmpty()
+                                && own.stream().anyMatch(lease -> lease.seemsAtAnotherBng(line, login)))
+                .unless(
+                        Exemption.APPARENT_CONFLICT,
+                        answer.refusal() != Reason.SEGMENT_RECOVERING
+                                && (login.bng().profile.looksLikeTwins()
+                                        || own.stream().anyMatch(lease -> lease.isDisputed)))
+                .report(line + " uses " + connection.addresses().values() + " and got " + answer);
+    }
+}

@@ -1,0 +1,40 @@
+package io.nexus.api.service.radius.simulation;
+
+import java.util.List;
+import java.util.function.Function;
+
+/** Everything that determines a run. The two functions draw from the seed. */
+record Setup(
+        long seed,
+        int featureLevel,
+        Population population,
+        PoolSize poolSize,
+        Function<RandomStream, Model> model,
+        Function<RandomStream, Faults> faults) {
+    private static final List<Function<RandomStream, Model>> MODELS = List.of(
+            Model::random,
+            Model::impatient,
+            Model::withDisasters,
+            random -> Model.random(random).withQueuedRestarts(),
+            random -> Model.impatient(random).withQueuedRestarts(),
+            random -> Model.withDisasters(random).withQueuedRestarts(),
+            random -> Model.impatient(random).withFailovers());
+
+    /** This many consecutive seeds combine each model with each pool size, because the two counts are coprime. */
+    static final int COMBINATIONS = MODELS.size() * PoolSize.values().length;
+
+    static Setup of(long seed, int featureLevel, Population population) {
+        return new Setup(
+                seed,
+                featureLevel,
+                population,
+                PoolSize.values()[Math.floorMod(seed, PoolSize.values().length)],
+                MODELS.get(Math.floorMod(seed, MODELS.size())),
+                Faults::random);
+    }
+
+    /** Returns the system properties that repeat a setup from {@link #of}. */
+    String options() {
+        return "-Dnexus.population=" + population + " -Dseed=" + seed;
+    }
+}
