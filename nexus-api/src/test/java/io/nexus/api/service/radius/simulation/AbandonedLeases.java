@@ -28,11 +28,9 @@ final class AbandonedLeases implements Observer {
         final Set<Bng> bngs = new LinkedHashSet<>();
         final Set<AccessLine> lines = new LinkedHashSet<>();
         final MeasuredIntervals intervals = new MeasuredIntervals(run.isp());
-
         long usedMillis;
         /** The lease may wait for a silent BNG, such as one with the same names at the second proxy. */
         boolean hasUnknownBng;
-
         /** The value of {@link #usedMillis} when the lease was last found overdue. */
         long judgedMillis = -1;
     }
@@ -92,7 +90,6 @@ final class AbandonedLeases implements Observer {
 
     /** True for a Stop whose session ended before a late duplicate of its login arrived. A server must take it for an earlier session's. */
     private boolean isOlderThanItsLogin(Packet report) {
-
         return report.isStop()
                 && loop.now() - report.delayMillis()
                         < loginMillisByClass.getOrDefault(report.attributes().getOrDefault("Class", ""), 0L);

@@ -55,7 +55,6 @@ final class AccessLine {
         this.run = run;
         this.loop = run.loop();
         this.random = run.random("line" + subscriber.line());
-
         this.reachable = reachable;
         this.subscriber = subscriber;
         this.bng = random.oneOf(reachable);
@@ -242,7 +241,6 @@ final class AccessLine {
             doubt(Exemption.MISSING_START_OR_STOP);
         }
         if (answer == null || rejected || fails || answer.addresses().isEmpty()) {
-
             bng.closePort(login.unit());
             loop.after(random.between(1_000, run.model().hasChurn() ? 120_000 : 30_000), this::dialLater);
             return;

@@ -37,6 +37,8 @@ final class AddressUse {
     @Nullable
     Exemption whyUnprotected;
 
+long unprotectedMillis = NEVER;
+
     AddressUse(Connection connection, String address, PoolEntry pool) {
         this.connection = connection;
         this.line = connection.line();
@@ -47,7 +49,9 @@ final class AddressUse {
         this.knownMillis = fromMillis;
     }
 
-    boolean isReportedBy(Packet report) {
+    void loseProtection(Exemption why, long sinceMillis) { whyUnprotected = why; unprotectedMillis = Math.min(unprotectedMillis, sinceMillis); }
+
+boolean isReportedBy(Packet report) {
         return line.equals(report.line()) && connection.hasSession(report.sessionId());
     }
 }

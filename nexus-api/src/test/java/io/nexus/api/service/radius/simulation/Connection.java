@@ -45,7 +45,6 @@ final class Connection {
         this.login = login;
         this.accept = accept;
         this.addresses = accept.addresses();
-
         this.sinceMillis = loop.now();
         this.ownIntervalMillis =
                 run.model().isImpatient() && random.chance(0.2) ? random.oneOf(List.of(60_000, 140_000, 300_000)) : 0;
@@ -116,7 +115,6 @@ final class Connection {
             case MULTILINK -> openLink(login, accept, login.sessionId());
             case PER_FAMILY -> {
                 String first = random.oneOf(List.copyOf(addresses.keySet()));
-
                 open(login, accept, login.sessionId(), Map.of(), Map.of(first, addresses.get(first)));
             }
         }

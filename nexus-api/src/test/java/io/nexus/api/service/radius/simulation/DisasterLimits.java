@@ -39,9 +39,8 @@ final class DisasterLimits implements Limits {
      * @param accountingFromMillis when the reports of a BNG reach the cluster again
      */
     void forget(Set<Integer> segments, long sinceMillis, ToLongFunction<Bng> accountingFromMillis) {
-
         for (AddressUse use : tables.current()) {
-            use.hasOutlivedLoss = true;
+            use.hasOutlivedLoss |= segments.contains(use.pool.segment());
             if (segments.contains(use.pool.segment()) && use.knownMillis >= sinceMillis) {
                 Bng bng = use.login.bng();
                 boolean isBngKnown = tables.current().stream()
@@ -85,7 +84,7 @@ final class DisasterLimits implements Limits {
                 && !use.line.equals(login.line())
                 && use.knownMillis >= receivedMillis.get(login)
                 && loop.now() > use.protectedUntilMillis) {
-            use.whyUnprotected = Exemption.FORGOTTEN_ADDRESS;
+            use.loseProtection(Exemption.FORGOTTEN_ADDRESS, use.forgottenMillis);
         }
     }
 
@@ -146,7 +145,8 @@ final class DisasterLimits implements Limits {
 
     @Override
     public @Nullable Exemption ofReauthentication(Connection connection, Login login, Answer answer) {
-        if (login.sentMillis() <= repairedMillis) {
+        boolean isRefusedOrPartial = answer.isTransient() || (answer.refusal() == null && connection.addresses().values().containsAll(answer.addresses().values()));
+if (login.sentMillis() <= repairedMillis && isRefusedOrPartial) {
             return Exemption.NO_QUORUM;
         }
         for (AddressUse use : tables.usesOf(connection).toList()) {

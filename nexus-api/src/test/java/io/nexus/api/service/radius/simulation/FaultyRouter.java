@@ -58,7 +58,6 @@ final class FaultyRouter implements CommandRouter {
             fail(answer, Reason.NO_LEADER);
         } else if (run.injects(random, rate, packet, Scenario.COMMAND_FAILED)) {
             log(command, "fails");
-
             fail(answer, Reason.NO_LEADER);
         } else if (run.injects(random, rate, packet, Scenario.COMMAND_UNANSWERED)) {
             log(command, "is applied without an answer");

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ImpatientLimits implements Limits {
     /** A grant of an address that the login has requested, or for which no spare address was left. */
-    private record ForcedGrant(long atMillis, Exemption reason) {}
+    private record ForcedGrant(AccessLine line, long atMillis, Exemption reason) {}
 
     private final Run run;
     private final EventLoop loop;
@@ -39,8 +39,11 @@ final class ImpatientLimits implements Limits {
         this.seen = seen;
     }
 
-    @Override
-    public @Nullable Exemption ofDuplicate(AddressUse earlier, Connection later) {
+    @Override public void began(AddressUse use) {
+ForcedGrant grant = forcedGrants.get(use.address);
+if (grant != null && !grant.line.equals(use.line) && grant.atMillis >= use.login.sentMillis()) { use.loseProtection(grant.reason, grant.atMillis); } }
+
+@Override public @Nullable Exemption ofDuplicate(AddressUse earlier, Connection later) {
         ForcedGrant grant = forcedGrants.get(earlier.address);
         if (grant == null || grant.atMillis < Math.min(later.login().sentMillis(), earlier.fromMillis)) {
             return null;
@@ -52,8 +55,8 @@ final class ImpatientLimits implements Limits {
     @Override
     public @Nullable Exemption ofLeaseEnd(AddressUse use, @Nullable UnitRow row) {
         Exemption inference = whyItMayLoseALease(use.connection);
-        if (inference == null && row != null && row.suspicion() != null && mayBeUnlisted.contains(use.connection)) {
-            run.trace().reached(Scenario.MISSED_START_LEFT_SUSPECT);
+        boolean isByStop = loop.cause() != null && loop.cause().isStop();
+if (inference == null && isByStop && row != null && row.suspicion() != null && mayBeUnlisted.contains(use.connection)) {
             return Exemption.MISSED_START;
         }
         if (loop.cause() == null) {
@@ -127,10 +130,10 @@ final class ImpatientLimits implements Limits {
     }
 
     private void forced(String address, Packet login, Exemption reason) {
-        forcedGrants.put(address, new ForcedGrant(loop.now(), reason));
+        forcedGrants.put(address, new ForcedGrant(login.line(), loop.now(), reason));
         AddressUse use = seen.tables().useOf(address);
         if (use != null && !use.line.equals(login.line())) {
-            use.whyUnprotected = reason;
+            use.loseProtection(reason, loop.now());
         }
     }
 

@@ -33,6 +33,6 @@ interface Observer {
 
     default void leaseBegan(Lease lease) {}
 
-    /** @param row the address's new row, which may be its next lease; null if the address is free */
+    /** The row is the address's new one, which may be its next lease. It is null if the address is free. */
     default void leaseEnded(Lease lease, @Nullable UnitRow row) {}
 }

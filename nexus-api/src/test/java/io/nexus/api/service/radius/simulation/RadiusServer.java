@@ -22,7 +22,6 @@ final class RadiusServer {
     RadiusServer(Run run, SimulatedCluster cluster, Outages outages) {
         this.outages = outages;
         this.detailFile = new DetailFile(run, this::forward);
-
         this.run = run;
         this.loop = run.loop();
         this.cluster = cluster;

@@ -1,5 +1,6 @@
 package io.nexus.api.service.radius.simulation;
 
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.service.radius.simulation.Violation.Kind;
@@ -36,18 +37,18 @@ class RadiusSimulationProperties {
 
     static Stream<Population> populations() {
         String name = System.getProperty("nexus.population");
-        return name == null
-                ? Stream.of(Population.values())
-                : Stream.of(Population.valueOf(name.toUpperCase(Locale.ROOT)));
+        List<Population> chosen = Stream.of(Population.values()).filter(each -> name == null || each.name().equalsIgnoreCase(name)).toList();
+assertThat(chosen).withFailMessage("-Dnexus.population=%s must be identified, ordinary or ambiguous", name).isNotEmpty();
+return chosen.stream();
     }
 
     @ParameterizedTest
     @MethodSource("populations")
     void population_isSafeAndRecovers(Population population) {
-        Long given = Long.getLong("seed");
-        long first = given == null ? BaseSeed.get() : given;
-        int runs = Integer.getInteger("nexus.seeds", given == null ? FIXED_SEEDS : 1);
-        int level = Integer.getInteger("nexus.level", FeatureLevel.HIGHEST);
+        boolean isRepeat = System.getProperty("seed") != null;
+long first = property("seed", BaseSeed.get(), 0, Long.MAX_VALUE);
+long runs = property("nexus.seeds", isRepeat ? 1 : FIXED_SEEDS, 1, 1_000_000);
+int level = (int) property("nexus.level", FeatureLevel.HIGHEST, 0, FeatureLevel.HIGHEST);
         boolean isFixed = first == 1 && runs == FIXED_SEEDS;
         LongStream seeds = LongStream.range(first, first + runs);
 
@@ -55,8 +56,9 @@ class RadiusSimulationProperties {
                 Tally.of(runs > FIXED_SEEDS ? seeds.parallel() : seeds, seed -> Setup.of(seed, level, population));
 
         System.out.println(population + " at level " + level + " from seed " + first + ": " + tally.summary());
-        // Fresh seeds keep finding packets that two ambiguous lines could have sent, so these do not block a release.
-        if (population != Population.AMBIGUOUS || isFixed || given != null) {
+        tally.requireNoCrash();
+// Fresh seeds keep finding packets that two ambiguous lines could have sent, so these do not block a release.
+        if (population != Population.AMBIGUOUS || isFixed || isRepeat || tally.rate(Kind.UNEXPECTED_ANSWER) > 0) {
             tally.requireNoFailure();
         }
         if (isFixed) {
@@ -67,7 +69,13 @@ class RadiusSimulationProperties {
         }
     }
 
-    /** A changed rule changes the traffic that follows, so a rate may exceed the release's by a quarter and by 3 per 1,000. */
+    private static long property(String name, long fallback, long min, long max) {
+String text = System.getProperty(name, Long.toString(fallback));
+if (!text.matches("\\d{1,18}") || Long.parseLong(text) < min || Long.parseLong(text) > max) {
+throw new IllegalArgumentException("-D" + name + "=" + text + " must be a number from " + min + " to " + max); }
+return Long.parseLong(text); }
+
+/** A changed rule changes the traffic that follows, so a rate may exceed the release's by a quarter and by 3 per 1,000. */
     private static void assertRatesOfTheRelease(Population population, Tally tally) {
         for (Kind kind : Kind.values()) {
             assertThat(tally.rate(kind))

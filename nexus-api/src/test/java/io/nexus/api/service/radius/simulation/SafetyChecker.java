@@ -37,24 +37,27 @@ final class SafetyChecker implements Observer {
 
     @Override
     public void accepted(Connection connection) {
+List<AddressUse> duplicates = tables.usesOf(connection).toList();
+duplicates.forEach(earlier -> duplicated(earlier, connection));
+// The run continues as if the first line had gone offline without a Stop.
+duplicates.forEach(earlier -> earlier.line.hangUp(false));
         for (String address : connection.addresses().values()) {
             PoolEntry pool = cluster.poolOf(address);
             if (pool == null) {
                 continue; // the line's own static address, as AnswerChecker verifies
             }
-            AddressUse earlier = tables.useOf(address);
-            if (earlier != null) {
-                duplicated(earlier, connection);
-            }
             AddressUse use = new AddressUse(connection, address, pool);
             tables.add(use);
-            if (!leases.isLeased(address)) {
+            limits.began(use);
+Lease lease = leases.latest(address);
+if (lease == null || lease.endedMillis < connection.login().sentMillis()) {
+run.finding(Kind.LEASE_ENDED_IN_USE, use.line, address).report(use.line + " got " + address + " without a lease");
+} else if (!lease.isActive()) {
                 lostLease(use, null);
             }
         }
     }
 
-    /** After a duplicate, the run continues as if the first line had gone offline without a Stop. */
     private void duplicated(AddressUse earlier, Connection later) {
         run.finding(Kind.ADDRESS_ON_TWO_LINES, earlier.line, earlier.address)
                 .unless(
@@ -63,7 +66,6 @@ final class SafetyChecker implements Observer {
                 .unless(limits.ofDuplicate(earlier, later))
                 .report(later.line() + " and " + earlier.line + " use " + earlier.address);
         leases.latest(earlier.address).isDisputed = true;
-        earlier.line.hangUp(false);
     }
 
     @Override
@@ -89,7 +91,7 @@ final class SafetyChecker implements Observer {
             use.whyLeaseEnded = excuse;
         }
         if (excuse == Exemption.FORGOTTEN_SIBLING) {
-            use.whyUnprotected = excuse;
+            use.loseProtection(excuse, run.loop().now());
         } else if (excuse == Exemption.REGULAR_OUTAGES) {
             use.line.hangUp(false); // the packets are those of a lost Stop
         }

@@ -20,21 +20,23 @@ record Setup(
             random -> Model.withDisasters(random).withQueuedRestarts(),
             random -> Model.impatient(random).withFailovers());
 
+    private static final List<PoolSize> SIZES = List.of(PoolSize.values());
+
     /** This many consecutive seeds combine each model with each pool size, because the two counts are coprime. */
-    static final int COMBINATIONS = MODELS.size() * PoolSize.values().length;
+    static final int COMBINATIONS = MODELS.size() * SIZES.size();
 
     static Setup of(long seed, int featureLevel, Population population) {
         return new Setup(
                 seed,
                 featureLevel,
                 population,
-                PoolSize.values()[Math.floorMod(seed, PoolSize.values().length)],
+                SIZES.get(Math.floorMod(seed, SIZES.size())),
                 MODELS.get(Math.floorMod(seed, MODELS.size())),
                 Faults::random);
     }
 
     /** Returns the system properties that repeat a setup from {@link #of}. */
     String options() {
-        return "-Dnexus.population=" + population + " -Dseed=" + seed;
+        return "-Dnexus.level=" + featureLevel + " -Dnexus.population=" + population + " -Dseed=" + seed;
     }
 }

@@ -1,5 +1,8 @@
 package io.nexus.api.service.radius.simulation;
 
+import java.util.Collections;
+import java.util.List;
+import java.util.ArrayList;
 import io.nexus.api.service.radius.simulation.Violation.Kind;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -19,7 +22,8 @@ final class Tally {
     private final Map<Exemption, Map<Kind, Integer>> excused = new EnumMap<>(Exemption.class);
     private final Set<Scenario> scenarios = EnumSet.noneOf(Scenario.class);
     private final NavigableMap<Long, RadiusSimulation.Result> failed = new TreeMap<>();
-    private int runs;
+    private final List<AssertionError> crashes = Collections.synchronizedList(new ArrayList<>());
+private int runs;
     private long logins;
 
     private Tally() {}
@@ -31,7 +35,8 @@ final class Tally {
             try {
                 tally.add(setup, RadiusSimulation.run(setup));
             } catch (RuntimeException crash) {
-                throw new AssertionError(setup.options() + " has crashed", crash);
+                System.out.println("Failing seed: " + setup.options() + " " + crash);
+tally.crashes.add(new AssertionError(setup.options() + " has crashed", crash));
             }
         });
         return tally;
@@ -67,7 +72,9 @@ final class Tally {
         return Set.copyOf(scenarios);
     }
 
-    /** Fails with the failing seeds and the traces of the first. */
+    void requireNoCrash() { if (!crashes.isEmpty()) { throw crashes.get(0); } }
+
+/** Fails with the failing seeds and the traces of the first. */
     synchronized void requireNoFailure() {
         if (!failed.isEmpty()) {
             RadiusSimulation.Result first = failed.firstEntry().getValue();

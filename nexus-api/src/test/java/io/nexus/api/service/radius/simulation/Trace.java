@@ -84,7 +84,6 @@ final class Trace {
     }
 
     void answered(Packet packet, Answer answer) {
-
         if (answer.refusal() != null) {
             log(packet.line(), () -> "<- " + packet.type() + " refused: " + answer.refusal());
         } else if (packet.isAccessRequest()) {
