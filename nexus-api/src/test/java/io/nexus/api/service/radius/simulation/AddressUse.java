@@ -37,7 +37,7 @@ final class AddressUse {
     @Nullable
     Exemption whyUnprotected;
 
-long unprotectedMillis = NEVER;
+    long unprotectedMillis = NEVER;
 
     AddressUse(Connection connection, String address, PoolEntry pool) {
         this.connection = connection;
@@ -49,9 +49,12 @@ long unprotectedMillis = NEVER;
         this.knownMillis = fromMillis;
     }
 
-    void loseProtection(Exemption why, long sinceMillis) { whyUnprotected = why; unprotectedMillis = Math.min(unprotectedMillis, sinceMillis); }
+    void loseProtection(Exemption why, long sinceMillis) {
+        whyUnprotected = why;
+        unprotectedMillis = Math.min(unprotectedMillis, sinceMillis);
+    }
 
-boolean isReportedBy(Packet report) {
+    boolean isReportedBy(Packet report) {
         return line.equals(report.line()) && connection.hasSession(report.sessionId());
     }
 }

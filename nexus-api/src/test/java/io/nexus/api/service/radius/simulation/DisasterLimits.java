@@ -145,8 +145,13 @@ final class DisasterLimits implements Limits {
 
     @Override
     public @Nullable Exemption ofReauthentication(Connection connection, Login login, Answer answer) {
-        boolean isRefusedOrPartial = answer.isTransient() || (answer.refusal() == null && connection.addresses().values().containsAll(answer.addresses().values()));
-if (login.sentMillis() <= repairedMillis && isRefusedOrPartial) {
+        boolean isRefusedOrPartial = answer.isTransient()
+                || (answer.refusal() == null
+                        && connection
+                                .addresses()
+                                .values()
+                                .containsAll(answer.addresses().values()));
+        if (login.sentMillis() <= repairedMillis && isRefusedOrPartial) {
             return Exemption.NO_QUORUM;
         }
         for (AddressUse use : tables.usesOf(connection).toList()) {

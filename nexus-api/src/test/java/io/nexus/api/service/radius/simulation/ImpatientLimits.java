@@ -39,11 +39,16 @@ final class ImpatientLimits implements Limits {
         this.seen = seen;
     }
 
-    @Override public void began(AddressUse use) {
-ForcedGrant grant = forcedGrants.get(use.address);
-if (grant != null && !grant.line.equals(use.line) && grant.atMillis >= use.login.sentMillis()) { use.loseProtection(grant.reason, grant.atMillis); } }
+    @Override
+    public void began(AddressUse use) {
+        ForcedGrant grant = forcedGrants.get(use.address);
+        if (grant != null && !grant.line.equals(use.line) && grant.atMillis >= use.login.sentMillis()) {
+            use.loseProtection(grant.reason, grant.atMillis);
+        }
+    }
 
-@Override public @Nullable Exemption ofDuplicate(AddressUse earlier, Connection later) {
+    @Override
+    public @Nullable Exemption ofDuplicate(AddressUse earlier, Connection later) {
         ForcedGrant grant = forcedGrants.get(earlier.address);
         if (grant == null || grant.atMillis < Math.min(later.login().sentMillis(), earlier.fromMillis)) {
             return null;
@@ -56,7 +61,11 @@ if (grant != null && !grant.line.equals(use.line) && grant.atMillis >= use.login
     public @Nullable Exemption ofLeaseEnd(AddressUse use, @Nullable UnitRow row) {
         Exemption inference = whyItMayLoseALease(use.connection);
         boolean isByStop = loop.cause() != null && loop.cause().isStop();
-if (inference == null && isByStop && row != null && row.suspicion() != null && mayBeUnlisted.contains(use.connection)) {
+        if (inference == null
+                && isByStop
+                && row != null
+                && row.suspicion() != null
+                && mayBeUnlisted.contains(use.connection)) {
             return Exemption.MISSED_START;
         }
         if (loop.cause() == null) {

@@ -6,9 +6,9 @@ import org.jspecify.annotations.Nullable;
 /** The exemptions from safety that one {@link FaultSchedule} needs. Each method returns null if none applies. */
 interface Limits extends Observer {
     /** A connection begins to use the address. Its Access-Accept may have been under way for seconds. */
-default void began(AddressUse use) {}
+    default void began(AddressUse use) {}
 
-/** The new connection has got an address that is in use. */
+    /** The new connection has got an address that is in use. */
     default @Nullable Exemption ofDuplicate(AddressUse earlier, Connection later) {
         return null;
     }

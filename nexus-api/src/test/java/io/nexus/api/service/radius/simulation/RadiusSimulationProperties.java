@@ -1,12 +1,11 @@
 package io.nexus.api.service.radius.simulation;
 
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.service.radius.simulation.Violation.Kind;
 import io.nexus.crdt.BaseSeed;
 import io.nexus.statemachine.model.FeatureLevel;
-import java.util.Locale;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -37,18 +36,22 @@ class RadiusSimulationProperties {
 
     static Stream<Population> populations() {
         String name = System.getProperty("nexus.population");
-        List<Population> chosen = Stream.of(Population.values()).filter(each -> name == null || each.name().equalsIgnoreCase(name)).toList();
-assertThat(chosen).withFailMessage("-Dnexus.population=%s must be identified, ordinary or ambiguous", name).isNotEmpty();
-return chosen.stream();
+        List<Population> chosen = Stream.of(Population.values())
+                .filter(each -> name == null || each.name().equalsIgnoreCase(name))
+                .toList();
+        assertThat(chosen)
+                .withFailMessage("-Dnexus.population=%s must be identified, ordinary or ambiguous", name)
+                .isNotEmpty();
+        return chosen.stream();
     }
 
     @ParameterizedTest
     @MethodSource("populations")
     void population_isSafeAndRecovers(Population population) {
         boolean isRepeat = System.getProperty("seed") != null;
-long first = property("seed", BaseSeed.get(), 0, Long.MAX_VALUE);
-long runs = property("nexus.seeds", isRepeat ? 1 : FIXED_SEEDS, 1, 1_000_000);
-int level = (int) property("nexus.level", FeatureLevel.HIGHEST, 0, FeatureLevel.HIGHEST);
+        long first = property("seed", BaseSeed.get(), 0, Long.MAX_VALUE);
+        long runs = property("nexus.seeds", isRepeat ? 1 : FIXED_SEEDS, 1, 1_000_000);
+        int level = (int) property("nexus.level", FeatureLevel.HIGHEST, 0, FeatureLevel.HIGHEST);
         boolean isFixed = first == 1 && runs == FIXED_SEEDS;
         LongStream seeds = LongStream.range(first, first + runs);
 
@@ -57,7 +60,7 @@ int level = (int) property("nexus.level", FeatureLevel.HIGHEST, 0, FeatureLevel.
 
         System.out.println(population + " at level " + level + " from seed " + first + ": " + tally.summary());
         tally.requireNoCrash();
-// Fresh seeds keep finding packets that two ambiguous lines could have sent, so these do not block a release.
+        // Fresh seeds keep finding packets that two ambiguous lines could have sent, so these do not block a release.
         if (population != Population.AMBIGUOUS || isFixed || isRepeat || tally.rate(Kind.UNEXPECTED_ANSWER) > 0) {
             tally.requireNoFailure();
         }
@@ -70,12 +73,15 @@ int level = (int) property("nexus.level", FeatureLevel.HIGHEST, 0, FeatureLevel.
     }
 
     private static long property(String name, long fallback, long min, long max) {
-String text = System.getProperty(name, Long.toString(fallback));
-if (!text.matches("\\d{1,18}") || Long.parseLong(text) < min || Long.parseLong(text) > max) {
-throw new IllegalArgumentException("-D" + name + "=" + text + " must be a number from " + min + " to " + max); }
-return Long.parseLong(text); }
+        String text = System.getProperty(name, Long.toString(fallback));
+        if (!text.matches("\\d{1,18}") || Long.parseLong(text) < min || Long.parseLong(text) > max) {
+            throw new IllegalArgumentException(
+                    "-D" + name + "=" + text + " must be a number from " + min + " to " + max);
+        }
+        return Long.parseLong(text);
+    }
 
-/** A changed rule changes the traffic that follows, so a rate may exceed the release's by a quarter and by 3 per 1,000. */
+    /** A changed rule changes the traffic that follows, so a rate may exceed the release's by a quarter and by 3 per 1,000. */
     private static void assertRatesOfTheRelease(Population population, Tally tally) {
         for (Kind kind : Kind.values()) {
             assertThat(tally.rate(kind))

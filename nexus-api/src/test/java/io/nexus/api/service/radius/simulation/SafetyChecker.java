@@ -37,10 +37,10 @@ final class SafetyChecker implements Observer {
 
     @Override
     public void accepted(Connection connection) {
-List<AddressUse> duplicates = tables.usesOf(connection).toList();
-duplicates.forEach(earlier -> duplicated(earlier, connection));
-// The run continues as if the first line had gone offline without a Stop.
-duplicates.forEach(earlier -> earlier.line.hangUp(false));
+        List<AddressUse> duplicates = tables.usesOf(connection).toList();
+        duplicates.forEach(earlier -> duplicated(earlier, connection));
+        // The run continues as if the first line had gone offline without a Stop.
+        duplicates.forEach(earlier -> earlier.line.hangUp(false));
         for (String address : connection.addresses().values()) {
             PoolEntry pool = cluster.poolOf(address);
             if (pool == null) {
@@ -49,10 +49,11 @@ duplicates.forEach(earlier -> earlier.line.hangUp(false));
             AddressUse use = new AddressUse(connection, address, pool);
             tables.add(use);
             limits.began(use);
-Lease lease = leases.latest(address);
-if (lease == null || lease.endedMillis < connection.login().sentMillis()) {
-run.finding(Kind.LEASE_ENDED_IN_USE, use.line, address).report(use.line + " got " + address + " without a lease");
-} else if (!lease.isActive()) {
+            Lease lease = leases.latest(address);
+            if (lease == null || lease.endedMillis < connection.login().sentMillis()) {
+                run.finding(Kind.LEASE_ENDED_IN_USE, use.line, address)
+                        .report(use.line + " got " + address + " without a lease");
+            } else if (!lease.isActive()) {
                 lostLease(use, null);
             }
         }

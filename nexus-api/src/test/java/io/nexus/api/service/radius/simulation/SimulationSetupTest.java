@@ -61,17 +61,26 @@ class SimulationSetupTest {
     }
 
     /** Few runs have a Stop after a missed Start, so this test searches for one. Without its protection, that run fails. */
-@Test
-void failovers_reachAMissedStart() {
-Verdict.Excuse missedStart = new Verdict.Excuse(Kind.LEASE_ENDED_IN_USE, Exemption.MISSED_START);
-boolean isReached = false;
-for (long seed = 1; seed <= 200 && !isReached; seed++) {
-RadiusSimulation.Result result = RadiusSimulation.run(new Setup(seed, FeatureLevel.HIGHEST, Population.ORDINARY, PoolSize.ROOMY, random -> Model.impatient(random).withFailovers(), random -> Faults.NONE));
-assertThat(result.failures()).as("seed %d", seed).isEmpty();
-isReached = result.excused().containsKey(missedStart); }
-assertThat(isReached).isTrue(); }
+    @Test
+    void failovers_reachAMissedStart() {
+        Verdict.Excuse missedStart = new Verdict.Excuse(Kind.LEASE_ENDED_IN_USE, Exemption.MISSED_START);
+        boolean isReached = false;
+        for (long seed = 1; seed <= 200 && !isReached; seed++) {
+            RadiusSimulation.Result result = RadiusSimulation.run(new Setup(
+                    seed,
+                    FeatureLevel.HIGHEST,
+                    Population.ORDINARY,
+                    PoolSize.ROOMY,
+                    random -> Model.impatient(random).withFailovers(),
+                    random -> Faults.NONE));
+            assertThat(result.failures()).as("seed %d", seed).isEmpty();
+            isReached = result.excused().containsKey(missedStart);
+        }
+        assertThat(isReached).isTrue();
+    }
 
-@Test void nearlyFullPools_haveTwentyAddressesForNineteenLines() {
+    @Test
+    void nearlyFullPools_haveTwentyAddressesForNineteenLines() {
         for (long seed = 1; seed <= 12; seed++) {
             Run run = new Run(new Setup(
                     seed,

@@ -1,11 +1,11 @@
 package io.nexus.api.service.radius.simulation;
 
-import java.util.Collections;
-import java.util.List;
-import java.util.ArrayList;
 import io.nexus.api.service.radius.simulation.Violation.Kind;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -23,7 +23,7 @@ final class Tally {
     private final Set<Scenario> scenarios = EnumSet.noneOf(Scenario.class);
     private final NavigableMap<Long, RadiusSimulation.Result> failed = new TreeMap<>();
     private final List<AssertionError> crashes = Collections.synchronizedList(new ArrayList<>());
-private int runs;
+    private int runs;
     private long logins;
 
     private Tally() {}
@@ -36,7 +36,7 @@ private int runs;
                 tally.add(setup, RadiusSimulation.run(setup));
             } catch (RuntimeException crash) {
                 System.out.println("Failing seed: " + setup.options() + " " + crash);
-tally.crashes.add(new AssertionError(setup.options() + " has crashed", crash));
+                tally.crashes.add(new AssertionError(setup.options() + " has crashed", crash));
             }
         });
         return tally;
@@ -72,9 +72,13 @@ tally.crashes.add(new AssertionError(setup.options() + " has crashed", crash));
         return Set.copyOf(scenarios);
     }
 
-    void requireNoCrash() { if (!crashes.isEmpty()) { throw crashes.get(0); } }
+    void requireNoCrash() {
+        if (!crashes.isEmpty()) {
+            throw crashes.get(0);
+        }
+    }
 
-/** Fails with the failing seeds and the traces of the first. */
+    /** Fails with the failing seeds and the traces of the first. */
     synchronized void requireNoFailure() {
         if (!failed.isEmpty()) {
             RadiusSimulation.Result first = failed.firstEntry().getValue();

@@ -114,7 +114,9 @@ final class TrueHistory implements Observer {
             if (answer.entries().stream().anyMatch(entry -> hasReportedIdentity(entry, use, millis))) {
                 exemption = Exemption.REPORTED_IDENTITY;
             } else if (millis >= use.forgottenMillis && !isLearning) {
-                exemption = use.knownMillis == AddressUse.NEVER ? Exemption.FORGOTTEN_ADDRESS : millis >= use.unprotectedMillis ? use.whyUnprotected : null;
+                exemption = use.knownMillis == AddressUse.NEVER
+                        ? Exemption.FORGOTTEN_ADDRESS
+                        : millis >= use.unprotectedMillis ? use.whyUnprotected : null;
             }
             report(Kind.HISTORY_WRONG, exemption, use, millis, names);
         } else if (!isNamed) {
