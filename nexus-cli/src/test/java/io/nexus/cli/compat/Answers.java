@@ -1,5 +1,8 @@
 package io.nexus.cli.compat;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -84,6 +87,16 @@ final class Answers {
             compare(request + ": ", recorded, ask(caller, request), differences);
         }
         return differences;
+    }
+
+    /** Waits until the first request, which lists the pools with their counts, gets its recorded answer. */
+    static void awaitPools(Caller caller, Path file) throws IOException {
+        JsonNode recorded = JSON.readTree(Files.readAllLines(file).get(0));
+        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+            List<String> differences = new ArrayList<>();
+            compare("", recorded, ask(caller, recorded.get("request").asText()), differences);
+            assertThat(differences).isEmpty();
+        });
     }
 
     private static ObjectNode ask(Caller caller, String request) throws IOException, InterruptedException {

@@ -76,6 +76,8 @@ class ReleasedDataTest {
     private void restore(Fixtures release, String backup) throws Exception {
         try (EmbeddedNode node = EmbeddedNode.single(work.resolve("data"))) {
             node.caller().restoreAndResume(release.backup(backup), work.resolve("conflicts.csv"));
+            // A suspicion that has run out since the backup counts until the next round of expiry.
+            Answers.awaitPools(node.caller(), release.answers(backup));
             List<String> differences = new ArrayList<>(Answers.differences(node.caller(), release.answers(backup)));
             // From level 3 on, login B6 does not get the address of a Stop that did not name it.
             if (!release.hasLevel3() && differences.removeIf(difference -> difference.contains("\"B6\""))) {
