@@ -48,7 +48,7 @@ class RadiusSimulationProperties {
     @ParameterizedTest
     @MethodSource("populations")
     void population_isSafeAndRecovers(Population population) {
-        boolean isRepeat = System.getProperty("seed") != null;
+        boolean isRepeat = !System.getProperty("seed", "").isEmpty();
         long first = property("seed", BaseSeed.get(), 0, Long.MAX_VALUE);
         long runs = property("nexus.seeds", isRepeat ? 1 : FIXED_SEEDS, 1, 1_000_000);
         int level = (int) property("nexus.level", FeatureLevel.HIGHEST, 0, FeatureLevel.HIGHEST);
@@ -73,7 +73,10 @@ class RadiusSimulationProperties {
     }
 
     private static long property(String name, long fallback, long min, long max) {
-        String text = System.getProperty(name, Long.toString(fallback));
+        String text = System.getProperty(name, "");
+        if (text.isEmpty()) { // the POM passes an unset property as empty
+            return fallback;
+        }
         if (!text.matches("\\d{1,18}") || Long.parseLong(text) < min || Long.parseLong(text) > max) {
             throw new IllegalArgumentException(
                     "-D" + name + "=" + text + " must be a number from " + min + " to " + max);
