@@ -81,6 +81,7 @@
     <ratislab.excluded>**/ratislab/*</ratislab.excluded>
     <surefire.heap>2g</surefire.heap>
     <test.jvm/>
+    <test.outputToFile>true</test.outputToFile>
     <surefire.forks>1</surefire.forks>
     <surefire.runOrder>alphabetical</surefire.runOrder>
     <slow.tests>${maven.multiModuleProjectDirectory}/.mvn/slow-tests.txt</slow.tests>
@@ -173,7 +174,7 @@
             <!-- The larger modules use two forks, because their long tests mostly wait for elections and shutdowns. -->
             <forkCount>${surefire.forks}</forkCount>
             <argLine>-Xmx${surefire.heap} -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Djava.net.preferIPv4Stack=true ${test.jvm}</argLine>
-            <redirectTestOutputToFile>true</redirectTestOutputToFile>
+            <redirectTestOutputToFile>${test.outputToFile}</redirectTestOutputToFile>
             <!-- A developer's own profile and API key must not reach the tests, nor their import receipts the home directory. -->
             <environmentVariables><NEXUS_PROFILE>/dev/null</NEXUS_PROFILE><NEXUS_API_KEY/><XDG_STATE_HOME>${project.build.directory}/state</XDG_STATE_HOME></environmentVariables>
             <excludesFile>${skipped.tests}</excludesFile>

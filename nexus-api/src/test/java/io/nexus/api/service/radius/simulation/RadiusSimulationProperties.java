@@ -2,6 +2,8 @@ package io.nexus.api.service.radius.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import io.nexus.api.service.radius.simulation.Violation.Kind;
 import io.nexus.crdt.BaseSeed;
 import io.nexus.statemachine.model.FeatureLevel;
@@ -9,8 +11,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs the {@link RadiusSimulation} for each {@link Population}, and prints the rates and the exemptions. By default it runs the
@@ -33,6 +38,20 @@ class RadiusSimulationProperties {
                             5.0,
                             Kind.LEFTOVER_LEASE,
                             1.5));
+
+    private final Logger nodeLog = (Logger) LoggerFactory.getLogger("io.nexus");
+    private final Level usualLevel = nodeLog.getLevel();
+
+    /** The nodes' warnings about refused logins would bury the results. */
+    @BeforeEach
+    void silenceNodes() {
+        nodeLog.setLevel(Level.OFF);
+    }
+
+    @AfterEach
+    void restoreLog() {
+        nodeLog.setLevel(usualLevel);
+    }
 
     static Stream<Population> populations() {
         String name = System.getProperty("nexus.population");
