@@ -20,6 +20,7 @@ final class ImpatientLimits implements Limits {
 
     private final Run run;
     private final EventLoop loop;
+    private final SimulatedCluster cluster;
     private final Observations seen;
     private final Map<String, ForcedGrant> forcedGrants = new HashMap<>();
     private final IdentityHashMap<Packet, Long> receivedMillis = new IdentityHashMap<>();
@@ -33,7 +34,8 @@ final class ImpatientLimits implements Limits {
     /** The connections with a session whose first report may have missed a lease. */
     private final Set<Connection> mayBeUnlisted = new HashSet<>();
 
-    ImpatientLimits(Run run, Observations seen) {
+    ImpatientLimits(Run run, SimulatedCluster cluster, Observations seen) {
+        this.cluster = cluster;
         this.run = run;
         this.loop = run.loop();
         this.seen = seen;
@@ -129,7 +131,7 @@ final class ImpatientLimits implements Limits {
         String attribute = Answer.attributeOf(address);
         if (address.equals(login.line().staticAddress())) {
             forced(address, login, Exemption.STATIC_REQUEST);
-        } else if (!seen.spare().hasSpareSince(attribute, receivedMillis.get(login))) {
+        } else if (!seen.spare().hasSpareSince(attribute, receivedMillis.get(login), cluster.reservations())) {
             forced(address, login, Exemption.FULL_POOL);
         } else if (seen.tables().current().stream()
                 .anyMatch(use -> !seen.leases().isLeased(use.address)

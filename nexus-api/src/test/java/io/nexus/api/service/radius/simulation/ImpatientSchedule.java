@@ -37,7 +37,7 @@ final class ImpatientSchedule implements FaultSchedule {
         this.cluster = cluster;
         this.outages = outages;
         this.seen = seen;
-        limits = new ImpatientLimits(run, seen);
+        limits = new ImpatientLimits(run, cluster, seen);
         paths = new AccountingPaths(run, cluster, limits, outages);
     }
 
@@ -121,7 +121,7 @@ final class ImpatientSchedule implements FaultSchedule {
     }
 
     private void checkReturn(AccessLine line) {
-        if (!seen.spare().hasSpareSince(Answer.IPV4, loop.now())) {
+        if (!seen.spare().hasSpareSince(Answer.IPV4, loop.now(), cluster.reservations())) {
             run.trace().reached(Scenario.RETURN_TO_FULL_POOL);
         }
         line.logIn(Packet.Delivery.RELIABLE);

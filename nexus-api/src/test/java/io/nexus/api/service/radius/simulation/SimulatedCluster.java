@@ -136,8 +136,7 @@ final class SimulatedCluster implements AutoCloseable {
 
     private void rowChanged(byte[] key, byte @Nullable [] value) {
         if (key[0] == RowKeys.ALLOCATION) {
-            String address = text(AddressPlan.prefix(
-                    directory.byInstance(RowKeys.instance(key)).spec(), RowKeys.unit(key)));
+            String address = addressOf(key);
             UnitRow row = value == null ? null : UnitRow.decode(value);
             rowListeners.forEach(listener -> listener.accept(address, row));
         }
@@ -267,6 +266,21 @@ final class SimulatedCluster implements AutoCloseable {
                                     pool.spec(), CollisionRow.decode(value).unit()))));
         }
         return addresses;
+    }
+
+    /** Returns the static addresses that are reserved for their users. */
+    Set<String> reservations() {
+        Set<String> addresses = new HashSet<>();
+        for (int segment = 1; segment <= LocalCluster.SEGMENTS; segment++) {
+            store.segment(segment)
+                    .scan(RowKeys.allOf(RowKeys.RESERVATION), (key, value) -> addresses.add(addressOf(key)));
+        }
+        return addresses;
+    }
+
+    private String addressOf(byte[] key) {
+        return text(
+                AddressPlan.prefix(directory.byInstance(RowKeys.instance(key)).spec(), RowKeys.unit(key)));
     }
 
     List<PoolEntry> learningPools() {

@@ -36,8 +36,8 @@ final class SpareAddresses {
         availableFromMillis.put(address, Math.max(available, loop.now()));
     }
 
-    boolean hasSpareSince(String attribute, long millis) {
-        return exceeds(attribute, takenSince(spareFromMillis, millis));
+    boolean hasSpareSince(String attribute, long millis, Set<String> reserved) {
+        return exceeds(attribute, Stream.concat(takenSince(spareFromMillis, millis), reserved.stream()));
     }
 
     boolean hasAvailableSince(String attribute, long millis, Set<String> reserved) {
