@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.service.radius.simulation.Violation.Kind;
 import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.rows.UnitRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -63,18 +64,34 @@ class SimulationSetupTest {
     /** Few runs have a Stop after a missed Start, so this test searches for one. Without its protection, that run fails. */
     @Test
     void failovers_reachAMissedStart() {
-        Verdict.Excuse missedStart = new Verdict.Excuse(Kind.LEASE_ENDED_IN_USE, Exemption.MISSED_START);
         boolean isReached = false;
         for (long seed = 1; seed <= 200 && !isReached; seed++) {
-            RadiusSimulation.Result result = RadiusSimulation.run(new Setup(
+            Run run = new Run(new Setup(
                     seed,
                     FeatureLevel.HIGHEST,
                     Population.ORDINARY,
                     PoolSize.ROOMY,
                     random -> Model.impatient(random).withFailovers(),
                     random -> Faults.NONE));
+            List<Lease> stopped = new ArrayList<>();
+            run.observe(new Observer() {
+                @Override
+                public void leaseEnded(Lease lease, UnitRow row) {
+                    Packet cause = run.loop().cause();
+                    // A Stop that does not name the address leaves it suspect in any case.
+                    if (cause != null
+                            && cause.isStop()
+                            && cause.addresses().containsValue(lease.address)
+                            && cause.line().connection() != null) {
+                        stopped.add(lease);
+                    }
+                }
+            });
+            RadiusSimulation.Result result = RadiusSimulation.run(run);
             assertThat(result.failures()).as("seed %d", seed).isEmpty();
-            isReached = result.excused().containsKey(missedStart);
+            isReached = !stopped.isEmpty()
+                    && result.excused()
+                            .containsKey(new Verdict.Excuse(Kind.LEASE_ENDED_IN_USE, Exemption.MISSED_START));
         }
         assertThat(isReached).isTrue();
     }
