@@ -69,8 +69,8 @@ public record SessionReport(
         /** The node has not ruled out other sessions, so this one must not stand for a login that was not recorded. */
         HAS_SIBLINGS,
         /**
-         * Another pool knows the session already, or may know another session of its line, so a login that still waits may not be
-         * its own. From feature level 3, such a Stop does not prove that the address is unused.
+         * Another pool knows the session already, or may know another session of its line. This one bit stores both
+         * {@link SessionReport#withoutLoginClaim} and {@link SessionReport#withoutProofOfEnd}, so each implies the other.
          */
         CONTINUED,
         /** The Class attribute names a lease of this pool's kind, in this pool or another. Needs feature level 2. */
@@ -108,6 +108,30 @@ public record SessionReport(
     /** The same report, of a session that another pool knows already. */
     public SessionReport continued() {
         return with(Flag.CONTINUED);
+    }
+
+    /** Returns a report that keeps a lease, but does not take a waiting login without a session id for its own. */
+    @Internal
+    public SessionReport withoutLoginClaim() {
+        return continued();
+    }
+
+    /** False after {@link #withoutLoginClaim}. */
+    @Internal
+    public boolean mayClaimLogin() {
+        return !is(Flag.CONTINUED);
+    }
+
+    /** Returns a Stop that ends its session, but does not prove that no other session of the line uses the address. */
+    @Internal
+    public SessionReport withoutProofOfEnd() {
+        return continued();
+    }
+
+    /** False after {@link #withoutProofOfEnd}. Feature levels 1 and 2 do not give the flag that meaning, so there it is true. */
+    @Internal
+    public boolean mayProveEnd() {
+        return !is(Flag.CONTINUED) || requiredFeatureLevel() < FeatureLevel.LEVEL_3;
     }
 
     public SessionReport with(Flag flag) {
