@@ -276,9 +276,8 @@ class BlockRoutingSystemTest {
         for (int i = 0; i < count; i++) {
             lines.add(line(bng, pool, name + "-" + i));
         }
-        List<RadiusAnswer> answers =
-                RadiusAnswer.parseAll(radclient.startLogins(lines, 500, 20).awaitExit());
-        assertThat(answers).hasSize(count).allMatch(RadiusAnswer::isAccept);
+        List<RadiusAnswer> answers = Radclient.awaitAnswers(radclient.startLogins(lines, 500), count);
+        assertThat(answers).allMatch(RadiusAnswer::isAccept);
         return answers.stream()
                 .map(RadiusAnswer::attributes)
                 .map(reply -> reply.getOrDefault(RadiusLine.PREFIX, reply.get(RadiusLine.ADDRESS) + "/32"))

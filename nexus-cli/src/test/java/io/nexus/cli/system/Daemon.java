@@ -17,10 +17,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.awaitility.core.ConditionTimeoutException;
 
 /** Runs a third-party program in the background, with its output in a log file. */
 final class Daemon implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    private static final int PRINTED_LINES = 200;
 
     private final Path log;
     private final Process process;
@@ -115,22 +118,36 @@ final class Daemon implements AutoCloseable {
             await().pollInterval(Duration.ofMillis(20))
                     .atMost(TIMEOUT)
                     .until(() -> !process.isAlive() || log().contains(text));
-            assertThat(log()).as("%s", log).contains(text);
-            return this;
-        } catch (RuntimeException | AssertionError e) {
-            close();
-            throw e;
+        } catch (ConditionTimeoutException e) {
+            // The check below fails with the program's output.
         }
+        if (!log().contains(text)) {
+            close();
+            throw failure("The program did not print \"" + text + "\"");
+        }
+        return this;
     }
 
     /** Waits for the program to exit by itself, and returns its output. */
     String awaitExit() {
         try {
-            process.onExit().orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
+            process.onExit()
+                    .completeOnTimeout(process, TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                    .join();
+            if (process.isAlive()) {
+                throw failure("The program did not exit");
+            }
             return log();
         } finally {
             close();
         }
+    }
+
+    /** Returns an error that quotes the end of the program's output, because CI keeps no temporary files. */
+    AssertionError failure(String problem) {
+        List<String> lines = log().lines().toList();
+        List<String> last = lines.subList(Math.max(0, lines.size() - PRINTED_LINES), lines.size());
+        return new AssertionError(problem + ". " + log + " ends with:\n" + String.join("\n", last));
     }
 
     /** Sends SIGKILL. */

@@ -355,13 +355,12 @@ class RadiusEndpointSystemTest extends RadiusSessionCases {
 
         List<Daemon> processes = new ArrayList<>();
         for (int first = 0; first < PENDING_LOGINS; first += PENDING_LOGINS / 4) {
-            processes.add(client.startLogins(lines.subList(first, first + PENDING_LOGINS / 4), 250, 20));
+            processes.add(client.startLogins(lines.subList(first, first + PENDING_LOGINS / 4), 250));
         }
         List<RadiusAnswer> answers = processes.stream()
-                .flatMap(process -> RadiusAnswer.parseAll(process.awaitExit()).stream())
+                .flatMap(process -> Radclient.awaitAnswers(process, PENDING_LOGINS / 4).stream())
                 .toList();
 
-        assertThat(answers).hasSize(PENDING_LOGINS);
         lab.assertEachHasItsOwnLease(answers);
     }
 
@@ -383,7 +382,8 @@ class RadiusEndpointSystemTest extends RadiusSessionCases {
             online.add(migratingLine("home-3", old.client())
                     .with("ADSL-Agent-Circuit-Id", "olt1 eth 1/3")
                     .up());
-            await().untilAsserted(() -> assertThat(online).allSatisfy(line -> lab.lease(line.address())));
+            await().atMost(Daemon.TIMEOUT)
+                    .untilAsserted(() -> assertThat(online).allSatisfy(line -> lab.lease(line.address())));
             migratingLine("outsider", old.client()).with(POOLS, "forgotten").up();
             RadiusLine squatter = migratingLine("squatter", old.client()).up();
 

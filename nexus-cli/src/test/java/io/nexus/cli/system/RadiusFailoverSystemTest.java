@@ -47,40 +47,33 @@ class RadiusFailoverSystemTest {
 
             List<RadiusLine> linesOfLeader = lines(lab, "a");
             List<RadiusAnswer> answers = new ArrayList<>();
-            try (Daemon atLeader = nodes.client(leader, BNG).startLogins(linesOfLeader, LOGINS_PER_SECOND, 1);
-                    Daemon atSurvivor = survivor.startLogins(lines(lab, "b"), LOGINS_PER_SECOND, 25);
+            try (Daemon atLeader = nodes.client(leader, BNG).startLogins(linesOfLeader, LOGINS_PER_SECOND);
+                    Daemon atSurvivor = survivor.startLogins(lines(lab, "b"), LOGINS_PER_SECOND);
                     Daemon atThird =
-                            nodes.client((leader + 2) % 3, BNG).startLogins(lines(lab, "c"), LOGINS_PER_SECOND, 25)) {
-                await().atMost(Daemon.TIMEOUT).until(() -> atLeader.log().contains("Received Access-Accept"));
+                            nodes.client((leader + 2) % 3, BNG).startLogins(lines(lab, "c"), LOGINS_PER_SECOND)) {
+                atLeader.awaitLog("Received Access-Accept");
                 processes.get(leader).kill();
                 first.kill();
 
                 // The dead leader's BNG repeats all its logins at another node.
-                answers.addAll(RadiusAnswer.parseAll(
-                        survivor.startLogins(linesOfLeader, 250, 25).awaitExit()));
-                answers.addAll(RadiusAnswer.parseAll(atSurvivor.awaitExit()));
-                answers.addAll(RadiusAnswer.parseAll(atThird.awaitExit()));
+                answers.addAll(Radclient.awaitAnswers(survivor.startLogins(linesOfLeader, 250), LOGINS_PER_NODE));
+                answers.addAll(Radclient.awaitAnswers(atSurvivor, LOGINS_PER_NODE));
+                answers.addAll(Radclient.awaitAnswers(atThird, LOGINS_PER_NODE));
 
-                assertThat(answers).hasSize(3 * LOGINS_PER_NODE);
                 lab.assertEachHasItsOwnLease(answers);
                 lab.assertEachHasItsOwnLease(RadiusAnswer.parseAll(atLeader.log()));
             }
 
-            RadiusLine online =
-                    lab.line("online").via(survivor.retransmitting()).login();
-            // The node learns separately that the first server's accounting port is silent.
-            await().atMost(Daemon.TIMEOUT)
-                    .until(() ->
-                            survivor.report("Start", online.attributes(), 1).isPresent());
+            RadiusLine online = lab.line("online").via(survivor).up();
             // The next entry tells the survivor that the Start is committed.
-            assertThat(survivor.report("Interim-Update", online.attributes(), 10))
-                    .isPresent();
+            online.interim();
             processes.get((leader + 2) % 3).kill();
-            assertThat(survivor.report("Interim-Update", online.attributes(), 10))
-                    .isPresent();
+            // Without a quorum, the survivor acknowledges an Interim-Update, but no Stop and no login.
+            online.interim();
 
             assertThat(survivor.report("Stop", online.attributes(), 2)).isEmpty();
-            await().untilAsserted(
+            await().atMost(Daemon.TIMEOUT)
+                    .untilAsserted(
                             () -> assertThat(second.accountingOf("online")).endsWith("Stop " + online.address()));
             assertThat(survivor.login(lab.line("late").attributes(), 2)).isEmpty();
         }

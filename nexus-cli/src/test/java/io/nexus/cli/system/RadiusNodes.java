@@ -84,18 +84,22 @@ final class RadiusNodes implements AutoCloseable {
         return ports.get(node);
     }
 
-    /** Returns a BNG that sends to a node from the given loopback address. */
+    /**
+     * Returns a BNG that sends to a node from the given loopback address. The BNG retransmits, because a node repeats a
+     * timed-out call to the cluster only when the request arrives again.
+     */
     Radclient client(int node, String source) throws IOException {
         return client(node, source, AaaServer.SECRET);
     }
 
     Radclient client(int node, String source, String secret) throws IOException {
         return new Radclient(
-                dir.resolve("client"),
-                ports(node).auth(),
-                ports(node).accounting(),
-                secret,
-                Map.of("Packet-Src-IP-Address", source));
+                        dir.resolve("client"),
+                        ports(node).auth(),
+                        ports(node).accounting(),
+                        secret,
+                        Map.of("Packet-Src-IP-Address", source))
+                .retransmitting();
     }
 
     @Override
