@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  * block if the import dies. The next import of the file finishes it.
  */
 public final class PoolPlan {
+    /** The metadata key of the <em>import mark</em>, the entry that lets a later import change a pool. */
+    public static final String IMPORT_MARK_KEY = "import";
+
     /** The only metadata key of an unfinished pool. The file's metadata comes later, because it may fill the map. */
     private static final String UNFINISHED = "import.unfinished";
 

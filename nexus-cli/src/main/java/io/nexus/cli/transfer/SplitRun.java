@@ -17,7 +17,6 @@ import io.nexus.api.v1.Reservation;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.Responses;
-import io.nexus.cli.transfer.validation.ImportMark;
 import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.model.PoolRules;
 import io.nexus.statemachine.model.Reason;
@@ -217,8 +216,8 @@ record SplitRun(NexusClient client, PoolSplit split, ImportReceipts receipts) {
             } else if (current.containsMetadata(CLOSED_KEY)) {
                 update(draining(pool), closed(pool));
                 unfinished.add(pool);
-            } else if (!current.getMetadataOrDefault(ImportMark.KEY, "")
-                    .equals(pool.getMetadataOrDefault(ImportMark.KEY, ""))) {
+            } else if (!current.getMetadataOrDefault(PoolPlan.IMPORT_MARK_KEY, "")
+                    .equals(pool.getMetadataOrDefault(PoolPlan.IMPORT_MARK_KEY, ""))) {
                 writeRows(pool); // Somebody has changed or recreated the pool, so nothing shows that it has its rows.
             }
         }

@@ -1,5 +1,6 @@
 package io.nexus.cli.transfer.validation;
 
+import static io.nexus.cli.transfer.PoolPlan.IMPORT_MARK_KEY;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nexus.api.v1.PoolSpec;
@@ -15,11 +16,9 @@ import org.jspecify.annotations.Nullable;
  * @param isStated whether a file has stated the ranges of that name; otherwise the pool is a guess
  */
 public record ImportMark(String name, boolean isStated) {
-    public static final String KEY = "import";
-
     /** Returns the mark of a pool, or null if an import must leave the pool alone. */
     public static @Nullable ImportMark of(PoolSpec pool) {
-        String text = pool.getMetadataOrDefault(KEY, "");
+        String text = pool.getMetadataOrDefault(IMPORT_MARK_KEY, "");
         int slash = text.indexOf('/');
         if (slash < 1
                 || pool.getDraining()
@@ -34,14 +33,14 @@ public record ImportMark(String name, boolean isStated) {
 
     /** Returns the name that an imported file stated for a pool, even if the mark is void, or else the pool's id. */
     public static String statedName(PoolSpec pool) {
-        String text = pool.getMetadataOrDefault(KEY, "");
+        String text = pool.getMetadataOrDefault(IMPORT_MARK_KEY, "");
         int end = text.indexOf("/stated/");
         return end < 1 ? pool.getId() : text.substring(0, end);
     }
 
     /** Returns the pool with this mark. */
     public PoolSpec on(PoolSpec pool) {
-        return pool.toBuilder().putMetadata(KEY, text(pool)).build();
+        return pool.toBuilder().putMetadata(IMPORT_MARK_KEY, text(pool)).build();
     }
 
     private String text(PoolSpec pool) {

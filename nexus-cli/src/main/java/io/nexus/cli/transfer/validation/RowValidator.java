@@ -7,6 +7,7 @@ import io.nexus.api.v1.AllocType;
 import io.nexus.api.v1.Block;
 import io.nexus.cli.common.Plurals;
 import io.nexus.cli.transfer.ImportRow;
+import io.nexus.cli.transfer.PoolPlan;
 import io.nexus.cli.transfer.source.NetworkFact;
 import io.nexus.cli.transfer.source.RowKind;
 import io.nexus.cli.transfer.source.RowPosition;
@@ -151,7 +152,7 @@ final class RowValidator implements RowSink {
             if (!isLease
                     && !isReservation
                     && end.type() == AllocType.ALLOC_TYPE_UNSPECIFIED
-                    && pool.spec().containsMetadata(ImportMark.KEY)) {
+                    && pool.spec().containsMetadata(PoolPlan.IMPORT_MARK_KEY)) {
                 // The operator has not chosen this pool's lease time, so it must not end a fixed address.
                 end = LeaseEnd.PERMANENT;
                 summary.note("Rows without an end are imported as permanent allocations.");
