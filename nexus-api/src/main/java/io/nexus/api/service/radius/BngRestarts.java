@@ -10,13 +10,13 @@ import io.nexus.api.service.radius.packet.PacketIdentity;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.service.radius.packet.RestartScope;
 import io.nexus.api.service.radius.packet.RestartTime;
+import io.nexus.api.service.radius.plan.NodeRules;
 import io.nexus.api.service.radius.report.RadiusCounters;
 import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.SessionCommand.EndBngSessions;
 import io.nexus.statemachine.command.SessionCommand.FindBngs;
 import io.nexus.statemachine.model.Bng;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.BngRow;
 import java.time.InstantSource;
@@ -38,9 +38,6 @@ import java.util.stream.Collectors;
  */
 final class BngRestarts {
     private static final int POOLS_IN_FLIGHT_PER_SEGMENT = 16;
-
-    /** A BNG with more leases might give up before they have all ended. */
-    private static final int AWAITED_LEASES_MAX = 2_048;
 
     /** A queued restart ends this many leases at once, to estimate their number. */
     private static final int SAMPLE_LEASES = 4;
@@ -81,8 +78,7 @@ final class BngRestarts {
             Set<Bng> known =
                     surveys.stream().flatMap(survey -> survey.bngs.stream()).collect(Collectors.toSet());
             RestartScope scope = new RestartScope(identity.bng(), known, surveys.size() == surveyRound.size());
-            boolean queues = leases.featureLevel() >= FeatureLevel.LEVEL_3
-                    && countLeases(surveys, scope, context) > AWAITED_LEASES_MAX;
+            boolean queues = rules().queuesRestart(countLeases(surveys, scope, context));
             List<CompletableFuture<Boolean>> endRound = throttled(
                     surveys,
                     survey -> survey.pool.segment(),
@@ -123,10 +119,12 @@ final class BngRestarts {
                                 outcome.map(found -> ((Outcome.BngsFound) found).bngs())
                                         .orElse(List.of()),
                                 time.isStated() ? time.millis() : Math.min(seen, time.millis()),
-                                leases.featureLevel() < FeatureLevel.LEVEL_2
-                                        ? 0
-                                        : packet.timing(clock.millis()).eventMillis(),
+                                rules().restartEventMillis(packet, clock.millis()),
                                 new AtomicLong()));
+    }
+
+    private NodeRules rules() {
+        return NodeRulesByLevel.of(leases.featureLevel());
     }
 
     private static long countLeases(List<Survey> surveys, RestartScope scope, CallContext context) {
@@ -143,7 +141,7 @@ final class BngRestarts {
     private CompletableFuture<Boolean> endSessions(
             Survey survey, RestartScope scope, RadiusPacket packet, boolean queues, CallContext context) {
         List<CompletableFuture<Boolean>> parts = new ArrayList<>();
-        boolean isUndated = leases.featureLevel() >= FeatureLevel.LEVEL_3 && !RestartTime.isIn(packet, clock.millis());
+        boolean isUndated = rules().doubtsRestart(packet, clock.millis());
         for (Bng bng : survey.bngs) {
             BngRow row = context.directory().bngIn(survey.pool.instance(), bng);
             if (scope.includes(bng)) {

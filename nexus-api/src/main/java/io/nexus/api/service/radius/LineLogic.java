@@ -9,8 +9,6 @@ import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.allocation.LineLeaseService;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.pool.PoolService;
-import io.nexus.api.service.radius.level1.Level1ReportPlan;
-import io.nexus.api.service.radius.packet.AttributeText;
 import io.nexus.api.service.radius.packet.ClassAttribute;
 import io.nexus.api.service.radius.packet.PacketIdentity;
 import io.nexus.api.service.radius.packet.RadiusPacket;
@@ -18,6 +16,7 @@ import io.nexus.api.service.radius.packet.ReportedAddresses;
 import io.nexus.api.service.radius.packet.Subscriber;
 import io.nexus.api.service.radius.plan.LoginNumbers;
 import io.nexus.api.service.radius.plan.NamedLeases;
+import io.nexus.api.service.radius.plan.NodeRules;
 import io.nexus.api.service.radius.plan.ReportPlan;
 import io.nexus.api.service.radius.report.RadiusCounters;
 import io.nexus.api.service.radius.report.ReportObserver;
@@ -27,16 +26,13 @@ import io.nexus.api.service.radius.session.SessionLogic;
 import io.nexus.api.service.radius.session.SessionLogic.Policy;
 import io.nexus.api.service.read.StoredUnit;
 import io.nexus.statemachine.command.Outcome;
-import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Family;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.LeaseMatch;
 import io.nexus.statemachine.model.ReportTiming;
 import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionReport.Flag;
-import io.nexus.statemachine.rows.AllocationRow;
 import java.time.InstantSource;
 import java.util.EnumSet;
 import java.util.List;
@@ -113,17 +109,8 @@ final class LineLogic implements SessionLogic {
             CallContext context) {
         ReportedAddresses addresses = ReportedAddresses.of(packet);
         ClassAttribute classAttribute = ClassAttribute.in(packet);
-        boolean isLevel1 = level == FeatureLevel.LEVEL_1;
-        ReportTiming timing = isLevel1
-                ? null
-                : packet.timing(records.nowMillis())
-                        .atLevel(level)
-                        .withNames(packet.sentNames()
-                                .without(
-                                        AttributeText.isVerbatim(identity.sessionId()) ? identity.sessionId() : "", ""))
-                        .via(
-                                AttributeText.abbreviate(packet.text(RadiusPacket.PATH), ReportTiming.PATH_BYTES_MAX),
-                                packet.isCopy());
+        NodeRules rules = NodeRulesByLevel.of(level);
+        ReportTiming timing = rules.timing(packet, identity, records.nowMillis());
         String nameProblem = Ids.subscriberProblem(packet.subscriber());
         boolean isNamed = nameProblem == null;
         if (nameProblem != null
@@ -137,11 +124,11 @@ final class LineLogic implements SessionLogic {
                         leases,
                         packet.subscriber(),
                         identity.keys(classAttribute.login()),
-                        unit -> listsSession(unit, identity),
+                        unit -> identity.isListedIn(unit.lineLease()),
                         context)
                 : CompletableFuture.completedFuture(Subscriber.UNNAMED);
         Function<Subscriber, CompletableFuture<Boolean>> recorded = subscriber -> {
-            if (level >= FeatureLevel.LEVEL_3 && !isStop && tracksSession(subscriber, identity, addresses)) {
+            if (!isStop && rules.skipsSessionRecord(subscriber, identity, addresses)) {
                 // The replica may lag, so the report carries the answer that never ends a lease early.
                 return CompletableFuture.completedFuture(true);
             }
@@ -157,9 +144,7 @@ final class LineLogic implements SessionLogic {
                     classAttribute,
                     seconds(packet, "Acct-Delay-Time"),
                     seconds(packet, "Acct-Session-Time"));
-            ReportPlan plan = isLevel1
-                    ? new Level1ReportPlan(delivered, context.directory())
-                    : new ReportPlan(delivered, context.directory());
+            ReportPlan plan = rules.reportPlan(delivered, context.directory());
             NamedLeases named = new NamedLeases(delivered, subscriber, space, pools, observer::tooWide, context);
             Bng disproved = isStop ? null : plan.disprovedRestart(subscriber, records.nowMillis());
             if (disproved != null) {
@@ -169,25 +154,6 @@ final class LineLogic implements SessionLogic {
                     .deliver(subscriber, space)
                     .thenCompose(outcomes -> finish(packet, identity, report, outcomes, showsOtherSession, context));
         }));
-    }
-
-    /**
-     * Returns whether the subscriber has a lease for each address, and all leases list the session. Its Start or Interim-Update
-     * then needs no session record, which only decides whether a report replaces an {@code INHERITED} placeholder.
-     */
-    private static boolean tracksSession(Subscriber subscriber, PacketIdentity identity, ReportedAddresses addresses) {
-        List<StoredUnit> held = subscriber.leases();
-        return !subscriber.isCrowded()
-                && !held.isEmpty()
-                && held.size()
-                        >= addresses.entries().size() + addresses.routes().size()
-                && !any(held, unit -> !listsSession(unit, identity) || mayHaveUnrecordedSession(unit.lineLease()));
-    }
-
-    private static boolean mayHaveUnrecordedSession(@Nullable AllocationRow lease) {
-        return lease == null
-                || lease.usage().binding() == null
-                || any(lease.usage().sessions(), session -> session.state() == AccountingSession.State.INHERITED);
     }
 
     private static Set<Flag> flags(
@@ -273,11 +239,6 @@ final class LineLogic implements SessionLogic {
 
     private static long seconds(RadiusPacket packet, String attribute) {
         return Math.min(packet.integer(attribute), INTEGER_MAX);
-    }
-
-    private static boolean listsSession(StoredUnit unit, PacketIdentity identity) {
-        AllocationRow lease = unit.lineLease();
-        return lease != null && any(lease.usage().sessions(), identity::isSession);
     }
 
     private static boolean isIpv4(StoredUnit unit) {

@@ -6,7 +6,6 @@ import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.allocation.AllocationService.Granted;
 import io.nexus.api.service.allocation.LineLeaseService;
 import io.nexus.api.service.allocation.StaticAddressService.StaticAddress;
-import io.nexus.api.service.radius.level1.Level1LoginPlan;
 import io.nexus.api.service.radius.packet.ClassAttribute;
 import io.nexus.api.service.radius.packet.PacketIdentity;
 import io.nexus.api.service.radius.packet.RadiusPacket;
@@ -25,7 +24,6 @@ import io.nexus.statemachine.allocator.session.LoginRule;
 import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.command.SessionCommand.RollBackLogin;
 import io.nexus.statemachine.model.Allocation;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.Prefix;
@@ -67,8 +65,7 @@ record LineLogin(LineLeaseService leases, RadiusSessions sessions, LoginPlan.Req
                             leases.uniqueNumber(context),
                             sessions.nowMillis(),
                             level);
-                    LoginPlan plan =
-                            level == FeatureLevel.LEVEL_1 ? new Level1LoginPlan(request) : new LoginPlan(request);
+                    LoginPlan plan = NodeRulesByLevel.of(level).loginPlan(request);
                     if (plan.breaksOneLinePolicy()) {
                         leases.ruleLog()
                                 .decided(LoginRule.ONE_LINE_POLICY, subscriber.id(), identity.sessionId(), null);
@@ -104,10 +101,9 @@ record LineLogin(LineLeaseService leases, RadiusSessions sessions, LoginPlan.Req
             return lease(source, context);
         }
         return Futures.either(moveAndLease(source, context), CompletableFuture::completedFuture, problem -> {
-            if (problem.reason() != Reason.ADDRESS_RESERVED || leases.featureLevel() < FeatureLevel.LEVEL_3) {
+            if (!NodeRulesByLevel.of(leases.featureLevel()).mayLackStaticMove(problem)) {
                 throw problem.exception();
             }
-            // The replica may lack the latest move of the static address.
             return leases.statics()
                     .catchUp(source.id(), context)
                     .thenCompose(done -> movable(source, context) == null
@@ -219,6 +215,6 @@ record LineLogin(LineLeaseService leases, RadiusSessions sessions, LoginPlan.Req
 
     @Override
     public boolean isHealthCheck() {
-        return new UnstartedLogins(request).isHealthCheck();
+        return plan.isHealthCheck();
     }
 }

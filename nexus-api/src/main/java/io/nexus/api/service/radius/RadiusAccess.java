@@ -13,18 +13,15 @@ import io.nexus.api.service.allocation.LineLeaseService;
 import io.nexus.api.service.events.RefusalQueue;
 import io.nexus.api.service.pool.CatalogueServices;
 import io.nexus.api.service.pool.PoolService;
-import io.nexus.api.service.radius.packet.PacketIdentity;
 import io.nexus.api.service.radius.packet.RadiusPacket;
+import io.nexus.api.service.radius.plan.NodeRules;
 import io.nexus.api.service.radius.session.GrantedLease;
 import io.nexus.api.service.radius.session.LeaseSource;
 import io.nexus.api.service.radius.session.LoginTransaction;
 import io.nexus.api.service.radius.session.RadiusLease;
 import io.nexus.api.service.radius.session.SessionLogic;
-import io.nexus.statemachine.model.Bng;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.IspSpec;
 import io.nexus.statemachine.model.LoginPolicy;
-import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -223,7 +220,7 @@ public final class RadiusAccess {
                                                 isp,
                                                 options.sendsClass() ? classValue : "",
                                                 options.interval(),
-                                                shownSeconds(packet, sources, context)))));
+                                                rules().shownSeconds(packet, sources, context.directory())))));
     }
 
     /** Warns of a name that gathers leases without a Start, and returns whether this login needs no address. */
@@ -257,21 +254,8 @@ public final class RadiusAccess {
         return takeovers;
     }
 
-    /** Returns the shortest report interval that the BNG has shown in the login's pools, or else {@link Long#MAX_VALUE}. */
-    private long shownSeconds(RadiusPacket packet, List<LeaseSource> sources, CallContext context) {
-        long shortest = Long.MAX_VALUE;
-        if (leases.featureLevel() >= FeatureLevel.LEVEL_3) {
-            Bng bng = PacketIdentity.bngOf(packet);
-            for (LeaseSource source : sources) {
-                for (String poolId : source.poolIds()) {
-                    PoolEntry pool = context.directory().byId(poolId);
-                    if (pool != null) {
-                        shortest = Math.min(shortest, context.directory().shownIntervalSeconds(pool.instance(), bng));
-                    }
-                }
-            }
-        }
-        return shortest;
+    private NodeRules rules() {
+        return NodeRulesByLevel.of(leases.featureLevel());
     }
 
     /** The result of one source: exactly one of granted and problem is null. */

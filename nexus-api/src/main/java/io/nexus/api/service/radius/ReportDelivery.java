@@ -132,7 +132,7 @@ final class ReportDelivery {
         SessionReport naming = context.scope().allowsRealm(Ids.realm(subscriber.id()))
                 ? plan.report()
                 : plan.report().unnamed();
-        if (!plan.isStopWithoutClass()) {
+        if (!plan.needsProofCheck()) {
             return sendInRounds(subscriber, naming);
         }
         Set<String> poolIds = named.byPool().keySet();
@@ -175,7 +175,7 @@ final class ReportDelivery {
         named.taggedPoolIds().forEach(poolId -> send(poolId, plan.report()));
         boolean namesAPool = !sent.isEmpty();
         return matches()
-                .thenCompose(anchors -> anchors.isEmpty() && plan.isStartOrUpdateWithoutClass()
+                .thenCompose(anchors -> anchors.isEmpty() && plan.dependsOnSearch()
                         ? anchorsInReplica(unavailablePoolIds())
                         : CompletableFuture.completedFuture(anchors))
                 .thenCompose(anchors -> holder(subscriber, anchors)
@@ -274,7 +274,7 @@ final class ReportDelivery {
                         context.withDeadline(Futures.partialDeadline(context.deadlineNanos(), 4)))
                 .thenApply(LookupService.LookupView::allocations)
                 .whenComplete((unseen, thrown) -> {
-                    if (thrown != null && plan.isStartOrUpdateWithoutClass()) {
+                    if (thrown != null && plan.dependsOnSearch()) {
                         dropped.recordFailure(thrown);
                     }
                 })

@@ -1,6 +1,7 @@
 package io.nexus.api.service.radius.level1;
 
 import io.nexus.api.error.Problem;
+import io.nexus.api.service.radius.level2.Level2LoginPlan;
 import io.nexus.api.service.radius.plan.LoginPlan;
 import io.nexus.api.service.radius.session.LeaseSource;
 import io.nexus.api.service.read.StoredUnit;
@@ -12,7 +13,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** What a node does differently with a login at feature level 1. */
-public final class Level1LoginPlan extends LoginPlan {
+public final class Level1LoginPlan extends Level2LoginPlan {
     public Level1LoginPlan(LoginPlan.Request request) {
         super(request, request.newLoginNumber());
     }

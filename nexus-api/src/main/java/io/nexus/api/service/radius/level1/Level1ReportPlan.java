@@ -1,6 +1,7 @@
 package io.nexus.api.service.radius.level1;
 
 import io.nexus.api.service.directory.PoolDirectory;
+import io.nexus.api.service.radius.level2.Level2ReportPlan;
 import io.nexus.api.service.radius.packet.Subscriber;
 import io.nexus.api.service.radius.plan.ReportPlan;
 import io.nexus.api.service.read.StoredUnit;
@@ -12,7 +13,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /** What a node does differently with a report at feature level 1. */
-public final class Level1ReportPlan extends ReportPlan {
+public final class Level1ReportPlan extends Level2ReportPlan {
     public Level1ReportPlan(ReportPlan.Packet packet, PoolDirectory directory) {
         super(packet, directory);
     }

@@ -1,5 +1,7 @@
 package io.nexus.api.service.radius.packet;
 
+import static io.nexus.statemachine.allocator.session.Loops.any;
+
 import io.nexus.api.service.RequestValidator;
 import io.nexus.crdt.Digest;
 import io.nexus.statemachine.model.AccessLine;
@@ -7,9 +9,11 @@ import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.LineKeys;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
 
 /** The BNG, line and session of a packet in the form that the Raft log stores. */
 public record PacketIdentity(Bng bng, AccessLine line, String mac, Attachment attachment, String sessionId) {
@@ -48,6 +52,11 @@ public record PacketIdentity(Bng bng, AccessLine line, String mac, Attachment at
     /** True if the entry has the packet's session id and BNG. */
     public boolean isSession(AccountingSession session) {
         return !sessionId.isEmpty() && session.id().equals(sessionId) && session.isAt(bng);
+    }
+
+    /** True if the lease lists the packet's session. */
+    public boolean isListedIn(@Nullable AllocationRow lease) {
+        return lease != null && any(lease.usage().sessions(), this::isSession);
     }
 
     public static String sessionId(String id) {

@@ -24,7 +24,6 @@ import io.nexus.statemachine.allocator.session.SuspectClaim;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.ExpiryLimits;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.IspSpec;
 import io.nexus.statemachine.model.LeaseUsage;
@@ -166,6 +165,10 @@ public class LoginPlan {
                 && (source.poolIds().size() == 1 || unit.row().holder().equals(Identity.of(subscriber.id())));
     }
 
+    public boolean isHealthCheck() {
+        return new UnstartedLogins(request).isHealthCheck();
+    }
+
     /** A line whose lease this node cannot see yet must retry, or it would go on without its address. */
     public boolean permitsPartialLogin(Problem failure) {
         return !failure.equals(LineLeaseService.REPLICA_BEHIND);
@@ -196,14 +199,12 @@ public class LoginPlan {
         return null;
     }
 
-    private boolean isDisputed(StoredUnit unit) {
-        return request.featureLevel >= FeatureLevel.LEVEL_3
-                && LoginRules.isDisputed(Objects.requireNonNull(unit.lineLease()), liveness(unit));
+    protected boolean isDisputed(StoredUnit unit) {
+        return LoginRules.isDisputed(Objects.requireNonNull(unit.lineLease()), liveness(unit));
     }
 
-    private boolean reauthenticates(StoredUnit unit) {
-        return request.featureLevel >= FeatureLevel.LEVEL_3
-                && rules.reauthenticates(Objects.requireNonNull(unit.lineLease()), match(unit));
+    protected boolean reauthenticates(StoredUnit unit) {
+        return rules.reauthenticates(Objects.requireNonNull(unit.lineLease()), match(unit));
     }
 
     /** Returns the identities to try, the most likely first. The leader rejects one that does not fit. */
@@ -333,10 +334,8 @@ public class LoginPlan {
         return any(in(source, subscriber.units()), unit -> LoginRules.isLaterHold(unit.row(), suspect));
     }
 
-    private boolean takesOver(LeaseSource source) {
-        return source.requested() != null
-                && request.featureLevel >= FeatureLevel.LEVEL_3
-                && request.policy.takeovers().contains(source);
+    protected boolean takesOver(LeaseSource source) {
+        return source.requested() != null && request.policy.takeovers().contains(source);
     }
 
     /** True if another line uses this static address. */

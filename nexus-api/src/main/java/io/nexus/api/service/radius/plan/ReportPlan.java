@@ -15,7 +15,6 @@ import io.nexus.statemachine.command.SessionCommand.Report;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Family;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.LeaseMatch;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.PoolEntry;
@@ -94,22 +93,18 @@ public class ReportPlan {
         return null;
     }
 
-    /** False below feature level 3, which treats all Stops alike. */
-    public boolean isStopWithoutClass() {
-        return packet.report.is(Flag.STOP)
-                && packet.classAttribute.leases().isEmpty()
-                && packet.report.requiredFeatureLevel() >= FeatureLevel.LEVEL_3;
+    /** True for a Stop without Class. It may free an address that another session of its line uses, so the node checks it first. */
+    public boolean needsProofCheck() {
+        return packet.report.is(Flag.STOP) && packet.classAttribute.leases().isEmpty();
     }
 
     static LeaseUsage usageOf(StoredUnit lease) {
         return Objects.requireNonNull(lease.lineLease()).usage();
     }
 
-    /** True if the report needs an anchor or a lookup to find the leases that it does not name. False below feature level 3. */
-    public boolean isStartOrUpdateWithoutClass() {
-        return packet.report.requiredFeatureLevel() >= FeatureLevel.LEVEL_3
-                && !packet.report.is(Flag.STOP)
-                && packet.classAttribute.leases().isEmpty();
+    /** True if the report needs an anchor or a lookup to find the leases that it does not name. */
+    public boolean dependsOnSearch() {
+        return !packet.report.is(Flag.STOP) && packet.classAttribute.leases().isEmpty();
     }
 
     /**
@@ -142,9 +137,7 @@ public class ReportPlan {
      * of the name's other lines.
      */
     public boolean lacksAmbiguousLease(Subscriber holder, List<LeaseMatch> anchors, Set<String> reachedPoolIds) {
-        if (anchors.isEmpty()
-                || packet.report.is(Flag.STOP)
-                || Objects.requireNonNull(packet.report.timing()).isUpdate()) {
+        if (anchors.isEmpty() || !isStart()) {
             return false;
         }
         LeaseMatch anchor = anchors.get(0);
@@ -183,9 +176,7 @@ public class ReportPlan {
      * report would otherwise look like a standby BNG's, and keep the clone's lease even after a restart of the clone's BNG.
      */
     public List<StoredUnit> leasesAmongClones(Subscriber holder, List<LeaseMatch> anchors) {
-        if (anchors.isEmpty()
-                || holder.leases().size() <= 2
-                || packet.report.requiredFeatureLevel() < FeatureLevel.LEVEL_3) {
+        if (anchors.isEmpty() || holder.leases().size() <= 2) {
             return List.of();
         }
         LeaseUsage.Binding anchor = anchors.get(0).binding();
@@ -292,16 +283,10 @@ public class ReportPlan {
         return null;
     }
 
-    /**
-     * True if the line may have leases that the replica does not show, given those that the report has reached. From feature
-     * level 3 on, only a pool that the packet names ends the search without a match. In another pool, the replica may have
-     * shown only the suspect address of an earlier login.
-     */
+    /** True if the line may have leases that the replica does not show, given those that the report has reached. */
     public boolean mayHaveUnseenLeases(List<LeaseMatch> found, boolean hasReachedAPool, boolean namesAPool) {
         if (found.isEmpty()) {
-            boolean endsSearch =
-                    packet.report.requiredFeatureLevel() >= FeatureLevel.LEVEL_3 ? namesAPool : hasReachedAPool;
-            return !endsSearch
+            return !endsSearchWithoutMatch(hasReachedAPool, namesAPool)
                     && (packet.addresses.entries().isEmpty() || packet.sessionSeconds < NEW_SESSION_SECONDS)
                     && !packet.report.subscriber().isEmpty();
         }
@@ -312,19 +297,23 @@ public class ReportPlan {
                 : isIncomplete && packet.report.is(Flag.STOP);
     }
 
-    /** From feature level 3 on, a repeated Start counts too, because its first attempt may have reached only the anchor's pool. */
-    private boolean mayBeFirstInOtherPools(LeaseMatch anchor) {
-        return anchor.isFirstReport() || isStartFromLevelThree();
+    /** Only a named pool ends the search. In another, the replica may have shown only the suspect address of an earlier login. */
+    protected boolean endsSearchWithoutMatch(boolean hasReachedAPool, boolean namesAPool) {
+        return namesAPool;
+    }
+
+    /** A repeated Start counts too, because its first attempt may have reached only the anchor's pool. */
+    protected boolean mayBeFirstInOtherPools(LeaseMatch anchor) {
+        return anchor.isFirstReport() || isStart();
     }
 
     /** True if the node searches the available segments after a failed lookup, because no address leads a Start to its lease. */
     public boolean searchesAvailableSegments(boolean hasReachedAPool) {
-        return !hasReachedAPool && packet.addresses.entries().isEmpty() && isStartFromLevelThree();
+        return !hasReachedAPool && packet.addresses.entries().isEmpty() && isStart();
     }
 
-    private boolean isStartFromLevelThree() {
-        return packet.report.requiredFeatureLevel() >= FeatureLevel.LEVEL_3
-                && !packet.report.is(Flag.STOP)
+    private boolean isStart() {
+        return !packet.report.is(Flag.STOP)
                 && !Objects.requireNonNull(packet.report.timing()).isUpdate();
     }
 
@@ -343,8 +332,7 @@ public class ReportPlan {
                 && mayBeFirstInOtherPools(found.get(0))
                 && found.size() < found.get(0).binding().leases()
                 && packet.report.line().agentRemote() != 0
-                && !packet.report.is(Flag.STOP)
-                && packet.report.requiredFeatureLevel() >= FeatureLevel.LEVEL_3;
+                && !packet.report.is(Flag.STOP);
     }
 
     /**

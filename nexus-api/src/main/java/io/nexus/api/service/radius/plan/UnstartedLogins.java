@@ -8,7 +8,6 @@ import io.nexus.api.service.radius.packet.PacketIdentity;
 import io.nexus.api.service.read.StoredUnit;
 import io.nexus.statemachine.allocator.session.LineMatcher;
 import io.nexus.statemachine.model.AccessLine;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.LeaseUsage;
 import java.util.List;
 import java.util.Objects;
@@ -32,11 +31,10 @@ public record UnstartedLogins(LoginPlan.Request request) {
     }
 
     /** Returns whether the login shows no connection, equals several unstarted ones, and has a sender without accounting. */
-    public boolean isHealthCheck() {
+    boolean isHealthCheck() {
         PacketIdentity identity = request.identity();
         AccessLine line = identity.line();
-        if (request.featureLevel() < FeatureLevel.LEVEL_3
-                || !line.equals(new AccessLine(0, 0, 0, 0, 0, line.nasPort()))
+        if (!line.equals(new AccessLine(0, 0, 0, 0, 0, line.nasPort()))
                 || any(SESSION_ATTRIBUTES, name -> !request.packet().text(name).isEmpty())
                 || any(request.policy().sources(), source -> source.requested() != null)
                 || any(request.directory().poolsOf(identity.bng()).values(), row -> row.reportedAtMillis() != 0)) {

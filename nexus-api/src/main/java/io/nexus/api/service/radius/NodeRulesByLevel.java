@@ -1,0 +1,19 @@
+package io.nexus.api.service.radius;
+
+import io.nexus.api.service.radius.level1.Level1NodeRules;
+import io.nexus.api.service.radius.level2.Level2NodeRules;
+import io.nexus.api.service.radius.plan.NodeRules;
+import io.nexus.statemachine.model.FeatureLevel;
+
+/** Selects the {@link NodeRules} of a feature level. */
+final class NodeRulesByLevel {
+    private NodeRulesByLevel() {}
+
+    /** Level 0 has its own logic, and uses only {@link NodeRules#shownSeconds} of level 1. */
+    static NodeRules of(int featureLevel) {
+        if (featureLevel >= FeatureLevel.LEVEL_3) {
+            return new NodeRules(featureLevel);
+        }
+        return featureLevel == FeatureLevel.LEVEL_2 ? new Level2NodeRules(featureLevel) : new Level1NodeRules();
+    }
+}
