@@ -219,7 +219,7 @@ final class LineLogic implements SessionLogic {
                 throw new Problem(refusal.reason(), refusal.detail(), refusal.field(), null).exception();
             }
         }
-        List<LeaseMatch> matches = ReportDelivery.matchesOf(outcomes);
+        List<LeaseMatch> matches = ReportSender.matchesOf(outcomes);
         String holder = matches.isEmpty() ? report.subscriber() : matches.get(0).subscriber();
         if (holder.isEmpty() || (matches.isEmpty() && any(outcomes, Outcome.Reported::isLate))) {
             return CompletableFuture.completedFuture(null);

@@ -3,7 +3,6 @@ package io.nexus.api.service.radius;
 import static io.nexus.statemachine.allocator.session.Loops.any;
 
 import io.nexus.api.common.concurrent.Futures;
-import io.nexus.api.error.Problems;
 import io.nexus.api.service.AllocationView;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.access.CallContext;
@@ -13,13 +12,13 @@ import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.service.radius.packet.Subscriber;
 import io.nexus.api.service.radius.plan.MissedSessions;
 import io.nexus.api.service.radius.plan.NamedLeases;
+import io.nexus.api.service.radius.plan.ReplicaSearch;
 import io.nexus.api.service.radius.plan.ReportPlan;
 import io.nexus.api.service.radius.report.ReportObserver;
 import io.nexus.api.service.radius.session.RadiusSessions;
 import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.api.service.read.StoredUnit;
 import io.nexus.statemachine.command.Outcome.Reported;
-import io.nexus.statemachine.model.Heartbeat;
 import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.LeaseMatch;
 import io.nexus.statemachine.model.PoolEntry;
@@ -27,9 +26,7 @@ import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.rows.LineKeys;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -39,31 +36,22 @@ import java.util.concurrent.CompletableFuture;
  * Takes one accounting report to every pool in which its line has a lease, and to no other, so that an unavailable Raft
  * group holds up only its own subscribers. Only a new session with an address outside the known pools waits for the meta group.
  *
- * <p>The {@link ReportPlan} chooses the pools for four rounds. One round is in flight at a time, so the fields need no lock.
- *
- * <ol>
- *   <li>The pools that the packet names by address or Class ({@link NamedLeases}). A Stop may go to its IPv4 pool first.
- *   <li>The pools in which the local replica shows the line's other leases.
- *   <li>If it shows fewer than the login asked for, the pools that a linearizable lookup finds.
- *   <li>If a lease is still missing, the pools in which the line has another remote id.
- * </ol>
+ * <p>{@link #sendInRounds} runs four rounds, whose pools the {@link ReportPlan} chooses. A round skips the pools of earlier ones,
+ * except that the last may ask again where nothing matched. One round is in flight at a time, so the fields need no lock.
  */
 final class ReportDelivery {
-    private static final Reported NOTHING = new Reported(List.of(), List.of(), false, null);
-
     private final LineLeaseService leases;
     private final LookupService lookups;
     private final PoolService pools;
-    private final RadiusSessions records;
     private final DroppedReports dropped;
     private final ReportPlan plan;
     private final NamedLeases named;
     private final ReportObserver observer;
     private final CallContext context;
-    private final Map<String, CompletableFuture<Reported>> sent = new LinkedHashMap<>();
+    private final ReportSender sender;
 
-    /** A pool that the packet names remembers the Stop of its session, or did not respond. */
-    private boolean mayBeLate;
+    /** The first round has sent the report to a pool. */
+    private boolean namesAPool;
 
     ReportDelivery(
             LineLeaseService leases,
@@ -78,12 +66,12 @@ final class ReportDelivery {
         this.leases = leases;
         this.lookups = lookups;
         this.pools = pools;
-        this.records = records;
         this.dropped = dropped;
         this.plan = plan;
         this.named = named;
         this.observer = observer;
         this.context = context;
+        this.sender = new ReportSender(leases, records, plan, named, observer, context);
     }
 
     /** Fails if the read barrier fails or a pool cannot be reached, after all the other pools have the report. */
@@ -94,15 +82,14 @@ final class ReportDelivery {
         return caughtUp.exceptionally(thrown -> null)
                 .thenCompose(done -> {
                     named.locateAgain().forEach(entry -> observer.uncovered(space, entry));
-                    return sendToPools(subscriber);
+                    return sendInRounds(subscriber);
                 })
                 .thenCompose(done -> {
-                    if (sent.isEmpty() && (wasStale || isCatalogueStale())) {
+                    if (!sender.hasSent() && (wasStale || isCatalogueStale())) {
                         // The address may be in a pool that only other nodes know.
                         throw ReplicaFreshness.staleCatalogue();
                     }
-                    return Futures.all(List.copyOf(sent.values()))
-                            .thenCombine(caughtUp, (outcomes, current) -> outcomes);
+                    return sender.outcomes().thenCombine(caughtUp, (outcomes, current) -> outcomes);
                 })
                 .thenApply(outcomes -> {
                     observer.delivered(outcomes);
@@ -110,30 +97,107 @@ final class ReportDelivery {
                 });
     }
 
-    private boolean isCatalogueStale() {
-        return ReplicaFreshness.isCatalogueStale(pools.replicaFreshness().cluster());
+    private CompletableFuture<?> sendInRounds(Subscriber subscriber) {
+        return sendToNamedPools(subscriber)
+                .thenCompose(anchors -> sendToPoolsInReplica(subscriber, anchors))
+                .thenCompose(beforeLookup -> sendToPoolsAtLeaders(beforeLookup)
+                        .thenCompose(found -> sendToPoolsWithOtherRemoteId(subscriber, beforeLookup, found)));
     }
 
     /**
-     * Runs a read barrier on the catalogue if a new session uses an address outside the known pools. A pool that was created
-     * just before the session could otherwise allocate that address.
+     * Round 1: sends the report to the pools that the packet names by address, route or Class ({@link NamedLeases}), whatever its
+     * user name. Yields the <em>anchors</em>: the leases that it has matched there. The replica may stand in for an unavailable pool.
      */
-    private CompletableFuture<?> awaitNewPools() {
-        if (!named.hadUncovered() || !plan.isNewSession()) {
-            return CompletableFuture.completedFuture(null);
-        }
-        return pools.replicaFreshness()
-                .awaitCatalogue(Requests.Freshness.LINEARIZABLE, Futures.partialDeadline(context.deadlineNanos(), 4));
-    }
-
-    private CompletableFuture<?> sendToPools(Subscriber subscriber) {
+    private CompletableFuture<List<LeaseMatch>> sendToNamedPools(Subscriber subscriber) {
         // A pool leases a free address that the packet names, because it is in use. A user of a foreign realm must not
         // hold it.
-        SessionReport naming = context.scope().allowsRealm(Ids.realm(subscriber.id()))
+        SessionReport report = context.scope().allowsRealm(Ids.realm(subscriber.id()))
                 ? plan.report()
                 : plan.report().unnamed();
+        return checkProofOfEnd(subscriber, report)
+                .thenCompose(checked -> {
+                    named.byPool().keySet().forEach(poolId -> sender.send(poolId, checked));
+                    named.taggedPoolIds().forEach(poolId -> sender.send(poolId, plan.report()));
+                    namesAPool = sender.hasSent();
+                    return sender.matches();
+                })
+                .thenCompose(anchors -> anchors.isEmpty() && plan.dependsOnSearch()
+                        ? anchorsInReplica(sender.unavailablePoolIds())
+                        : CompletableFuture.completedFuture(anchors));
+    }
+
+    /**
+     * Round 2: sends the report to the pools in which the local replica shows the line's other leases. For example, an
+     * Interim-Update with only an IPv4 address also extends the line's delegated prefix. Yields all matches so far.
+     */
+    private CompletableFuture<List<LeaseMatch>> sendToPoolsInReplica(Subscriber subscriber, List<LeaseMatch> anchors) {
+        sender.restrictIfLate();
+        return holder(subscriber, anchors)
+                .thenCompose(holder -> awaitLeasesOfLogin(holder, anchors))
+                .thenCompose(holder -> {
+                    plan.leasesOfLogin(holder, anchors).forEach(named::tag);
+                    plan.leasesAmongClones(holder, anchors).forEach(named::tag);
+                    if (any(
+                            holder.units(),
+                            unit -> !sender.poolIds()
+                                    .contains(unit.pool().spec().id()))) {
+                        new ReplicaSearch(plan, holder, anchors).reportsByPool().forEach(sender::send);
+                    }
+                    return sender.matches();
+                });
+    }
+
+    /**
+     * Round 3: if the line may have more leases, sends the report to the pools that a linearizable lookup finds. For example, the
+     * login asked for two leases, and its Start has reached one. Yields all matches so far.
+     *
+     * <p>A failed lookup does not fail the report, because a partial login needs answers while its other pool is unavailable. A missed
+     * lease lists the session only after a later report. Meanwhile, {@link DroppedReports} and {@link #checkProofOfEnd} protect it.
+     */
+    private CompletableFuture<List<LeaseMatch>> sendToPoolsAtLeaders(List<LeaseMatch> found) {
+        if (!plan.mayHaveUnseenLeases(found, sender.hasSent(), namesAPool)) {
+            return CompletableFuture.completedFuture(found);
+        }
+        SessionReport report = found.isEmpty() ? plan.report() : plan.resolved(found.get(0));
+        return lookups.bySubscriber(
+                        report.subscriber(),
+                        null,
+                        Requests.Freshness.LINEARIZABLE,
+                        context.withDeadline(Futures.partialDeadline(context.deadlineNanos(), 4)))
+                .thenApply(LookupService.LookupView::allocations)
+                .whenComplete((unseen, thrown) -> {
+                    if (thrown != null && plan.dependsOnSearch()) {
+                        dropped.recordFailure(thrown);
+                    }
+                })
+                .exceptionallyCompose(thrown -> plan.searchesAvailableSegments(sender.hasSent())
+                        ? leasesInAvailableSegments(report.subscriber())
+                        : CompletableFuture.failedFuture(thrown))
+                .thenAccept(unseen -> plan.unseenLeases(report, unseen).forEach(sender::send))
+                .exceptionally(thrown -> null)
+                .thenCompose(done -> sender.matches());
+    }
+
+    /**
+     * Round 4: sends a Start or Interim-Update to the pools in which the line has another remote id. These are the pools of the
+     * login's missing leases and, if rounds 1 and 2 matched nothing, of any lease that the session may use. Such a lease may be
+     * another line's, so the report claims no login.
+     */
+    private CompletableFuture<?> sendToPoolsWithOtherRemoteId(
+            Subscriber subscriber, List<LeaseMatch> beforeLookup, List<LeaseMatch> found) {
+        return Futures.guarded(() -> sendToMissingLeases(found))
+                .exceptionally(thrown -> null)
+                .thenRun(() -> plan.poolsOfPossibleLeases(subscriber, beforeLookup)
+                        .forEach(poolId -> sender.send(poolId, plan.report().withoutLoginClaim())));
+    }
+
+    /**
+     * Yields the report for the pools of its addresses. A Stop without Class loses its proof of the lease's end if the line may have
+     * another session, by {@link MissedSessions}, {@link #mayPrecedeSuspension} or {@link #stopFirst}.
+     */
+    private CompletableFuture<SessionReport> checkProofOfEnd(Subscriber subscriber, SessionReport report) {
         if (!plan.needsProofCheck()) {
-            return sendInRounds(subscriber, naming);
+            return CompletableFuture.completedFuture(report);
         }
         Set<String> poolIds = named.byPool().keySet();
         String first = plan.poolToStopFirst(poolIds);
@@ -141,9 +205,8 @@ final class ReportDelivery {
                 .thenCompose(anchors -> holder(subscriber, anchors))
                 .thenApply(holder -> new MissedSessions(plan.report(), holder, named).exist())
                 .thenCombine(mayPrecedeSuspension(poolIds), Boolean::logicalOr)
-                .thenApply(mayLeaveSession -> mayLeaveSession ? naming.continued() : naming)
-                .thenCompose(stop -> first == null ? CompletableFuture.completedFuture(stop) : stopFirst(first, stop))
-                .thenCompose(stop -> sendInRounds(subscriber, stop));
+                .thenApply(mayLeaveSession -> mayLeaveSession ? report.withoutProofOfEnd() : report)
+                .thenCompose(stop -> first == null ? CompletableFuture.completedFuture(stop) : stopFirst(first, stop));
     }
 
     /** Yields true if a Start may have been dropped, and a pool's leader may not know yet, as just after its election. */
@@ -163,45 +226,11 @@ final class ReportDelivery {
      * pool, the Stop must free no other address. A failure or a repeated Stop does not rule such a session out.
      */
     private CompletableFuture<SessionReport> stopFirst(String poolId, SessionReport stop) {
-        send(poolId, stop);
-        return Objects.requireNonNull(sent.get(poolId))
+        sender.send(poolId, stop);
+        return sender.outcomeIn(poolId)
                 .thenApply(reported -> reported.isLate() || any(reported.matches(), LeaseMatch::isInUse))
                 .exceptionally(thrown -> true)
-                .thenApply(mayBeOnline -> mayBeOnline ? stop.continued() : stop);
-    }
-
-    private CompletableFuture<?> sendInRounds(Subscriber subscriber, SessionReport naming) {
-        named.byPool().keySet().forEach(poolId -> send(poolId, naming));
-        named.taggedPoolIds().forEach(poolId -> send(poolId, plan.report()));
-        boolean namesAPool = !sent.isEmpty();
-        return matches()
-                .thenCompose(anchors -> anchors.isEmpty() && plan.dependsOnSearch()
-                        ? anchorsInReplica(unavailablePoolIds())
-                        : CompletableFuture.completedFuture(anchors))
-                .thenCompose(anchors -> holder(subscriber, anchors)
-                        .thenCompose(holder -> awaitLeasesOfLogin(holder, anchors))
-                        .thenCompose(holder -> {
-                            mayBeLate = any(
-                                    sent.values(),
-                                    result -> result.isCompletedExceptionally()
-                                            || result.join().isLate());
-                            plan.leasesOfLogin(holder, anchors).forEach(named::tag);
-                            plan.leasesAmongClones(holder, anchors).forEach(named::tag);
-                            if (any(
-                                    holder.units(),
-                                    unit -> !sent.containsKey(unit.pool().spec().id()))) {
-                                plan.otherLeases(holder, anchors).forEach(this::send);
-                            }
-                            return matches();
-                        }))
-                .thenCompose(found ->
-                        sendToUnseenPools(found, namesAPool).thenRun(() -> sendToPossibleLeases(subscriber, found)));
-    }
-
-    /** The leases may be another line's, so the report must claim no login. */
-    private void sendToPossibleLeases(Subscriber subscriber, List<LeaseMatch> found) {
-        plan.poolsOfPossibleLeases(subscriber, found)
-                .forEach(poolId -> send(poolId, plan.report().continued()));
+                .thenApply(mayBeOnline -> mayBeOnline ? stop.withoutProofOfEnd() : stop);
     }
 
     /** Reads the named leases of these pools from the local replica. It may lag, so a Stop uses them only for {@link MissedSessions}. */
@@ -219,18 +248,7 @@ final class ReportDelivery {
                         .toList());
     }
 
-    private List<String> unavailablePoolIds() {
-        return sent.entrySet().stream()
-                .filter(entry -> hasFailedByOutage(entry.getValue()))
-                .map(Map.Entry::getKey)
-                .toList();
-    }
-
-    private static boolean hasFailedByOutage(CompletableFuture<Reported> result) {
-        return result.handle((reported, thrown) -> thrown != null && UncommittedReports.isOutage(Problems.of(thrown)))
-                .getNow(false);
-    }
-
+    /** Yields the rows of the user name that holds the anchors, which may differ from the packet's name. */
     private CompletableFuture<Subscriber> holder(Subscriber reported, List<LeaseMatch> anchors) {
         if (anchors.isEmpty() || (anchors.get(0).subscriber().equals(reported.id()) && !reported.isCrowded())) {
             return CompletableFuture.completedFuture(reported);
@@ -244,7 +262,7 @@ final class ReportDelivery {
 
     /** A failed read barrier is ignored, because the Start then only keeps the leases of all similar lines. */
     private CompletableFuture<Subscriber> awaitLeasesOfLogin(Subscriber holder, List<LeaseMatch> anchors) {
-        if (!plan.lacksAmbiguousLease(holder, anchors, sent.keySet())) {
+        if (!plan.lacksAmbiguousLease(holder, anchors, sender.poolIds())) {
             return CompletableFuture.completedFuture(holder);
         }
         return pools.replicaFreshness()
@@ -255,37 +273,6 @@ final class ReportDelivery {
                         Futures.partialDeadline(context.deadlineNanos(), 4))
                 .handle((caughtUp, thrown) -> anchors.get(0))
                 .thenCompose(this::readHolder);
-    }
-
-    /**
-     * A failed lookup does not fail the report, because a partial login needs answers while its other pool is unavailable. A missed
-     * lease lists the session only after a later report. Meanwhile, {@link DroppedReports}, {@link MissedSessions} and
-     * {@link #stopFirst} protect it.
-     */
-    private CompletableFuture<?> sendToUnseenPools(List<LeaseMatch> found, boolean namesAPool) {
-        if (!plan.mayHaveUnseenLeases(found, !sent.isEmpty(), namesAPool)) {
-            return CompletableFuture.completedFuture(null);
-        }
-        SessionReport report = found.isEmpty() ? plan.report() : plan.resolved(found.get(0));
-        return lookups.bySubscriber(
-                        report.subscriber(),
-                        null,
-                        Requests.Freshness.LINEARIZABLE,
-                        context.withDeadline(Futures.partialDeadline(context.deadlineNanos(), 4)))
-                .thenApply(LookupService.LookupView::allocations)
-                .whenComplete((unseen, thrown) -> {
-                    if (thrown != null && plan.dependsOnSearch()) {
-                        dropped.recordFailure(thrown);
-                    }
-                })
-                .exceptionallyCompose(thrown -> plan.searchesAvailableSegments(!sent.isEmpty())
-                        ? leasesInAvailableSegments(report.subscriber())
-                        : CompletableFuture.failedFuture(thrown))
-                .thenAccept(unseen -> plan.unseenLeases(report, unseen).forEach(this::send))
-                .exceptionally(thrown -> null)
-                .thenCompose(done -> matches())
-                .thenCompose(this::sendWithOtherRemoteId)
-                .exceptionally(thrown -> null);
     }
 
     /** Reads the local replicas after a read barrier for each segment, so that one without a leader hides no other's leases. */
@@ -301,59 +288,29 @@ final class ReportDelivery {
     }
 
     /** Reads the leases again, because a re-authentication may have changed them while the report was in flight. */
-    private CompletableFuture<?> sendWithOtherRemoteId(List<LeaseMatch> found) {
-        if (!plan.mayHaveMissedByRemoteId(found) || any(sent.values(), CompletableFuture::isCompletedExceptionally)) {
+    private CompletableFuture<Void> sendToMissingLeases(List<LeaseMatch> found) {
+        if (!plan.mayHaveMissedByRemoteId(found) || sender.hasFailure()) {
             return CompletableFuture.completedFuture(null);
         }
         LeaseMatch anchor = found.get(0);
         return readHolder(anchor)
                 .thenAccept(
-                        holder -> plan.leasesWithOtherRemoteId(holder, anchor).forEach(this::sendAgain));
+                        holder -> plan.leasesWithOtherRemoteId(holder, anchor).forEach(sender::sendAgain));
     }
 
-    /** A pool that has reported a match or a conflict keeps its result. */
-    private void sendAgain(String poolId, SessionReport report) {
-        CompletableFuture<Reported> earlier = sent.get(poolId);
-        if (earlier != null
-                && earlier.join().matches().isEmpty()
-                && earlier.join().conflicts().isEmpty()) {
-            sent.remove(poolId, earlier);
+    /**
+     * Runs a read barrier on the catalogue if a new session uses an address outside the known pools. A pool that was created
+     * just before the session could otherwise allocate that address.
+     */
+    private CompletableFuture<?> awaitNewPools() {
+        if (!named.hadUncovered() || !plan.isNewSession()) {
+            return CompletableFuture.completedFuture(null);
         }
-        send(poolId, report);
+        return pools.replicaFreshness()
+                .awaitCatalogue(Requests.Freshness.LINEARIZABLE, Futures.partialDeadline(context.deadlineNanos(), 4));
     }
 
-    private void send(String poolId, SessionReport original) {
-        if (!sent.containsKey(poolId)) {
-            SessionReport report = mayBeLate ? original.continued() : original;
-            sent.put(
-                    poolId,
-                    leases.submit(poolId, pool -> plan.command(pool, report, named), context)
-                            .thenApply(outcome -> applied(poolId, (Reported) outcome.orElse(NOTHING))));
-        }
-    }
-
-    private Reported applied(String poolId, Reported reported) {
-        reported.conflicts().forEach(conflict -> leases.reportConflict(poolId, conflict));
-        PoolEntry pool = context.directory().byId(poolId);
-        if (pool != null) {
-            observer.applied(pool, named.byPool().getOrDefault(poolId, List.of()), plan.isOutdated(pool), reported);
-            Heartbeat heartbeat = reported.heartbeat();
-            if (heartbeat != null) {
-                records.heartbeats()
-                        .relay(leases, pool.instance(), plan.report(), heartbeat, records.nowMillis(), context);
-            }
-        }
-        return reported;
-    }
-
-    /** The leases that the report has reached, once every pool has answered or failed. */
-    private CompletableFuture<List<LeaseMatch>> matches() {
-        return Futures.successes(List.copyOf(sent.values())).thenApply(ReportDelivery::matchesOf);
-    }
-
-    static List<LeaseMatch> matchesOf(List<Reported> outcomes) {
-        List<LeaseMatch> matches = new ArrayList<>();
-        outcomes.forEach(outcome -> matches.addAll(outcome.matches()));
-        return matches;
+    private boolean isCatalogueStale() {
+        return ReplicaFreshness.isCatalogueStale(pools.replicaFreshness().cluster());
     }
 }

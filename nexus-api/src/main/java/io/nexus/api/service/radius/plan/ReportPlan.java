@@ -24,10 +24,6 @@ import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionReport.Flag;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
-import io.nexus.statemachine.rows.Suspicion;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,8 +35,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the pools that get a report, and the form in which each gets it. An <em>anchor</em> is a lease that the report has
- * matched in a pool that it names. It identifies the holder and the line, even under a rewritten name. Pure.
+ * Chooses the pools that get a report in each round of its delivery, and the form in which each gets it. Pure.
+ *
+ * <p>An <em>anchor</em> is a lease that the report has matched in a pool that it names. It identifies the line and the
+ * <em>holder</em>, the user name of the leases, even if the report has another name. Pools are of one <em>kind</em> if the same
+ * RADIUS attribute carries their addresses. A report <em>claims</em> a login by taking it for the beginning of its own session.
  */
 public class ReportPlan {
     /** The local replicas may lack the leases and the pools of a session this new. */
@@ -71,9 +70,37 @@ public class ReportPlan {
         return packet.report;
     }
 
+    // Before the rounds
+
+    /**
+     * Returns the BNG whose restart this report disproves, as far as the replica shows; null if there is none. For example, an
+     * Accounting-On has ended a lease, and its session then reports an Acct-Session-Time that reaches back before that packet.
+     */
+    public @Nullable Bng disprovedRestart(Subscriber holder, long nowMillis) {
+        long sentAt = nowMillis - TimeUnit.SECONDS.toMillis(packet.delaySeconds);
+        for (StoredUnit unit : holder.units()) {
+            if (unit.row() instanceof FormerRow ended
+                    && ended.suspicion() != null
+                    && ended.suspicion().trustsRestart()
+                    && ended.suspicion().isDisprovedBy(sentAt, ended.endedAtMillis())
+                    && packet.report.beganAtMillis() <= ended.endedAtMillis()
+                    && listsSession(unit)) {
+                return ended.suspicion().bng();
+            }
+        }
+        return null;
+    }
+
     /** True if the session may use a pool that this node does not know yet. A Stop too must reach it, or its late Start would win. */
     public boolean isNewSession() {
         return packet.sessionSeconds < NEW_SESSION_SECONDS;
+    }
+
+    // Round 1: the pools that the packet names
+
+    /** True for a Stop without Class. It may free an address that another session of its line uses, so the node checks it first. */
+    public boolean needsProofCheck() {
+        return packet.report.is(Flag.STOP) && packet.classAttribute.leases().isEmpty();
     }
 
     /**
@@ -91,15 +118,6 @@ public class ReportPlan {
             }
         }
         return null;
-    }
-
-    /** True for a Stop without Class. It may free an address that another session of its line uses, so the node checks it first. */
-    public boolean needsProofCheck() {
-        return packet.report.is(Flag.STOP) && packet.classAttribute.leases().isEmpty();
-    }
-
-    static LeaseUsage usageOf(StoredUnit lease) {
-        return Objects.requireNonNull(lease.lineLease()).usage();
     }
 
     /** True if the report needs an anchor or a lookup to find the leases that it does not name. */
@@ -131,6 +149,8 @@ public class ReportPlan {
                 .findFirst()
                 .map(session -> new LeaseMatch(holder, binding, session.login(), false, true));
     }
+
+    // Round 2: the pools that the replica shows; see also ReplicaSearch
 
     /**
      * True if the replica lacks a lease of a Start's login, and no MAC address or circuit id tells that lease from those
@@ -206,82 +226,7 @@ public class ReportPlan {
                                         || session.timing().namesAddress()));
     }
 
-    /** Returns the report for each pool in which the replica shows a lease or suspect address that may be the line's. */
-    public Map<String, SessionReport> otherLeases(Subscriber holder, List<LeaseMatch> anchors) {
-        Map<String, SessionReport> reportsByPool = new LinkedHashMap<>();
-        Set<String> poolsOfLine = new HashSet<>();
-        AccessLine reported = packet.report.line();
-        for (StoredUnit unit : holder.leases()) {
-            LeaseUsage usage = usageOf(unit);
-            for (AccessLine line : usage.lines()) {
-                SessionReport report = reportFor(line, anchors);
-                if (report == null && new ReportMatcher(packet.report).hasOnlyNewRemoteId(line, usage.sessions())) {
-                    report = reportFor(reported, anchors);
-                }
-                if (report != null) {
-                    reportsByPool.putIfAbsent(unit.pool().spec().id(), report);
-                    if (identifies(line, report)) {
-                        poolsOfLine.add(unit.pool().spec().id());
-                    }
-                }
-            }
-        }
-        Map<String, SessionReport> reports = restrictClaims(
-                reportsByPool, poolId -> poolsOfLine.contains(poolId) && isOnlyOfItsKind(poolId, poolsOfLine));
-        // A login takes its line's latest suspect address, so that pool must be the one that permits the claim.
-        List<StoredUnit> suspects =
-                new ArrayList<>(filter(holder.units(), unit -> unit.row().suspicion() != null));
-        suspects.sort(Comparator.comparingLong(unit -> -((FormerRow) unit.row()).endedAtMillis()));
-        for (StoredUnit unit : suspects) {
-            Suspicion suspicion = Objects.requireNonNull(unit.row().suspicion());
-            AccessLine line = suspicion.lease().usage().lines().get(0);
-            SessionReport report = reportFor(line, anchors);
-            if (report != null
-                    && !packet.report.is(Flag.STOP)
-                    && !any(holder.leases(), lease -> areOfOneKind(lease.pool(), unit.pool()) && listsSession(lease))) {
-                // The replica may lag behind a login that has taken the address back.
-                String poolId = unit.pool().spec().id();
-                if (identifies(line, report) && poolsOfLine.add(poolId) && isOnlyOfItsKind(poolId, poolsOfLine)) {
-                    // This only permits the claim. A report with another line would miss the pool's lease.
-                    reports.remove(poolId, report.continued());
-                    reports.putIfAbsent(poolId, report);
-                } else {
-                    reports.putIfAbsent(
-                            poolId, isOnlyOfItsKind(poolId, reports.keySet()) ? report : report.continued());
-                }
-            }
-        }
-        return reports;
-    }
-
-    /** True if the packet has the line's MAC address or circuit id. A cloned MAC address on another port does not count. */
-    private boolean identifies(AccessLine line, SessionReport report) {
-        AccessLine reported = packet.report.line();
-        return (line.hasSameDevice(reported) && line.isConfirmedBy(report.line()))
-                || AccessLine.agree(line.agentCircuit(), reported.agentCircuit());
-    }
-
-    public boolean listsSession(StoredUnit unit) {
-        return any(
-                Objects.requireNonNull(unit.lastLease()).usage().sessions(),
-                new ReportMatcher(packet.report)::isSameSession);
-    }
-
-    /** Returns the BNG whose restart this report disproves, as far as the replica shows; null if there is none. */
-    public @Nullable Bng disprovedRestart(Subscriber holder, long nowMillis) {
-        long sentAt = nowMillis - TimeUnit.SECONDS.toMillis(packet.delaySeconds);
-        for (StoredUnit unit : holder.units()) {
-            if (unit.row() instanceof FormerRow ended
-                    && ended.suspicion() != null
-                    && ended.suspicion().trustsRestart()
-                    && ended.suspicion().isDisprovedBy(sentAt, ended.endedAtMillis())
-                    && packet.report.beganAtMillis() <= ended.endedAtMillis()
-                    && listsSession(unit)) {
-                return ended.suspicion().bng();
-            }
-        }
-        return null;
-    }
+    // Round 3: the pools that the leaders show
 
     /** True if the line may have leases that the replica does not show, given those that the report has reached. */
     public boolean mayHaveUnseenLeases(List<LeaseMatch> found, boolean hasReachedAPool, boolean namesAPool) {
@@ -307,14 +252,19 @@ public class ReportPlan {
         return anchor.isFirstReport() || isStart();
     }
 
+    /**
+     * A report that names no lease may match one that the line has left behind, while the replica lacks the lease of its
+     * login. That login would then look as if it had never started.
+     */
+    protected boolean mayHaveMatchedALeftover() {
+        return !packet.report.is(Flag.SERVICE)
+                && packet.addresses.entries().isEmpty()
+                && packet.classAttribute.leases().isEmpty();
+    }
+
     /** True if the node searches the available segments after a failed lookup, because no address leads a Start to its lease. */
     public boolean searchesAvailableSegments(boolean hasReachedAPool) {
         return !hasReachedAPool && packet.addresses.entries().isEmpty() && isStart();
-    }
-
-    private boolean isStart() {
-        return !packet.report.is(Flag.STOP)
-                && !Objects.requireNonNull(packet.report.timing()).isUpdate();
     }
 
     /** Returns the report for each pool in which the leaders show a lease of the user name. */
@@ -325,6 +275,8 @@ public class ReportPlan {
                 reportsByPool,
                 poolId -> report.line().mac() != 0 || report.line().agentCircuit() != 0);
     }
+
+    // Round 4: the pools in which the line has another remote id
 
     /** True if a session's first report has missed a lease of its line, and a change of the remote id may be the cause. */
     public boolean mayHaveMissedByRemoteId(List<LeaseMatch> found) {
@@ -352,10 +304,17 @@ public class ReportPlan {
                     && !any(reached, other -> areOfOneKind(unit.pool(), other.pool()))
                     && any(reached, other -> sharesLogin(usage, other))) {
                 SessionReport report = packet.report.resolved(anchor.subscriber(), binding.line(), 0, true);
-                reportsByPool.put(unit.pool().spec().id(), report.continued());
+                reportsByPool.put(unit.pool().spec().id(), report.withoutLoginClaim());
             }
         }
         return reportsByPool;
+    }
+
+    private static boolean sharesLogin(LeaseUsage usage, StoredUnit other) {
+        return any(
+                usage.sessions(),
+                session ->
+                        session.login() != 0 && !session.isDisplaced() && hasLogin(other.lineLease(), session.login()));
     }
 
     /**
@@ -378,25 +337,7 @@ public class ReportPlan {
                 .toList();
     }
 
-    private static boolean sharesLogin(LeaseUsage usage, StoredUnit other) {
-        return any(
-                usage.sessions(),
-                session ->
-                        session.login() != 0 && !session.isDisplaced() && hasLogin(other.lineLease(), session.login()));
-    }
-
-    /**
-     * A session has one lease of a kind. If the report fits leases of one kind in several pools, it keeps them all, but
-     * claims none of their waiting logins, because its Stop would then free another session's address.
-     *
-     * @param isOfLine tests whether a MAC address or circuit id singles out the line's lease in a pool
-     */
-    protected Map<String, SessionReport> restrictClaims(
-            Map<String, SessionReport> reportsByPool, Predicate<String> isOfLine) {
-        reportsByPool.replaceAll((poolId, report) ->
-                isOfLine.test(poolId) || isOnlyOfItsKind(poolId, reportsByPool.keySet()) ? report : report.continued());
-        return reportsByPool;
-    }
+    // All rounds
 
     public Report command(PoolEntry pool, SessionReport report, NamedLeases leases) {
         List<Prefix> named = leases.byPool().getOrDefault(pool.spec().id(), List.of());
@@ -414,13 +355,51 @@ public class ReportPlan {
         return report.with(Flag.HAS_TAGGED_LEASE);
     }
 
+    /** Returns the report with the anchor's holder, line and login. Only a session's first report may then claim a login. */
+    public SessionReport resolved(LeaseMatch anchor) {
+        SessionReport report = packet.report.resolved(
+                anchor.subscriber(), anchor.binding().line(), anchor.login(), anchor.isFirstReport());
+        return anchor.hasLoginAtBng() ? report.with(Flag.HAS_LOGIN_AT_BNG) : report;
+    }
+
+    /**
+     * A session has one lease of a kind. If the report fits leases of one kind in several pools, it keeps them all, but
+     * claims none of their waiting logins, because its Stop would then free another session's address.
+     *
+     * @param isOfLine tests whether a MAC address or circuit id singles out the line's lease in a pool
+     */
+    protected Map<String, SessionReport> restrictClaims(
+            Map<String, SessionReport> reportsByPool, Predicate<String> isOfLine) {
+        reportsByPool.replaceAll(
+                (poolId, report) -> isOfLine.test(poolId) || isOnlyOfItsKind(poolId, reportsByPool.keySet())
+                        ? report
+                        : report.withoutLoginClaim());
+        return reportsByPool;
+    }
+
+    /** True if the packet was delayed for longer than the pool's lease time. */
+    public boolean isOutdated(PoolEntry pool) {
+        return packet.delaySeconds > RadiusLease.seconds(pool.spec());
+    }
+
+    public boolean listsSession(StoredUnit unit) {
+        return any(
+                Objects.requireNonNull(unit.lastLease()).usage().sessions(),
+                new ReportMatcher(packet.report)::isSameSession);
+    }
+
+    private boolean isStart() {
+        return !packet.report.is(Flag.STOP)
+                && !Objects.requireNonNull(packet.report.timing()).isUpdate();
+    }
+
     /** False if only a report has listed the session in the lease. */
     private static boolean hasLogin(@Nullable AllocationRow lease, long login) {
         return lease != null
                 && any(lease.usage().sessions(), session -> session.loginAtMillis() != 0 && session.login() == login);
     }
 
-    private boolean isOnlyOfItsKind(String poolId, Set<String> poolIds) {
+    boolean isOnlyOfItsKind(String poolId, Set<String> poolIds) {
         return !any(poolIds, other -> !other.equals(poolId) && mayBeOfOneKind(poolId, other));
     }
 
@@ -434,40 +413,7 @@ public class ReportPlan {
         return RadiusAttribute.of(pool.spec()) == RadiusAttribute.of(other.spec());
     }
 
-    /** The report for a lease of this line; null if the lease is another line's. */
-    private @Nullable SessionReport reportFor(AccessLine line, List<LeaseMatch> anchors) {
-        for (LeaseMatch anchor : anchors) {
-            if (anchor.binding().line().equals(line)) {
-                return resolved(anchor);
-            }
-        }
-        if (anchors.isEmpty()) {
-            return line.isContradictedBy(packet.report.line()) ? null : packet.report;
-        }
-        LeaseMatch first = anchors.get(0);
-        if (line.isConfirmedBy(packet.report.line())) {
-            return packet.report.resolved(first.subscriber(), packet.report.line(), 0, first.isFirstReport());
-        }
-        return line.isContradictedBy(first.binding().line()) ? null : resolved(first);
-    }
-
-    /**
-     * A report that names no lease may match one that the line has left behind, while the replica lacks the lease of its
-     * login. That login would then look as if it had never started.
-     */
-    protected boolean mayHaveMatchedALeftover() {
-        return !packet.report.is(Flag.SERVICE)
-                && packet.addresses.entries().isEmpty()
-                && packet.classAttribute.leases().isEmpty();
-    }
-
-    public SessionReport resolved(LeaseMatch anchor) {
-        SessionReport report = packet.report.resolved(
-                anchor.subscriber(), anchor.binding().line(), anchor.login(), anchor.isFirstReport());
-        return anchor.hasLoginAtBng() ? report.with(Flag.HAS_LOGIN_AT_BNG) : report;
-    }
-
-    public boolean isOutdated(PoolEntry pool) {
-        return packet.delaySeconds > RadiusLease.seconds(pool.spec());
+    static LeaseUsage usageOf(StoredUnit lease) {
+        return Objects.requireNonNull(lease.lineLease()).usage();
     }
 }
