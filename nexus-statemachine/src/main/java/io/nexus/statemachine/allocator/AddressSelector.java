@@ -39,14 +39,16 @@ final class AddressSelector {
     static final int EXPIRED_CANDIDATES_MAX = 8;
 
     private final BatchTransaction transaction;
+    private final SuspectSelector suspects;
 
     private final BlockSelector blockSelector;
     private final boolean isForReports;
 
     /** @param isForReports the requested units are in use already, so no wide prefix, drain or limit for one subscriber refuses them */
-    AddressSelector(BatchTransaction transaction, boolean isForReports) {
+    AddressSelector(BatchTransaction transaction, SuspectSelector suspects, boolean isForReports) {
         this.transaction = transaction;
-        this.blockSelector = new BlockSelector(transaction);
+        this.suspects = suspects;
+        this.blockSelector = new BlockSelector(transaction, suspects);
         this.isForReports = isForReports;
     }
 
@@ -92,7 +94,7 @@ final class AddressSelector {
         }
         // The LoginHandler has checked the lease that a login finds.
         // An offer names only a wish, as a DHCPDISCOVER does.
-        boolean isInUse = transaction.suspectSelector().isForLogin()
+        boolean isInUse = suspects.isForLogin()
                 ? selected.prospect == Prospect.HELD_ALREADY
                 : request.requestedUnit != UnitBitmap.NONE && !request.isOffer;
         return isInUse
@@ -187,7 +189,7 @@ final class AddressSelector {
      * free unit by policy, a unit whose hold may be overridden or has ended, and an expired lease.
      */
     private Selection selectAny(PoolState pool, Request request) {
-        SuspectSelector suspects = transaction.suspectSelector();
+
         long own = suspects.own(pool, request.holder);
         if (own != UnitBitmap.NONE) {
             return new Selected(Prospect.RETURNED, own);
@@ -257,7 +259,7 @@ final class AddressSelector {
             boolean isOnlyExpired = pool.gatewayIds().cutoffOf(lease.row()) == null; // false if a BNG release ended it
             boolean isUnrestricted =
                     !pool.plan().isOffLimits(unit) && pool.reservations().claimantOf(unit) == null;
-            FormerRow former = Remains.released(lease, transaction.clockMillis(), transaction);
+            FormerRow former = ReleasePolicy.released(lease, transaction.clockMillis(), transaction);
             if (isOnlyExpired
                     && isUnrestricted
                     && !isKept(lease)
@@ -291,7 +293,8 @@ final class AddressSelector {
             return rejection(pool, unit, unitState.former(), holder);
         }
         return isExpired(unitState)
-                ? rejection(pool, unit, Remains.released(unitState, transaction.clockMillis(), transaction), holder)
+                ? rejection(
+                        pool, unit, ReleasePolicy.released(unitState, transaction.clockMillis(), transaction), holder)
                 : Rejections.taken(pool, unit);
     }
 
@@ -347,6 +350,6 @@ final class AddressSelector {
 
     /** An Expire command renews the quarantine of a collision, but may come late. */
     private static long freeAtMillis(PoolState pool, long unit, FormerRow former) {
-        return Remains.isDeclined(former) && pool.hasCollision(unit) ? Long.MAX_VALUE : former.freeAtMillis();
+        return ReleasePolicy.isDeclined(former) && pool.hasCollision(unit) ? Long.MAX_VALUE : former.freeAtMillis();
     }
 }

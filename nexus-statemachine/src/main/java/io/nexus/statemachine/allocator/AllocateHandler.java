@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class AllocateHandler {
     private final BatchTransaction transaction;
+    private final SuspectSelector suspectSelector;
     private final CommandDeduplicator deduplicator;
     private final BngReleaseHandler bngReleases;
     private final RenewHandler renewHandler;
@@ -37,32 +38,36 @@ final class AllocateHandler {
 
     AllocateHandler(
             BatchTransaction transaction,
+            SuspectSelector suspectSelector,
             CommandDeduplicator deduplicator,
             BngReleaseHandler bngReleases,
             RenewHandler renewHandler,
             ReleaseHandler releaseHandler) {
-        this(transaction, deduplicator, bngReleases, renewHandler, releaseHandler, false);
+        this(transaction, suspectSelector, deduplicator, bngReleases, renewHandler, releaseHandler, false);
     }
 
     private AllocateHandler(
             BatchTransaction transaction,
+            SuspectSelector suspectSelector,
             CommandDeduplicator deduplicator,
             BngReleaseHandler bngReleases,
             RenewHandler renewHandler,
             ReleaseHandler releaseHandler,
             boolean isForReports) {
         this.transaction = transaction;
+        this.suspectSelector = suspectSelector;
         this.deduplicator = deduplicator;
         this.bngReleases = bngReleases;
         this.renewHandler = renewHandler;
         this.releaseHandler = releaseHandler;
         this.isForReports = isForReports;
-        this.selector = new AddressSelector(transaction, isForReports);
+        this.selector = new AddressSelector(transaction, suspectSelector, isForReports);
     }
 
     /** Returns a handler for addresses that accounting shows in use. */
     AllocateHandler forReports() {
-        return new AllocateHandler(transaction, deduplicator, bngReleases, renewHandler, releaseHandler, true);
+        return new AllocateHandler(
+                transaction, suspectSelector, deduplicator, bngReleases, renewHandler, releaseHandler, true);
     }
 
     /** The common fields of an Allocate or Offer command, with its lease time resolved. */
@@ -134,14 +139,14 @@ final class AllocateHandler {
                 command.holder(),
                 command.mac(),
                 command.requested(),
-                RequestedLease.of(command.type(), ttl, poolTtl(pool)),
+                RequestedLease.of(command.type(), ttl, pool.ttlSeconds()),
                 false,
                 command.attachment(),
                 false);
     }
 
     private static @Nullable String ttlProblem(Allocate command, PoolState pool) {
-        return RequestedLease.validate(command.type(), command.ttlSeconds(), poolTtl(pool));
+        return RequestedLease.validate(command.type(), command.ttlSeconds(), pool.ttlSeconds());
     }
 
     Outcome offer(long commandId, Offer command, @Nullable PoolState pool) {
@@ -203,7 +208,7 @@ final class AllocateHandler {
         AddressSelector.Request selectorRequest = toSelectorRequest(request, unitState, pool, commandId);
         if (request.lease.type() == AllocType.PERMANENT
                 && pool.reservations().originOf(selectorRequest.requestedUnit()) == StaticOrigin.FILE_ALLOCATION
-                && !transaction.suspectSelector().isForLogin()) {
+                && !suspectSelector.isForLogin()) {
             followVariant(request, pool);
         }
         AddressSelector.Selection selection = selector.select(pool, selectorRequest);
@@ -232,13 +237,13 @@ final class AllocateHandler {
             transaction.statics().endIfFromReply(target);
         }
         if (!isForReports) {
-            transaction.suspectSelector().taking(target);
+            suspectSelector.taking(target);
         }
-        FormerRow hold = former != null ? former : transaction.suspectSelector().releasedHold(target, request.holder);
+        FormerRow hold = former != null ? former : suspectSelector.releasedHold(target, request.holder);
         AllocationRow row =
                 newRow(commandId, request, pool.nextCausalLength(), request.isOffer ? offerStage(hold) : Stage.ACTIVE);
         if (request.isOffer) {
-            row = transaction.suspectSelector().rememberingSuspicion(row, target);
+            row = suspectSelector.rememberingSuspicion(row, target);
         }
         if (request.isImport) {
             row = row.withUsage(
@@ -388,9 +393,5 @@ final class AllocateHandler {
         Allocation first = ended.row().toAllocation(pool.entry(), ended.unit());
         boolean isSame = command.requested() == null || command.requested().equals(first.prefix());
         return isSame ? Accepted.of(changed, first) : Rejections.idReused("an allocation of another address");
-    }
-
-    static long poolTtl(PoolState pool) {
-        return pool.entry().spec().defaultTtlSeconds();
     }
 }

@@ -49,9 +49,10 @@ import org.jspecify.annotations.Nullable;
 final class BatchDispatcher {
     private final SegmentState state;
     private final NavigableMap<Integer, PoolState> pools;
-    private final RecoveryHandler recovery;
+    private final RecoveryProgress recovery;
     private final BatchTransaction transaction;
     private final CommandDeduplicator deduplicator;
+    private final SuspectSelector suspectSelector;
     private final AllocateHandler allocateHandler;
     private final RenewHandler renewHandler;
     private final ReleaseHandler releaseHandler;
@@ -82,7 +83,9 @@ final class BatchDispatcher {
         bngReleases = new BngReleaseHandler(transaction, deduplicator, releasedPerBatch, state.poolsWithCutoffs);
         renewHandler = new RenewHandler(transaction, deduplicator);
         releaseHandler = new ReleaseHandler(transaction, deduplicator);
-        allocateHandler = new AllocateHandler(transaction, deduplicator, bngReleases, renewHandler, releaseHandler);
+        suspectSelector = new SuspectSelector(transaction);
+        allocateHandler = new AllocateHandler(
+                transaction, suspectSelector, deduplicator, bngReleases, renewHandler, releaseHandler);
         reserveHandler = new ReserveHandler(transaction);
         sealHandler = new SealHandler(transaction, deduplicator, bngReleases, state.expiry, recovery.restoreProgress());
         shrinkHandler = new ShrinkHandler(transaction, deduplicator, bngReleases, recovery.restoreProgress());
@@ -94,7 +97,7 @@ final class BatchDispatcher {
                 pools, transaction, deduplicator, state.recent.windowMillis(transaction.clockMillis()));
         LeaseUsageWriter usages = new LeaseUsageWriter(transaction, deduplicator);
         learning = new LearningHandler(state, transaction);
-        logins = new LoginHandler(pools, transaction, bngReleases, usages, learning, listener);
+        logins = new LoginHandler(pools, transaction, suspectSelector, bngReleases, usages, learning, listener);
         reports = new ReportHandler.Context(
                 transaction,
                 deduplicator,
@@ -139,7 +142,7 @@ final class BatchDispatcher {
         if (recovering != null) {
             return recovering;
         }
-        transaction.beginCommand(checked instanceof Command.Allocate || LastResort.isIn(proposed));
+        suspectSelector.beginCommand(checked instanceof Command.Allocate || LastResort.isIn(proposed));
         return retryHandler.apply(commandId, proposed, inner -> dispatch(commandId, command));
     }
 
@@ -234,7 +237,7 @@ final class BatchDispatcher {
             return begun;
         } else if (command instanceof Command.AdoptOrphans adopt) {
             return learning.addingOldRows(
-                    () -> recovery.adopt(adopt, transaction, pools, collisions), instance -> true);
+                    () -> new RecoveryHandler(recovery).adopt(adopt, transaction, pools, collisions), instance -> true);
         } else if (command instanceof RestoreCommand restore) {
             return learning.addingOldRows(
                     () -> new RestoreHandler(recovery.restoreProgress(), transaction, reserveHandler, pools)

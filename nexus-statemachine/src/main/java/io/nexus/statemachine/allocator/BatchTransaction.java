@@ -56,7 +56,6 @@ final class BatchTransaction implements AutoCloseable {
     private final HistoryUpdates history;
     private final HistoryNotes notes;
     private final SuspectAddresses suspects;
-    private SuspectSelector suspectSelector = new SuspectSelector(this, true);
     private final List<DisputedUnit> disputed = new ArrayList<>();
     /** A command asks for its unit several times, and the stored rows do not change during a batch. */
     private @Nullable StoredRow lastRead;
@@ -101,14 +100,6 @@ final class BatchTransaction implements AutoCloseable {
 
     SuspectAddresses suspects() {
         return suspects;
-    }
-
-    SuspectSelector suspectSelector() {
-        return suspectSelector;
-    }
-
-    void beginCommand(boolean mayReuseSuspects) {
-        suspectSelector = new SuspectSelector(this, mayReuseSuspects);
     }
 
     int incarnation() {
@@ -271,7 +262,7 @@ final class BatchTransaction implements AutoCloseable {
     void dropRightToReturn(UnitState previous) {
         FormerRow former = previous.former();
         if (former != null) {
-            setFormer(previous, former, Remains.withoutRightToReturn(former, this));
+            setFormer(previous, former, ReleasePolicy.withoutRightToReturn(former, this));
         }
     }
 

@@ -35,8 +35,21 @@ public record Belief(
     /** The largest range of one snapshot. It takes at most half a megabyte and less than a millisecond to copy. */
     static final long UNITS_MAX = 1L << 20;
 
-    /** Copies the units from {@code first} to {@code end}, exclusive. */
-    static RoaringBitmap copyRange(RoaringBitmap units, long first, long end) {
-        return units.selectRange(first, end).clone(); // the selection shares memory with the original
+    /** Returns a snapshot of the range of units that starts at {@code first}. */
+    static Belief of(PoolState pool, long first) {
+        UnitBitmap units = pool.bitmap();
+        long end = Math.min(units.units(), first + UNITS_MAX);
+        return new Belief(
+                pool.instance(),
+                pool.entry().revision(),
+                pool.isSealed(),
+                first,
+                end,
+                units.copyRange(first, end),
+                UnitBitmap.copyRange(pool.allocatedUnits(), first, end),
+                UnitBitmap.copyRange(pool.holds().units(), first, end),
+                UnitBitmap.copyRange(pool.reservedUnits(), first, end),
+                units.isSearchable(first, end),
+                pool.counters());
     }
 }

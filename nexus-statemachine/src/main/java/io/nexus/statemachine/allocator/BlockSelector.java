@@ -28,9 +28,11 @@ final class BlockSelector {
     private static final int LRU_CANDIDATES_MAX = 256;
 
     private final BatchTransaction transaction;
+    private final SuspectSelector suspects;
 
-    BlockSelector(BatchTransaction transaction) {
+    BlockSelector(BatchTransaction transaction, SuspectSelector suspects) {
         this.transaction = transaction;
+        this.suspects = suspects;
     }
 
     /**
@@ -150,11 +152,11 @@ final class BlockSelector {
      * its address within a lease time.
      */
     private boolean avoidsBlocks(PoolState pool) {
-        long leaseMillis = TimeUnit.SECONDS.toMillis(AllocateHandler.poolTtl(pool));
+        long leaseMillis = TimeUnit.SECONDS.toMillis(pool.ttlSeconds());
         LostWrites lost = pool.lostWrites();
         return lost.isLearning()
                 || (lost.isAvoiding()
-                        && !transaction.suspectSelector().isForLogin()
+                        && !suspects.isForLogin()
                         && (leaseMillis == 0 || transaction.clockMillis() - lost.endedMillis() < leaseMillis));
     }
 }

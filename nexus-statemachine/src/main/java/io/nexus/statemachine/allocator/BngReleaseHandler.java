@@ -175,7 +175,7 @@ final class BngReleaseHandler {
             deduplicator.rememberEnd(unitState, transaction.clockMillis());
             transaction.end(
                     unitState,
-                    Remains.released(unitState, transaction.clockMillis(), transaction),
+                    ReleasePolicy.released(unitState, transaction.clockMillis(), transaction),
                     EndReason.GATEWAY_RELEASED);
         }
     }
@@ -239,7 +239,7 @@ final class BngReleaseHandler {
         long cutoffMillis = cutoff.clockMillis();
         transaction.end(
                 unitState,
-                Remains.released(unitState, cutoffMillis, transaction),
+                ReleasePolicy.released(unitState, cutoffMillis, transaction),
                 EndReason.GATEWAY_RELEASED,
                 cutoffMillis);
         return true;

@@ -1,5 +1,6 @@
 package io.nexus.statemachine.allocator;
 
+import io.nexus.statemachine.codec.MalformedBytes;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Command.AdoptOrphans;
 import io.nexus.statemachine.command.Command.Allocate;
@@ -23,6 +24,7 @@ import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Orphan;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.UnitRow;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -100,12 +102,21 @@ record CommandScope(
     }
 
     private static CommandScope of(Orphan orphan) {
-        AllocationRow row = RecoveryHandler.decode(orphan.row());
+        AllocationRow row = rowOf(orphan);
         Identity holder = row == null ? null : row.holder();
         return new CommandScope(orphan.instance(), holder, NO_MAC, null, new long[] {orphan.unit()});
     }
 
     private static CommandScope of(int instance, @Nullable Identity holder, byte[] mac, @Nullable Prefix prefix) {
         return new CommandScope(instance, holder, mac, prefix, NO_UNITS);
+    }
+
+    /** Returns null if the orphan's row is not an allocation row or is malformed. */
+    static @Nullable AllocationRow rowOf(Orphan orphan) {
+        try {
+            return UnitRow.decode(orphan.row()) instanceof AllocationRow allocation ? allocation : null;
+        } catch (MalformedBytes | IllegalArgumentException e) {
+            return null;
+        }
     }
 }

@@ -12,24 +12,19 @@ import io.nexus.statemachine.rows.AllocationRow;
 public final class ImportedLeases {
     private ImportedLeases() {}
 
-    /** False for a lease with a DUID that a BNG obtained through the API. Only its DHCPv6 client may renew that. */
+    /** See {@link UnboundLeases#isOpenToRadius}. */
     public static boolean isOpenToRadius(AllocationRow lease) {
-        return lease.holder().duid().length == 0
-                || lease.usage().binding() != null
-                || lease.attachment().gateway().isEmpty();
+        return UnboundLeases.isOpenToRadius(lease);
     }
 
-    /**
-     * True if the identity has a DUID, or one of the small IAIDs with which an import numbers the lines of a name. A login
-     * cannot derive such an identity, so it finds the address only while the lease exists.
-     */
+    /** See {@link UnboundLeases#hasImportedIdentity}. */
     public static boolean hasImportedIdentity(AllocationRow lease) {
-        return lease.holder().duid().length > 0 || isNumberedLine(lease.holder());
+        return UnboundLeases.hasImportedIdentity(lease);
     }
 
-    /** True if the identity has no DUID, and an IAID with which an import numbers a subscriber's further leases. */
+    /** See {@link UnboundLeases#isNumberedLine}. */
     public static boolean isNumberedLine(Identity holder) {
-        return holder.duid().length == 0 && holder.iaid() > 0 && holder.iaid() <= LoginRules.LINES_MAX;
+        return UnboundLeases.isNumberedLine(holder);
     }
 
     /** True if the identity has an IAID with which an import numbers further running sessions. A Stop releases such a lease. */

@@ -334,7 +334,7 @@ final class LearningHandler {
 
     private void resume(PoolState pool) {
         LearningRow row = pool.lostWrites().row();
-        long leaseMillis = TimeUnit.SECONDS.toMillis(AllocateHandler.poolTtl(pool));
+        long leaseMillis = TimeUnit.SECONDS.toMillis(pool.ttlSeconds());
         long silenceMillis =
                 Objects.requireNonNull(transaction.guard().row()).limits().silenceMillis();
         long until = leaseMillis == 0 && row.bngs().isEmpty() ? Long.MAX_VALUE : now + leaseMillis + silenceMillis;

@@ -1,5 +1,6 @@
 package io.nexus.statemachine.allocator;
 
+import io.nexus.statemachine.allocator.session.UnboundLeases;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.EndReason;
 import io.nexus.statemachine.model.LeaseUsage;
@@ -46,7 +47,7 @@ record LeaseUsageWriter(BatchTransaction transaction, CommandDeduplicator dedupl
             endIfUnused(lease, EndReason.UNCONFIRMED, null);
         } else if (mayEnd(lease, false)) {
             deduplicator.rememberEnd(lease, transaction.clockMillis());
-            transaction.end(lease, Remains.collided(lease, lease.row(), transaction), EndReason.UNCONFIRMED);
+            transaction.end(lease, ReleasePolicy.collided(lease, lease.row(), transaction), EndReason.UNCONFIRMED);
         }
     }
 
@@ -60,7 +61,7 @@ record LeaseUsageWriter(BatchTransaction transaction, CommandDeduplicator dedupl
         return binding != null
                 && binding.isAt(row.attachment().gateway())
                 && row.type() != AllocType.PERMANENT
-                && (isSuspectRestart || !ImportedLeases.hasImportedIdentity(row))
+                && (isSuspectRestart || !UnboundLeases.hasImportedIdentity(row))
                 && !transaction.guard().liveness(lease.pool()).isInUse(row);
     }
 }

@@ -55,6 +55,7 @@ final class LoginHandler {
 
     private final Map<Integer, PoolState> pools;
     private final BatchTransaction transaction;
+    private final SuspectSelector suspectSelector;
     private final BngReleaseHandler bngReleases;
     private final LeaseUsageWriter writer;
     private final LearningHandler learning;
@@ -63,6 +64,7 @@ final class LoginHandler {
     LoginHandler(
             Map<Integer, PoolState> pools,
             BatchTransaction transaction,
+            SuspectSelector suspectSelector,
             BngReleaseHandler bngReleases,
             LeaseUsageWriter writer,
             LearningHandler learning,
@@ -71,6 +73,7 @@ final class LoginHandler {
         this.listener = listener;
         this.pools = pools;
         this.transaction = transaction;
+        this.suspectSelector = suspectSelector;
         this.bngReleases = bngReleases;
         this.writer = writer;
     }
@@ -106,9 +109,8 @@ final class LoginHandler {
         boolean hasOthers = leases.size() + suspects.size() > 1
                 || any(targets, pool -> transaction.subscribers().isCrowded(pool, holder.subscriber()));
         List<UnitState> superseded = hasOthers ? List.of() : filter(suspects, unit -> hasLaterHold(rows, unit));
-        transaction
-                .suspectSelector()
-                .forLogin(suspects, unit -> claimOn(unit, holder, rules, hasOthers || superseded.contains(unit)));
+        suspectSelector.forLogin(
+                suspects, unit -> claimOn(unit, holder, rules, hasOthers || superseded.contains(unit)));
         UnitRow before = rowOf(holder, rows);
         Outcome outcome = engine.apply(command.step());
         if (!(outcome instanceof Accepted accepted)) {
@@ -309,8 +311,8 @@ final class LoginHandler {
                 rollbackLine = rules.rollbackLine(existingBinding.line(), sessions);
             }
         }
-        FormerRow suspect = transaction.suspectSelector().taken();
-        sessions.inheritDoubt(suspect, transaction.suspectSelector().hasTakenOwn());
+        FormerRow suspect = suspectSelector.taken();
+        sessions.inheritDoubt(suspect, suspectSelector.hasTakenOwn());
         sessions.add(SessionStates.pending(attempt, before, suspect != null, transaction.clockMillis())
                 .withTiming(SessionTiming.ofLogin(rollbackLine)));
         LeaseUsage next = sessions.toUsage(binding.at(lease.row().attachment().gateway()));

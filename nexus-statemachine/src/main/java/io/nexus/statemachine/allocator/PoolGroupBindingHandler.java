@@ -342,7 +342,7 @@ final class PoolGroupBindingHandler {
         if (isRepetition) {
             return Accepted.of(false, unitState.allocation());
         }
-        long poolTtl = AllocateHandler.poolTtl(unitState.pool());
+        long poolTtl = unitState.pool().ttlSeconds();
         String problem = keep.isOffer() ? null : RequestedLease.validate(keep.type(), keep.ttlSeconds(), poolTtl);
         if (problem != null) {
             return Rejections.invalid("ttl_seconds", problem);

@@ -125,6 +125,11 @@ final class PoolState {
         return entry.spec().terms();
     }
 
+    /** Returns the default lease time; 0 if the pool has none. */
+    long ttlSeconds() {
+        return entry.spec().defaultTtlSeconds();
+    }
+
     long allocated() {
         return allocated;
     }
@@ -132,6 +137,29 @@ final class PoolState {
     /** Returns the live bitmap of allocated units, which the caller must not modify. */
     RoaringBitmap allocatedUnits() {
         return allocatedUnits;
+    }
+
+    /** Returns the live bitmap of reserved units, which the caller must not modify. */
+    RoaringBitmap reservedUnits() {
+        return reserved;
+    }
+
+    /** Returns the bitmap that is searched for a free unit, which the caller must not modify. */
+    UnitBitmap bitmap() {
+        return units;
+    }
+
+    /** Counts the pool's allocations in the range that a shrink removes. */
+    long countOutside() {
+        List<UnitRange> staying = plan.stayingUnits();
+        if (staying.get(0).count() == plan.unitCount()) {
+            return 0;
+        }
+        long outside = allocated;
+        for (UnitRange range : staying) {
+            outside -= allocatedUnits.rangeCardinality(range.first(), range.last() + 1);
+        }
+        return outside;
     }
 
     /** Returns the units that are on hold or quarantined. */
@@ -346,23 +374,6 @@ final class PoolState {
         }
     }
 
-    /** Returns a snapshot of the range of units that starts at {@code first}. */
-    Belief snapshot(long first) {
-        long end = Math.min(units.units(), first + Belief.UNITS_MAX);
-        return new Belief(
-                instance(),
-                entry.revision(),
-                sealed,
-                first,
-                end,
-                units.copyRange(first, end),
-                Belief.copyRange(allocatedUnits, first, end),
-                Belief.copyRange(holds.units(), first, end),
-                Belief.copyRange(reserved, first, end),
-                units.isSearchable(first, end),
-                counters());
-    }
-
     /* --------------- rows --------------- */
 
     /** Loads a stored allocation row. */
@@ -417,7 +428,7 @@ final class PoolState {
     }
 
     CountersRow counters() {
-        long leaving = ShrinkHandler.countOutside(this);
+        long leaving = countOutside();
         return new CountersRow(
                 floor, cursor, allocated, plan.allocatable(), holds.count(), crossed, leaving, holds.suspectCount());
     }
@@ -430,7 +441,7 @@ final class PoolState {
     void updateCrossedThreshold() {
         crossed = restoring
                 ? crossed
-                : terms().thresholds().crossed(crossed, ShrinkHandler.countInside(this), plan.allocatable());
+                : terms().thresholds().crossed(crossed, allocated - countOutside(), plan.allocatable());
     }
 
     /** Checks that the loaded rows agree with the loaded counters. */

@@ -1,5 +1,6 @@
 package io.nexus.statemachine.allocator;
 
+import io.nexus.statemachine.allocator.session.UnboundLeases;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.Outcome.Accepted;
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 record ReclaimHandler(
         BatchTransaction transaction,
         CommandDeduplicator deduplicator,
-        RecoveryHandler recovery,
+        RecoveryProgress recovery,
         AllocateHandler allocateHandler,
         RenewHandler renewHandler) {
     /** The rejections of an allocate that may rest on outdated rows. */
@@ -100,7 +101,7 @@ record ReclaimHandler(
         return lease.pool().lostWrites().isUnverified(row)
                 && row.usage().foreignUseUntilMillis() == 0
                 && (command.renewedAtSeconds() == 0
-                        ? row.type() != AllocType.PERMANENT && ImportedLeases.isOpenToRadius(row)
+                        ? row.type() != AllocType.PERMANENT && UnboundLeases.isOpenToRadius(row)
                         : isFromAccountingTable
                                 || TimeUnit.MILLISECONDS.toSeconds(row.renewedAtMillis())
                                         <= command.renewedAtSeconds());
@@ -124,8 +125,8 @@ record ReclaimHandler(
         if (!isReclaimed && !lease.matchesGeneration(command.generation())) {
             return Rejections.generationChanged(lease.pool(), inUse.holder(), command.generation());
         }
-        RequestedLease renewal =
-                RequestedLease.ofRenewal(lease.row(), inUse.ttlSeconds(), AllocateHandler.poolTtl(lease.pool()));
+        RequestedLease renewal = RequestedLease.ofRenewal(
+                lease.row(), inUse.ttlSeconds(), lease.pool().ttlSeconds());
         return Accepted.of(renewHandler.extend(lease, renewal, Stage.ACTIVE, Attachment.NONE), lease.allocation());
     }
 
@@ -163,7 +164,7 @@ record ReclaimHandler(
         } else if (!target.isAllocated() && pool.widePrefixes().covers(target.unit())) {
             return Rejections.inWidePrefix(pool, target.unit());
         } else if (former != null
-                && Remains.isDeclined(former)
+                && ReleasePolicy.isDeclined(former)
                 && former.endedAtMillis() > pool.lostWrites().endedMillis()
                 && former.freeAtMillis() > transaction.clockMillis()) {
             return Rejections.declined(pool, target.unit());
@@ -218,6 +219,6 @@ record ReclaimHandler(
     }
 
     private static RequestedLease requestedLease(Command.Allocate inUse, PoolState pool) {
-        return RequestedLease.of(inUse.type(), inUse.ttlSeconds(), AllocateHandler.poolTtl(pool));
+        return RequestedLease.of(inUse.type(), inUse.ttlSeconds(), pool.ttlSeconds());
     }
 }

@@ -4,174 +4,35 @@ import static io.nexus.statemachine.allocator.session.Loops.all;
 import static io.nexus.statemachine.allocator.session.Loops.any;
 import static io.nexus.statemachine.allocator.session.Loops.filter;
 
-import io.nexus.statemachine.codec.MalformedBytes;
-import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Command.AdoptOrphans;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.Outcome.Accepted;
-import io.nexus.statemachine.command.Outcome.Rejected;
-import io.nexus.statemachine.command.SeatCommand.KeepSeat;
-import io.nexus.statemachine.command.SeatCommand.TakeSeat;
-import io.nexus.statemachine.command.ShrinkPool;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Allocation;
-import io.nexus.statemachine.model.BlockLayout;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.EndReason;
-import io.nexus.statemachine.model.Incarnation;
 import io.nexus.statemachine.model.Orphan;
-import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.CollisionRow;
 import io.nexus.statemachine.rows.FormerRow;
-import io.nexus.statemachine.rows.RecoveryRow;
-import io.nexus.statemachine.rows.RowKeys;
-import io.nexus.statemachine.rows.UnitRow;
-import io.nexus.statemachine.storage.RowUpdate;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the commands of disaster recovery in a segment. It adopts orphans: allocations that the lost Raft group
- * committed and that the rebuilt segment lacks. Until adoption is complete, it rejects commands that could conflict
- * with an orphan.
+ * Adopts <em>orphans</em>: allocations that a lost Raft group committed and that the rebuilt segment lacks.
  *
  * <p>Adoption never takes an address from its current holder and never gives a subscriber two units of a pool. If an
  * orphan's holder has another address by now, the orphan's address is quarantined for as long as that holder may still
  * use it.
- *
- * <p>An instance lives as long as the engine and is single-threaded.
  */
-final class RecoveryHandler {
+record RecoveryHandler(RecoveryProgress progress) {
     /** The longest quarantine, which applies to allocations without a deadline: one year. */
     static final long QUARANTINE_MILLIS_MAX = 365L * 24 * 3600 * 1000;
-
-    /**
-     * Commands that are rejected during recovery, because an orphan adopted later may lie in the units that they
-     * affect.
-     */
-    private static final Set<Class<? extends Command>> BLOCKED_COMMANDS =
-            Set.of(Command.Reserve.class, ShrinkPool.class, Command.SealPool.class, Command.ReleaseGateway.class);
-
-    /** Commands that are rejected during recovery if the segment has no row for their subscriber. */
-    private static final Set<Class<? extends Command>> SUBSCRIBER_COMMANDS = Set.of(
-            Command.Allocate.class,
-            Command.Offer.class,
-            Command.Release.class,
-            Command.Decline.class,
-            Command.Renew.class,
-            Command.Confirm.class,
-            KeepSeat.class);
-
-    private final RestoreProgress restoreProgress = new RestoreProgress();
-    private @Nullable RecoveryRow stored;
-    private @Nullable RecoveryRow row;
-
-    /** Returns the progress of backup restores, whose rows {@link RestoreHandler} applies. */
-    RestoreProgress restoreProgress() {
-        return restoreProgress;
-    }
-
-    void clear() {
-        restoreProgress.clear();
-        stored = null;
-        row = null;
-    }
-
-    void load(byte[] value) {
-        stored = RecoveryRow.decode(value);
-        row = stored;
-    }
-
-    /* --------------- blocking commands during recovery --------------- */
-
-    /** Starts an incarnation. A duplicate changes nothing: the command may be proposed again before it is applied. */
-    Outcome begin(Incarnation incarnation) {
-        if (row != null && row.incarnation() >= incarnation.number()) {
-            return Accepted.UNCHANGED;
-        }
-        row = new RecoveryRow(incarnation.number(), !incarnation.holding(), 0, 0, 0);
-        return Accepted.CHANGED;
-    }
-
-    /**
-     * Pauses the blocks of a pool if the segment was rebuilt, because a BNG may still announce a binding that was lost. The
-     * hour begins with the first call after the recovery, so it also covers a pool that reaches the segment later.
-     */
-    void pauseBlocks(PoolState pool, BatchTransaction transaction) {
-        RecoveryRow now = row;
-        if (now == null || pool.blocks().index() == null) {
-            return;
-        }
-        long since =
-                now.blocksPausedAtMillis() == 0 ? Math.max(1, transaction.clockMillis()) : now.blocksPausedAtMillis();
-        row = new RecoveryRow(
-                now.incarnation(), now.settled(), now.adopted(), now.quarantined(), now.collided(), since);
-        pool.blocks().pauseUntil(since + BlockLayout.REST_MILLIS);
-        transaction.pools().touch(pool);
-    }
-
-    /** True if {@link #pauseBlocks} has yet to be called for one of the pools. */
-    boolean needsBlockPause(Collection<PoolState> pools) {
-        return row != null
-                && row.blocksPausedAtMillis() == 0
-                && pools.stream().anyMatch(pool -> pool.blocks().index() != null);
-    }
-
-    /** Returns the rejection for a command that must wait until recovery or a restore is complete, or null. */
-    @Nullable
-    Rejected rejection(Command command, BatchTransaction transaction, Map<Integer, PoolState> pools) {
-        RecoveryRow now = row;
-        if (now == null || now.settled()) {
-            return restoreProgress.rejection(command, transaction, pools);
-        }
-        boolean mustWait = BLOCKED_COMMANDS.contains(command.getClass())
-                || (SUBSCRIBER_COMMANDS.contains(command.getClass())
-                        && hasNoAllocation(
-                                transaction, pools, CommandScope.allOf(command).get(0)))
-                || (command instanceof TakeSeat take && hasNoAllocation(transaction, pools, take));
-        return mustWait ? recovering() : restoreProgress.rejection(command, transaction, pools);
-    }
-
-    /** Why a command that needs all of the pool's leases has to wait; null if it need not. */
-    @Nullable
-    Rejected rejectionForPool(int instance) {
-        RecoveryRow now = row;
-        return now == null || now.settled() ? restoreProgress.rejectionForPool(instance) : recovering();
-    }
-
-    private static Rejected recovering() {
-        return Rejected.because(
-                Reason.SEGMENT_RECOVERING,
-                "The segment was rebuilt and is still recovering its allocations. Try again shortly.");
-    }
-
-    private static boolean hasNoAllocation(BatchTransaction transaction, Map<Integer, PoolState> pools, TakeSeat take) {
-        for (int instance : take.group().locals()) {
-            PoolState pool = pools.get(instance);
-            if (pool != null && transaction.subscribers().find(pool, take.holder()) != null) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private static boolean hasNoAllocation(
-            BatchTransaction transaction, Map<Integer, PoolState> pools, CommandScope scope) {
-        PoolState pool = pools.get(scope.instance());
-        return pool != null
-                && scope.holder() != null
-                && transaction.subscribers().find(pool, scope.holder()) == null;
-    }
-
-    /* --------------- adopting orphans --------------- */
 
     /**
      * Adopts the orphans of a command. For each orphan the outcome lists the current allocation of its unit or, if the
@@ -184,9 +45,9 @@ final class RecoveryHandler {
             BatchTransaction transaction,
             Map<Integer, PoolState> pools,
             CollisionUpdates collisions) {
-        RecoveryRow now = row;
+
         boolean ofRecovery = command.incarnation() != 0;
-        if (ofRecovery && (now == null || now.incarnation() != command.incarnation() || now.settled())) {
+        if (ofRecovery && !progress.awaitsOrphans(command.incarnation())) {
             return Accepted.UNCHANGED;
         }
         AdoptionCounts count = new AdoptionCounts();
@@ -197,14 +58,8 @@ final class RecoveryHandler {
                 allocations.add(unitState.allocation());
             }
         }
-        if (ofRecovery && now != null) {
-            row = new RecoveryRow(
-                    now.incarnation(),
-                    command.last(),
-                    now.adopted() + count.adopted,
-                    now.quarantined() + count.quarantined,
-                    now.collided() + count.collided,
-                    now.blocksPausedAtMillis());
+        if (ofRecovery) {
+            progress.countOrphans(count.adopted, count.quarantined, count.collided, command.last());
         }
         return new Accepted(true, allocations, null);
     }
@@ -221,7 +76,7 @@ final class RecoveryHandler {
             @Nullable PoolState pool,
             AdoptionCounts count,
             CollisionUpdates collisions) {
-        AllocationRow imported = pool == null || pool.isSealed() ? null : decode(orphan.row());
+        AllocationRow imported = pool == null || pool.isSealed() ? null : CommandScope.rowOf(orphan);
         if (imported == null
                 || pool == null
                 || !pool.isInside(orphan.unit())
@@ -262,7 +117,7 @@ final class RecoveryHandler {
         boolean isExpired = imported.endedBy(transaction.clockMillis())
                 && !transaction.guard().keeps(pool, imported);
         if (isExpired || transaction.history().isReleasedSince(pool, orphan.unit(), imported)) {
-            new UnitRestorer(transaction, restoreProgress).addToHistory(pool, orphan.unit(), imported);
+            new UnitRestorer(transaction, progress.restoreProgress()).addToHistory(pool, orphan.unit(), imported);
             return isExpired || unitState.former() == null ? null : otherAllocation;
         }
         FormerRow before = unitState.former();
@@ -322,15 +177,6 @@ final class RecoveryHandler {
      */
     static boolean mayHaveHolder(AddressPlan plan, long unit) {
         return plan.stays(unit) ? !plan.isWithheld(unit) : !plan.isGivenUp(unit);
-    }
-
-    /** Returns null if the value is not an allocation row or is malformed. */
-    static @Nullable AllocationRow decode(byte[] value) {
-        try {
-            return UnitRow.decode(value) instanceof AllocationRow allocation ? allocation : null;
-        } catch (MalformedBytes | IllegalArgumentException e) {
-            return null;
-        }
     }
 
     /**
@@ -415,15 +261,5 @@ final class RecoveryHandler {
                 now,
                 0,
                 Math.min(Math.max(quarantineMillis, 0), QUARANTINE_MILLIS_MAX));
-    }
-
-    /** Appends this batch's changes to the recovery and restoration rows. */
-    void write(List<RowUpdate> to) {
-        restoreProgress.write(to);
-        RecoveryRow now = row;
-        if (now != null && !now.equals(stored)) {
-            to.add(new RowUpdate(RowKeys.recovery(), stored == null ? null : stored.encode(), now.encode()));
-            stored = now;
-        }
     }
 }

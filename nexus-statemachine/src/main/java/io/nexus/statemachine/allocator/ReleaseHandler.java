@@ -159,7 +159,7 @@ final class ReleaseHandler {
         Allocation allocation = unitState.allocation();
         deduplicator.remember(new RecentRow.Released(commandId, request.fingerprint(), unitState.ended()));
         if (request.declines) {
-            transaction.end(unitState, Remains.declined(unitState, transaction), EndReason.DECLINED);
+            transaction.end(unitState, ReleasePolicy.declined(unitState, transaction), EndReason.DECLINED);
         } else {
             transaction.statics().onRelease(unitState);
             transaction.suspects().end(unitState, EndReason.RELEASED, suspicionOf.apply(unitState));
@@ -275,7 +275,7 @@ final class ReleaseHandler {
         if (!pool.isSealed() && former.freeAtMillis() > transaction.clockMillis()) {
             return false;
         }
-        FormerRow collided = Remains.collided(unitState, former, transaction);
+        FormerRow collided = ReleasePolicy.collided(unitState, former, transaction);
         if (collided != null) {
             transaction.setFormer(unitState, former, collided);
             return true;
@@ -289,7 +289,7 @@ final class ReleaseHandler {
             return true;
         }
         boolean joinsLruOrder = former.kind() == FormerRow.Kind.DECLINED || former.suspicion() != null;
-        FormerRow last = joinsLruOrder ? Remains.quarantineOnly(former, transaction) : former;
+        FormerRow last = joinsLruOrder ? ReleasePolicy.quarantineOnly(former, transaction) : former;
         if (joinsLruOrder) {
             transaction.setFormer(unitState, former, last);
         }

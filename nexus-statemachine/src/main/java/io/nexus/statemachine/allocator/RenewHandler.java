@@ -47,7 +47,7 @@ final class RenewHandler {
             return Rejections.generationChanged(pool, command.holder(), command.generation());
         }
         RequestedLease requestedLease =
-                RequestedLease.ofRenewal(unitState.row(), command.ttlSeconds(), AllocateHandler.poolTtl(pool));
+                RequestedLease.ofRenewal(unitState.row(), command.ttlSeconds(), pool.ttlSeconds());
         return apply(commandId, unitState, requestedLease, command.attachment());
     }
 
@@ -65,7 +65,7 @@ final class RenewHandler {
         if (unitState.row().commandId() == commandId) {
             return Rejections.idReused("the offer");
         }
-        long poolTtl = AllocateHandler.poolTtl(pool);
+        long poolTtl = pool.ttlSeconds();
         String invalid = RequestedLease.validate(command.type(), command.ttlSeconds(), poolTtl);
         if (invalid != null) {
             return Rejections.invalid("ttl_seconds", invalid);

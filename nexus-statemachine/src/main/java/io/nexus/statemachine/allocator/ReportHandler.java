@@ -116,7 +116,7 @@ final class ReportHandler {
             RenewHandler renewHandler,
             LeaseUsageWriter writer,
             AddressReclaimer reclaimer,
-            RecoveryHandler recovery,
+            RecoveryProgress recovery,
             LearningHandler learning,
             RestartQueue restarts,
             RuleListener listener) {}
@@ -238,7 +238,7 @@ final class ReportHandler {
     }
 
     static boolean isLineLease(UnitState unitState) {
-        return unitState.isAllocated() && ImportedLeases.isOpenToRadius(unitState.row());
+        return unitState.isAllocated() && UnboundLeases.isOpenToRadius(unitState.row());
     }
 
     private boolean isOfSession(UnitState unitState, Reference reference) {

@@ -92,7 +92,7 @@ final class ReserveHandler {
         FormerRow former = unitState.former();
         if (former != null && former.kind() != FormerRow.Kind.DECLINED) {
             boolean isForLastHolder = former.kind().isForItsOwner() && claimant.is(former.holder(), NO_MAC);
-            FormerRow after = isForLastHolder ? null : Remains.underReservation(former, transaction);
+            FormerRow after = isForLastHolder ? null : ReleasePolicy.underReservation(former, transaction);
             if (!former.equals(after)) { // a suspect unit may keep its row
                 transaction.setFormer(unitState, former, after);
             }

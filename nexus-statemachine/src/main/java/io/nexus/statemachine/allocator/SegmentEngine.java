@@ -87,10 +87,10 @@ public final class SegmentEngine implements Engine {
     public @Nullable Belief belief(int instance, long unit) {
         PoolState pool = state.pools.get(instance);
         if (pool != null && pool.isInside(unit)) {
-            return pool.snapshot(unit);
+            return Belief.of(pool, unit);
         }
         var next = pool == null ? state.pools.ceilingEntry(instance) : state.pools.higherEntry(instance);
-        return next == null ? null : next.getValue().snapshot(0);
+        return next == null ? null : Belief.of(next.getValue(), 0);
     }
 
     /* --------------- accessors for tests --------------- */

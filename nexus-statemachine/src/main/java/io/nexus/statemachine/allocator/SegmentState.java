@@ -40,12 +40,12 @@ final class SegmentState {
 
     final RestartQueue restarts = new RestartQueue();
     final HistorySweeper sweeper = new HistorySweeper();
-    final RecoveryHandler recovery = new RecoveryHandler();
+    final RecoveryProgress recovery = new RecoveryProgress();
     final Set<Integer> poolsWithCutoffs = ConcurrentHashMap.newKeySet(); // pool instances with pending BNG releases
     final Set<Integer> poolsWithLosses = new TreeSet<>(); // pool instances that the LearningHandler follows
     volatile boolean hasPools;
 
-    /** The segment was rebuilt, and its next command has to {@linkplain RecoveryHandler#pauseBlocks pause its blocks}. */
+    /** The segment was rebuilt, and its next command has to {@linkplain RecoveryProgress#pauseBlocks pause its blocks}. */
     volatile boolean needsBlockPause;
 
     SegmentState(int segment) {

@@ -38,24 +38,6 @@ final class ShrinkHandler {
         this.restoreProgress = restoreProgress;
     }
 
-    /** Counts the pool's allocations outside the remaining range. */
-    static long countOutside(PoolState pool) {
-        List<UnitRange> staying = pool.plan().stayingUnits();
-        if (staying.get(0).count() == pool.plan().unitCount()) {
-            return 0;
-        }
-        long outside = pool.allocated();
-        for (UnitRange range : staying) {
-            outside -= pool.allocatedUnits().rangeCardinality(range.first(), range.last() + 1);
-        }
-        return outside;
-    }
-
-    /** Counts the allocations inside the remaining range, which determine the pool's utilization. */
-    static long countInside(PoolState pool) {
-        return pool.allocated() - countOutside(pool);
-    }
-
     /**
      * Completes a shrink if the removed range is empty, so that another pool can use it. From then on the segment is
      * not authoritative for that range and does not report its addresses as free.
@@ -79,7 +61,7 @@ final class ShrinkHandler {
         if (pool.lostWrites().isLearning()) {
             return Rejections.learning(pool);
         }
-        long outside = countOutside(pool);
+        long outside = pool.countOutside();
         if (outside > 0) {
             return Rejected.because(
                     Reason.POOL_IN_USE,

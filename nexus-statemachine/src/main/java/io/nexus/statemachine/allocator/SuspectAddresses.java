@@ -56,7 +56,13 @@ final class SuspectAddresses {
         return guard == null || !transaction.guard().tracksEvidence()
                 ? null
                 : new Suspicion(
-                        cause, bng, lease, guard.limits().silenceMillis(), 0, Remains.isKept(pool.terms(), lease), 0);
+                        cause,
+                        bng,
+                        lease,
+                        guard.limits().silenceMillis(),
+                        0,
+                        ReleasePolicy.isKept(pool.terms(), lease),
+                        0);
     }
 
     /** Returns the inference behind an expiry; null for a lease of the API, or a new offer that no BNG was given. */
@@ -134,12 +140,13 @@ final class SuspectAddresses {
         for (int bit : units) {
             UnitState unit = transaction.unit(pool, Integer.toUnsignedLong(bit));
             FormerRow former = Objects.requireNonNull(unit.former());
-            FormerRow hold = Remains.restricted(unit, former.withoutSuspicion(), transaction);
+            FormerRow hold = ReleasePolicy.restricted(unit, former.withoutSuspicion(), transaction);
             // A pool that learns would take the hold for verified, although an unknown session may have the address.
             boolean endsHold = hold != null
                     && hold.kind().isForItsOwner()
                     && pool.lostWrites().isLearning();
-            transaction.setFormer(unit, former, endsHold ? Remains.withoutRightToReturn(former, transaction) : hold);
+            transaction.setFormer(
+                    unit, former, endsHold ? ReleasePolicy.withoutRightToReturn(former, transaction) : hold);
             rows++;
         }
         return units.getCardinality();
@@ -147,9 +154,9 @@ final class SuspectAddresses {
 
     /** Ends a lease by this inference, or with null by proof. */
     void end(UnitState lease, EndReason reason, @Nullable Suspicion suspicion) {
-        FormerRow former = Remains.released(lease, transaction.clockMillis(), transaction);
-        if (suspicion != null && !Remains.isDeclined(former)) {
-            former = Remains.suspect(lease, suspicion, transaction);
+        FormerRow former = ReleasePolicy.released(lease, transaction.clockMillis(), transaction);
+        if (suspicion != null && !ReleasePolicy.isDeclined(former)) {
+            former = ReleasePolicy.suspect(lease, suspicion, transaction);
             announce(SuspectEvent.INFERRED, suspicion, lease);
         }
         transaction.end(lease, former, reason);
@@ -234,10 +241,10 @@ final class SuspectAddresses {
                 Objects.requireNonNull(ended.suspicion()).lease(), pool.nextCausalLength(), ended, LeaseUsage.NONE);
         UnitState lease = transaction.allocate(pool, unit.unit(), row, false);
         long endedAt = Math.max(stoppedAtMillis, ended.endedAtMillis());
-        FormerRow hold = Remains.released(lease, endedAt, transaction);
+        FormerRow hold = ReleasePolicy.released(lease, endedAt, transaction);
         transaction.end(
                 lease,
-                hold != null && hasOtherUnit ? Remains.withoutRightToReturn(hold, transaction) : hold,
+                hold != null && hasOtherUnit ? ReleasePolicy.withoutRightToReturn(hold, transaction) : hold,
                 EndReason.RELEASED,
                 endedAt);
     }

@@ -22,17 +22,25 @@ import org.jspecify.annotations.Nullable;
 /** Tells the {@link AddressSelector} which {@linkplain SuspectAddresses suspect addresses} the current command may take. */
 final class SuspectSelector {
     private final BatchTransaction transaction;
-    private final boolean mayReuse;
+    private boolean mayReuse = true;
     private List<UnitState> ofName = List.of();
     private Function<UnitState, SuspectClaim> claims = unit -> SuspectClaim.OTHER_LINE;
     private boolean isForLogin;
     private @Nullable FormerRow taken;
     private boolean hasTakenOwn;
 
-    /** @param mayReuse no other pool could serve the command; see {@link LastResort} */
-    SuspectSelector(BatchTransaction transaction, boolean mayReuse) {
+    SuspectSelector(BatchTransaction transaction) {
         this.transaction = transaction;
-        this.mayReuse = mayReuse;
+    }
+
+    /** @param isLastResort no other pool could serve the command; see {@link LastResort} */
+    void beginCommand(boolean isLastResort) {
+        mayReuse = isLastResort;
+        ofName = List.of();
+        claims = unit -> SuspectClaim.OTHER_LINE;
+        isForLogin = false;
+        taken = null;
+        hasTakenOwn = false;
     }
 
     /** Gives a login its claims on the suspect units, of which its user name has these. */

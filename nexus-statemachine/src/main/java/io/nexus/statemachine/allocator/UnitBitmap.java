@@ -69,7 +69,7 @@ final class UnitBitmap {
 
     /** Copies the taken units from {@code first} to {@code end}, exclusive. */
     RoaringBitmap copyRange(long first, long end) {
-        return Belief.copyRange(taken, first, end);
+        return copyRange(taken, first, end);
     }
 
     /** Returns true if the chunk summary agrees with the units from {@code first} to {@code end}, exclusive. */
@@ -186,5 +186,10 @@ final class UnitBitmap {
         long z = (seed ^ (seed >>> 30)) * 0xbf58476d1ce4e5b9L;
         z = (z ^ (z >>> 27)) * 0x94d049bb133111ebL;
         return z ^ (z >>> 31);
+    }
+
+    /** Copies the units from {@code first} to {@code end}, exclusive. */
+    static RoaringBitmap copyRange(RoaringBitmap units, long first, long end) {
+        return units.selectRange(first, end).clone(); // the selection shares memory with the original
     }
 }

@@ -153,7 +153,7 @@ final class UnitRestorer {
                         && !pool.plan().isGivenUp(unit);
         boolean matters = unitState.currentRow() == null && !pool.isSealed() && (!isExpired || keepsLruOrder);
         if (write && matters && !isUsedSince(unitState, imported.endedAtMillis())) {
-            FormerRow former = Remains.restricted(unitState, withLocalVersion(imported), transaction);
+            FormerRow former = ReleasePolicy.restricted(unitState, withLocalVersion(imported), transaction);
             if (former != null) {
                 pool.raiseFloor(former.generation() + 1);
                 transaction.addFormer(unitState, former);

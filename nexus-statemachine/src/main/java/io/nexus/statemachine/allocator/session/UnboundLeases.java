@@ -4,6 +4,7 @@ import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.session.ReportMatcher.Reference;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.model.Macs;
@@ -27,6 +28,26 @@ public final class UnboundLeases {
     private static final int MAC_OCTETS = 6;
 
     private UnboundLeases() {}
+
+    /** False for a lease with a DUID that a BNG obtained through the API. Only its DHCPv6 client may renew that. */
+    public static boolean isOpenToRadius(AllocationRow lease) {
+        return lease.holder().duid().length == 0
+                || lease.usage().binding() != null
+                || lease.attachment().gateway().isEmpty();
+    }
+
+    /**
+     * True if the identity has a DUID, or one of the small IAIDs with which an import numbers the lines of a name. A login
+     * cannot derive such an identity, so it finds the address only while the lease exists.
+     */
+    public static boolean hasImportedIdentity(AllocationRow lease) {
+        return lease.holder().duid().length > 0 || isNumberedLine(lease.holder());
+    }
+
+    /** True if the identity has no DUID, and an IAID with which an import numbers a subscriber's further leases. */
+    public static boolean isNumberedLine(Identity holder) {
+        return holder.duid().length == 0 && holder.iaid() > 0 && holder.iaid() <= LoginRules.LINES_MAX;
+    }
 
     static LineRule match(AllocationRow lease, LoginAttempt login, Attachment attachment, boolean isNameShared) {
         if (mayHaveUnrecordedSession(lease)) {
