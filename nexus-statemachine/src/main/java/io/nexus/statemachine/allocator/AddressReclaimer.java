@@ -12,12 +12,10 @@ import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Claimant;
-import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.SessionReport;
-import io.nexus.statemachine.rows.ExpiryGuardRow;
 import io.nexus.statemachine.rows.FormerRow;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,8 +43,7 @@ record AddressReclaimer(BatchTransaction transaction, AllocateHandler allocateHa
         Rejected rejected = allocate(allocateHandler.forReports(), commandId, unit, report, leaseSeconds);
         if (rejected != null && rejected.reason() == Reason.ADDRESS_RESERVED) {
             // Like the lease of a silent BNG, the quarantine outlasts an outage. The session's Stop shortens it.
-            ExpiryGuardRow guard = transaction.guard().row();
-            long silenceMillis = (guard == null ? ExpiryLimits.DEFAULT : guard.limits()).silenceMillis();
+            long silenceMillis = transaction.guard().silenceMillis();
             FormerRow before = unit.former();
             FormerRow after =
                     quarantine(unit, identity(unit, report), TimeUnit.SECONDS.toMillis(leaseSeconds) + silenceMillis);
@@ -64,7 +61,7 @@ record AddressReclaimer(BatchTransaction transaction, AllocateHandler allocateHa
         FormerRow before = unit.former();
         Claimant claimant = unit.pool().reservations().claimantOf(unit.unit());
         if (before != null
-                && before.kind() == FormerRow.Kind.DECLINED
+                && before.kind().isStrictQuarantine()
                 && claimant != null
                 && !claimant.is(before.holder(), report.line().macOctets())
                 && ReportMatcher.areRelated(before.holder().subscriber(), report.subscriber())) {
@@ -78,7 +75,7 @@ record AddressReclaimer(BatchTransaction transaction, AllocateHandler allocateHa
     /** A unit that is reserved for another subscriber can have no lease, so a quarantine keeps it from that subscriber. */
     private FormerRow quarantine(UnitState unit, Identity user, long millis) {
         return new FormerRow(
-                FormerRow.Kind.DECLINED,
+                StrictQuarantine.AFTER_CONFLICT,
                 user,
                 unit.pool().nextCausalLength() - 1,
                 transaction.incarnation(),

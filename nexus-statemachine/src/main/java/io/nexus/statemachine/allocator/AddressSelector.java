@@ -350,6 +350,8 @@ final class AddressSelector {
 
     /** An Expire command renews the quarantine of a collision, but may come late. */
     private static long freeAtMillis(PoolState pool, long unit, FormerRow former) {
-        return ReleasePolicy.isDeclined(former) && pool.hasCollision(unit) ? Long.MAX_VALUE : former.freeAtMillis();
+        return ReleasePolicy.isStrictQuarantine(former) && pool.hasCollision(unit)
+                ? Long.MAX_VALUE
+                : former.freeAtMillis();
     }
 }

@@ -21,7 +21,6 @@ import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.command.ShrinkPool;
 import io.nexus.statemachine.command.StaticCommand;
 import io.nexus.statemachine.model.AllocPolicy;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.storage.RowUpdate;
@@ -120,9 +119,7 @@ final class BatchDispatcher {
     Outcome apply(long commandId, Command proposed) {
         Command command = DedupCommand.unwrap(proposed);
         Command step = SessionCommand.Login.unwrap(command);
-        if (command.requiredFeatureLevel() >= FeatureLevel.LEVEL_2) {
-            state.guard.activate(transaction, command);
-        }
+        state.guard.activate(transaction, command);
         if (state.needsBlockPause && !(command instanceof Command.BeginIncarnation)) { // whose entry has the old clock
             pools.values().forEach(pool -> recovery.pauseBlocks(pool, transaction));
             state.needsBlockPause = false;

@@ -1,6 +1,7 @@
 package io.nexus.statemachine.allocator;
 
 import io.nexus.statemachine.allocator.session.RuleListener;
+import io.nexus.statemachine.allocator.session.SegmentRules;
 import io.nexus.statemachine.allocator.session.SessionList;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.EndReason;
@@ -96,6 +97,10 @@ final class BatchTransaction implements AutoCloseable {
 
     ExpiryGuard guard() {
         return guard;
+    }
+
+    SegmentRules rules() {
+        return guard.rules();
     }
 
     SuspectAddresses suspects() {

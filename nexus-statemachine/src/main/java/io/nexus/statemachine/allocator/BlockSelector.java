@@ -56,14 +56,16 @@ final class BlockSelector {
         if (unit != UnitBitmap.NONE) {
             return new Selected(Prospect.NEXT_FREE, unit);
         }
-        boolean isLevel3 = transaction.guard().tracksEvidence();
-        boolean mayBind =
-                now >= pool.blocks().pausedUntilMillis() && !(isLevel3 && mayBeFailover(pool, request, previous));
+        boolean conservesBlocks = transaction.rules().conservesBlocks();
+        boolean mayBind = now >= pool.blocks().pausedUntilMillis()
+                && !(conservesBlocks && mayBeFailover(pool, request, previous));
         unit = mayBind ? blocks.nextInBindable(now, pool.widePrefixes(), search) : UnitBitmap.NONE;
         if (unit != UnitBitmap.NONE) {
             return new Selected(Prospect.NEXT_FREE, unit, true);
         }
-        return isLevel3 ? selectHeld(pool, blocks, request.gateway(), mayBind) : selectHeldAtLevel2(pool, request);
+        return conservesBlocks
+                ? selectHeld(pool, blocks, request.gateway(), mayBind)
+                : selectOnlyLruHold(pool, request);
     }
 
     /**
@@ -117,7 +119,7 @@ final class BlockSelector {
                 && !pool.lostWrites().isUnverified(transaction.unit(pool, unit).former());
     }
 
-    private @Nullable Selected selectHeldAtLevel2(PoolState pool, Request request) {
+    private @Nullable Selected selectOnlyLruHold(PoolState pool, Request request) {
         if (pool.terms().policy() != AllocPolicy.LRU || request.current() != null) {
             return null;
         }

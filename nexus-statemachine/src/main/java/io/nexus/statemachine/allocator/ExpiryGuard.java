@@ -1,6 +1,7 @@
 package io.nexus.statemachine.allocator;
 
 import io.nexus.statemachine.allocator.legacy.RulesByLevel;
+import io.nexus.statemachine.allocator.session.SegmentRules;
 import io.nexus.statemachine.allocator.session.SessionLiveness;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.ExpiryCommand;
@@ -119,7 +120,7 @@ final class ExpiryGuard {
      */
     long possibleLeadMillis(long appliedMillis, long leaderMillis) {
         ExpiryGuardRow current = row;
-        if (current == null || !tracksEvidence()) {
+        if (current == null || !rules().distrustsClocks()) {
             return 0;
         }
         long outage = 0;
@@ -152,6 +153,9 @@ final class ExpiryGuard {
     /** Activates the guard, or raises it to this feature level. Every command of level 2 or higher does that. */
     void activate(BatchTransaction transaction, Command command) {
         int level = command.requiredFeatureLevel();
+        if (level < FeatureLevel.LEVEL_2) {
+            return;
+        }
         ExpiryGuardRow current = row;
         if (current != null) {
             if (level > current.limits().featureLevel()) {
@@ -193,10 +197,14 @@ final class ExpiryGuard {
         return RulesByLevel.liveness(nowMillis, row, pool.bngTable()::get);
     }
 
-    /** True from feature level 3 on, where an inference makes an address suspect, and BNG rows have paths. */
-    boolean tracksEvidence() {
+    SegmentRules rules() {
+        return RulesByLevel.ofSegment(row);
+    }
+
+    /** Returns {@code silent_bng_max}. */
+    long silenceMillis() {
         ExpiryGuardRow current = row;
-        return current != null && current.limits().featureLevel() >= FeatureLevel.LEVEL_3;
+        return (current == null ? ExpiryLimits.DEFAULT : current.limits()).silenceMillis();
     }
 
     /** True if a lease that has passed its deadline must stay. */
@@ -282,13 +290,13 @@ final class ExpiryGuard {
      * Below feature level 3, only the end of a batch updates them.
      */
     void endCommand() {
-        if (tracksEvidence()) {
+        if (rules().tracksPaths()) {
             recountBngs();
         }
     }
 
     private void recountBngs() {
-        touched.forEach((instance, pool) -> pool.bngTable().recount(instance, pool.bngs(), tracksEvidence()));
+        touched.forEach((instance, pool) -> pool.bngTable().recount(instance, pool.bngs(), rules().tracksPaths()));
     }
 
     /** Appends this batch's changes to the guard's row and the BNG rows. */

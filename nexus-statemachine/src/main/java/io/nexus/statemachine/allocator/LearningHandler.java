@@ -4,12 +4,12 @@ import static io.nexus.statemachine.allocator.session.Loops.all;
 import static io.nexus.statemachine.allocator.session.Loops.any;
 import static io.nexus.statemachine.allocator.session.Loops.filter;
 
+import io.nexus.statemachine.allocator.session.LoginRules;
 import io.nexus.statemachine.allocator.session.SessionLiveness;
 import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.Bng;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.Doubt;
 import io.nexus.statemachine.rows.LearningRow;
@@ -202,10 +202,10 @@ final class LearningHandler {
     }
 
     /** True if lost writes may have given the lease's address away. A rebuilt segment takes logins before Begin reaches it. */
-    boolean distrusts(UnitState lease, int featureLevel) {
+    boolean distrusts(UnitState lease, LoginRules rules) {
         LostWrites lost = lease.pool().lostWrites();
         return (lost.isLearning() && lost.isUnverified(lease.row()))
-                || (featureLevel >= FeatureLevel.LEVEL_3
+                || (rules.awaitsRecovery()
                         && state.recovery.rejectionForPool(lease.pool().instance()) != null);
     }
 
@@ -335,8 +335,7 @@ final class LearningHandler {
     private void resume(PoolState pool) {
         LearningRow row = pool.lostWrites().row();
         long leaseMillis = TimeUnit.SECONDS.toMillis(pool.ttlSeconds());
-        long silenceMillis =
-                Objects.requireNonNull(transaction.guard().row()).limits().silenceMillis();
+        long silenceMillis = transaction.guard().silenceMillis();
         long until = leaseMillis == 0 && row.bngs().isEmpty() ? Long.MAX_VALUE : now + leaseMillis + silenceMillis;
         set(pool, new LearningRow(row.loss(), Phase.AVOIDING, until, List.of()));
     }

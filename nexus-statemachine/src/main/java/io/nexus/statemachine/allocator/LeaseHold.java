@@ -51,7 +51,7 @@ public record LeaseHold(int instance, long unit, AllocationRow lease, long until
                 ? new FormerRow(
                         Kind.KEPT, holder, causalLength, transaction.incarnation(), transaction.seq(), now, millis, 0)
                 : new FormerRow(
-                        Kind.DECLINED,
+                        StrictQuarantine.AFTER_COLLISION,
                         holder,
                         causalLength,
                         transaction.incarnation(),

@@ -19,7 +19,7 @@ record LeaseUsageWriter(BatchTransaction transaction, CommandDeduplicator dedupl
             return;
         }
         AllocationRow row = lease.row().withUsage(usage, transaction.incarnation(), transaction.seq());
-        byte[] mac = transaction.guard().tracksEvidence() ? LeaseDevice.macAfter(lease, usage) : row.mac();
+        byte[] mac = transaction.rules().followsDevice() ? LeaseDevice.macAfter(lease, usage) : row.mac();
         if (!Arrays.equals(mac, row.mac())) {
             transaction.history().add(lease, EndReason.MOVED, transaction.clockMillis());
             row = row.withDevice(mac, transaction.clockMillis());
@@ -36,6 +36,10 @@ record LeaseUsageWriter(BatchTransaction transaction, CommandDeduplicator dedupl
         return true;
     }
 
+    private void endWithProofIfUnused(UnitState lease, EndReason reason) {
+        endIfUnused(lease, reason, null);
+    }
+
     void end(UnitState lease, EndReason reason, @Nullable Suspicion suspicion) {
         deduplicator.rememberEnd(lease, transaction.clockMillis());
         transaction.suspects().end(lease, reason, suspicion);
@@ -44,7 +48,7 @@ record LeaseUsageWriter(BatchTransaction transaction, CommandDeduplicator dedupl
     /** Frees an address that no BNG was ever given, so it needs neither a hold nor a quarantine. */
     void discardIfUnused(UnitState lease) {
         if (lease.row().usage().foreignUseUntilMillis() != 0) {
-            endIfUnused(lease, EndReason.UNCONFIRMED, null);
+            endWithProofIfUnused(lease, EndReason.UNCONFIRMED);
         } else if (mayEnd(lease, false)) {
             deduplicator.rememberEnd(lease, transaction.clockMillis());
             transaction.end(lease, ReleasePolicy.collided(lease, lease.row(), transaction), EndReason.UNCONFIRMED);

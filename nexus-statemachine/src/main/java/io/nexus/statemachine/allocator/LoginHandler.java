@@ -26,7 +26,6 @@ import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.EndReason;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Invariant;
 import io.nexus.statemachine.model.LeaseUsage;
@@ -99,9 +98,7 @@ final class LoginHandler {
         announce(decision, holder.subscriber(), command.attempt().sessionId());
         targets.forEach(pool -> learning.onPacket(pool, command.attempt().leaseSeconds()));
         Rejected rejection = rejection(decision, holder.subscriber());
-        rejection = rejection != null
-                ? rejection
-                : checkVerified(rows, holder, decision, rules, command.requiredFeatureLevel());
+        rejection = rejection != null ? rejection : checkVerified(rows, holder, decision, rules);
         if (rejection != null) {
             return rejection;
         }
@@ -124,7 +121,7 @@ final class LoginHandler {
             return outcome;
         }
         record(lease, before, command.attempt(), rules);
-        if (scopes.get(0).prefix() != null && command.requiredFeatureLevel() >= FeatureLevel.LEVEL_3) {
+        if (scopes.get(0).prefix() != null && rules.reservesRequestedAddress()) {
             transaction.statics().onReply(lease);
         }
         return Accepted.of(accepted.changed(), lease.allocation());
@@ -132,12 +129,12 @@ final class LoginHandler {
 
     /** A redial has to wait if lost writes may have given its address away. A running session that authenticates again must not. */
     private @Nullable Rejected checkVerified(
-            List<UnitState> rows, Identity holder, LoginRules.Decision decision, LoginRules rules, int featureLevel) {
+            List<UnitState> rows, Identity holder, LoginRules.Decision decision, LoginRules rules) {
         LoginRules.Compared reason = decision.reason();
         for (UnitState unit : rows) {
             if (unit.isAllocated()
                     && unit.row().holder().equals(holder)
-                    && learning.distrusts(unit, featureLevel)
+                    && learning.distrusts(unit, rules)
                     && (reason == null
                             || !rules.reauthenticatesAfterLostWrites(
                                     reason.lease().row(), reason.rule()))) {
@@ -221,7 +218,7 @@ final class LoginHandler {
 
     private List<LoginRules.Lease> leasesAmong(List<UnitState> rows) {
         List<LoginRules.Lease> leases = new ArrayList<>();
-        for (UnitState lease : filter(rows, ReportHandler::isLineLease)) {
+        for (UnitState lease : filter(rows, ReportCandidates::isLineLease)) {
             PoolState pool = lease.pool();
             boolean isFixed = lease.row().type() == AllocType.PERMANENT
                     || pool.reservations().isConfigured(lease.unit());

@@ -65,19 +65,16 @@ final class LostWrites {
                 && isAfterLoss(former.incarnation(), former.seq()));
     }
 
-    /**
-     * Returns the sessions of a lease after a report. A buffered report from the lost period verifies nothing, which the lease
-     * records as an inference at the very time of the loss. A current report moves that mark away.
-     */
+    /** Returns the sessions of a lease after a report. A buffered report from the lost period verifies nothing. */
     LeaseUsage afterReport(LeaseUsage usage, boolean verifies) {
         return !isAvoiding() || verifies != isMarked(usage)
                 ? usage
-                : usage.withInferredAt(verifies ? endedMillis() - 1 : endedMillis());
+                : verifies ? usage.verified() : usage.markedUnverified(endedMillis());
     }
 
     /** True if the lease has taken a report that verifies nothing, so it may list a session that has another address. */
     boolean isMarked(LeaseUsage usage) {
-        return usage.inferredAtMillis() == endedMillis();
+        return usage.isMarkedUnverified(endedMillis());
     }
 
     /** True for an unverified hold, which stays beyond its time because its last holder may have returned. */

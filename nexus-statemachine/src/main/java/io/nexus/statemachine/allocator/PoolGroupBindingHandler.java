@@ -129,11 +129,11 @@ final class PoolGroupBindingHandler {
     }
 
     /**
-     * From feature level 3, a reservation in the target pool precedes a hold in another pool. A node names a target in
+     * A reservation in the target pool precedes a hold in another pool. A node names a target in
      * another segment only if it has seen a reservation there.
      */
     private boolean targetsReservation(TakeSeat take) {
-        if (take.target() == 0 || !transaction.guard().tracksEvidence()) {
+        if (take.target() == 0 || !transaction.rules().prefersReservation()) {
             return false;
         }
         PoolState target = pools.get(take.target());

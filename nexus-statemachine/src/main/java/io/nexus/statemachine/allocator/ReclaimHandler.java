@@ -164,7 +164,7 @@ record ReclaimHandler(
         } else if (!target.isAllocated() && pool.widePrefixes().covers(target.unit())) {
             return Rejections.inWidePrefix(pool, target.unit());
         } else if (former != null
-                && ReleasePolicy.isDeclined(former)
+                && ReleasePolicy.isStrictQuarantine(former)
                 && former.endedAtMillis() > pool.lostWrites().endedMillis()
                 && former.freeAtMillis() > transaction.clockMillis()) {
             return Rejections.declined(pool, target.unit());

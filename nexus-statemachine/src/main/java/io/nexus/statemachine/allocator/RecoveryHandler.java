@@ -89,11 +89,11 @@ record RecoveryHandler(RecoveryProgress progress) {
         if (unitState.isAllocated()) {
             AllocationRow local = unitState.row();
             boolean same = local.holder().equals(imported.holder());
-            if (!same && transaction.guard().tracksEvidence() && isAccountedFor(imported, unitState, transaction)) {
+            if (!same && transaction.rules().recordsCollisions() && isAccountedFor(imported, unitState, transaction)) {
                 return null;
             }
             count.collided += same ? 0 : 1;
-            if (!same && transaction.guard().tracksEvidence()) {
+            if (!same && transaction.rules().recordsCollisions()) {
                 transaction.notes().suspectSince(pool, orphan.unit(), imported.attachedAtMillis());
                 collisions.add(
                         pool,
@@ -166,7 +166,7 @@ record RecoveryHandler(RecoveryProgress progress) {
 
     private static boolean isQuarantinedLongEnough(FormerRow former, AllocationRow imported) {
         boolean isSameHolder =
-                former.kind() == FormerRow.Kind.DECLINED && former.holder().equals(imported.holder());
+                former.kind().isStrictQuarantine() && former.holder().equals(imported.holder());
         long end = imported.type() == AllocType.PERMANENT ? Long.MAX_VALUE : imported.expiresAtMillis();
         return isSameHolder && former.restedAtMillis() >= Math.min(end, former.endedAtMillis() + QUARANTINE_MILLIS_MAX);
     }
@@ -208,9 +208,9 @@ record RecoveryHandler(RecoveryProgress progress) {
         return toLocalRow(imported, generation, local.allocatedAtMillis(), attachedAt, transaction);
     }
 
-    /** From feature level 3 on, another MAC address counts as another attachment, because lines may share a user name. */
+    /** Another MAC address counts as another attachment, because lines may share a user name. */
     private static boolean isOtherDevice(AllocationRow local, AllocationRow imported, BatchTransaction transaction) {
-        return transaction.guard().tracksEvidence() && !Arrays.equals(local.mac(), imported.mac());
+        return transaction.rules().followsDevice() && !Arrays.equals(local.mac(), imported.mac());
     }
 
     private static AllocationRow toLocalRow(
@@ -248,12 +248,10 @@ record RecoveryHandler(RecoveryProgress progress) {
         long now = transaction.clockMillis();
         long inUseMillis =
                 allocated.type() == AllocType.PERMANENT ? QUARANTINE_MILLIS_MAX : allocated.expiresAtMillis() - now;
-        if (transaction.guard().row() != null && !allocated.usage().sessions().isEmpty()) {
-            inUseMillis = Math.max(inUseMillis, allocated.leaseMillis()); // an overdue session needs time to report
-        }
+        inUseMillis = transaction.rules().remainingUseMillis(allocated, inUseMillis);
         long quarantineMillis = before == null ? inUseMillis : Math.max(inUseMillis, before.restedAtMillis() - now);
         return new FormerRow(
-                FormerRow.Kind.DECLINED,
+                StrictQuarantine.AFTER_COLLISION,
                 allocated.holder(),
                 allocated.generation() + 1,
                 transaction.incarnation(),

@@ -238,7 +238,7 @@ final class ReleaseHandler {
     private void postpone(UnitState lease) {
         AllocationRow row = lease.row();
         LostWrites lost = lease.pool().lostWrites();
-        LeaseUsage usage = lost.isUnverified(row) ? row.usage().withInferredAt(lost.endedMillis()) : row.usage();
+        LeaseUsage usage = lost.isUnverified(row) ? row.usage().markedUnverified(lost.endedMillis()) : row.usage();
         transaction.replace(
                 lease,
                 new AllocationRow(
@@ -288,7 +288,7 @@ final class ReleaseHandler {
             transaction.setFormer(unitState, former, null);
             return true;
         }
-        boolean joinsLruOrder = former.kind() == FormerRow.Kind.DECLINED || former.suspicion() != null;
+        boolean joinsLruOrder = former.kind().isStrictQuarantine() || former.suspicion() != null;
         FormerRow last = joinsLruOrder ? ReleasePolicy.quarantineOnly(former, transaction) : former;
         if (joinsLruOrder) {
             transaction.setFormer(unitState, former, last);

@@ -47,10 +47,10 @@ final class ReleasePolicy {
         FormerRow former = isReserved
                 ? null
                 : released(unitState.pool().terms(), unitState.row(), End.of(transaction, endedAtMillis));
-        FormerRow collided = isDeclined(former) ? null : collided(unitState, unitState.row(), transaction);
+        FormerRow collided = isStrictQuarantine(former) ? null : collided(unitState, unitState.row(), transaction);
         former = collided == null ? former : collided;
         Suspicion suspicion = transaction.suspects().outlasting(unitState);
-        return suspicion == null || isDeclined(former) ? former : suspect(unitState, suspicion, transaction);
+        return suspicion == null || isStrictQuarantine(former) ? former : suspect(unitState, suspicion, transaction);
     }
 
     /** Returns a day of quarantine if the unit has a collision, because the subscriber of the lost allocation may still use it. */
@@ -62,7 +62,7 @@ final class ReleasePolicy {
             return null;
         }
         return new FormerRow(
-                Kind.DECLINED,
+                StrictQuarantine.AFTER_COLLISION,
                 last.holder(),
                 (last.generation() + 1) & ~1,
                 transaction.incarnation(),
@@ -73,8 +73,8 @@ final class ReleasePolicy {
     }
 
     /** True for a quarantine that keeps the address from everybody, so that it need not be suspect. */
-    static boolean isDeclined(@Nullable FormerRow former) {
-        return former != null && former.kind() == Kind.DECLINED;
+    static boolean isStrictQuarantine(@Nullable FormerRow former) {
+        return former != null && former.kind().isStrictQuarantine();
     }
 
     /** Returns the former row for an allocation that a pending BNG release covers, or null if the unit is free. */
@@ -89,7 +89,7 @@ final class ReleasePolicy {
         if (foreignMillis > 0) { // another line reports this address, so no other subscriber may get it
             long quarantineMillis = Math.max(foreignMillis, terms.quarantineSeconds() * MILLIS_PER_SECOND);
             return new FormerRow(
-                    Kind.DECLINED,
+                    StrictQuarantine.AFTER_CONFLICT,
                     row.holder(),
                     row.generation() + 1,
                     end.incarnation,
@@ -135,7 +135,12 @@ final class ReleasePolicy {
     static @Nullable FormerRow declined(UnitState lease, BatchTransaction transaction) {
         long seconds = lease.pool().terms().declineSeconds();
         if (seconds > 0) {
-            return former(Kind.DECLINED, lease.row(), End.of(transaction, transaction.clockMillis()), 0, seconds);
+            return former(
+                    StrictQuarantine.AFTER_DECLINE,
+                    lease.row(),
+                    End.of(transaction, transaction.clockMillis()),
+                    0,
+                    seconds);
         }
         FormerRow collided = collided(lease, lease.row(), transaction);
         Suspicion suspicion = transaction.suspects().outlasting(lease);
@@ -157,7 +162,7 @@ final class ReleasePolicy {
     /** Returns a quarantine row that nothing can override, for a unit that is reserved while it is quarantined. */
     static FormerRow strictQuarantine(FormerRow quarantined, BatchTransaction transaction) {
         return new FormerRow(
-                Kind.DECLINED,
+                StrictQuarantine.BEFORE_RESERVATION,
                 quarantined.holder(),
                 quarantined.generation(),
                 transaction.incarnation(),
@@ -188,7 +193,7 @@ final class ReleasePolicy {
     /** Removes the right to return if the unit is reserved or the holder has another unit. The quarantine stays. */
     static @Nullable FormerRow restricted(UnitState unit, FormerRow former, BatchTransaction transaction) {
         PoolState pool = unit.pool();
-        if (!isDeclined(former) && pool.reservations().claimantOf(unit.unit()) != null) {
+        if (!isStrictQuarantine(former) && pool.reservations().claimantOf(unit.unit()) != null) {
             return underReservation(former, transaction);
         }
         boolean isSecond = former.kind().isForItsOwner()

@@ -205,8 +205,7 @@ final class ReportedUseRecorder {
         }
         if (reason == EndReason.EXPIRED) {
             to += leaseMillis;
-            long silenceMillis =
-                    Objects.requireNonNull(transaction.guard().row()).limits().silenceMillis();
+            long silenceMillis = transaction.guard().silenceMillis();
             doubts.add(new Doubt(Doubt.Kind.SUSPECT, to, to + silenceMillis));
         }
         if (use.from < to) {

@@ -90,7 +90,7 @@ final class ReserveHandler {
      */
     private void clearHold(UnitState unitState, Claimant claimant) {
         FormerRow former = unitState.former();
-        if (former != null && former.kind() != FormerRow.Kind.DECLINED) {
+        if (former != null && !former.kind().isStrictQuarantine()) {
             boolean isForLastHolder = former.kind().isForItsOwner() && claimant.is(former.holder(), NO_MAC);
             FormerRow after = isForLastHolder ? null : ReleasePolicy.underReservation(former, transaction);
             if (!former.equals(after)) { // a suspect unit may keep its row

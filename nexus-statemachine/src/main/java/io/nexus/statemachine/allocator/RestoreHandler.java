@@ -179,7 +179,7 @@ final class RestoreHandler {
 
     private @Nullable Conflict restoreUnit(PoolState pool, long unit, UnitRow stored, boolean exact, boolean write) {
         UnitRow row =
-                transaction.guard().tracksEvidence() ? FutureRows.redate(stored, transaction.clockMillis()) : stored;
+                transaction.rules().distrustsClocks() ? FutureRows.redate(stored, transaction.clockMillis()) : stored;
         if (row instanceof AllocationRow allocation) {
             return write
                     ? units.restoreAllocation(pool, unit, allocation, exact)
@@ -250,7 +250,7 @@ final class RestoreHandler {
         boolean isMisdated = exact
                 && isAllocation
                 && entry.beganMillis() >= 0
-                && transaction.guard().tracksEvidence();
+                && transaction.rules().distrustsClocks();
         return isMisdated ? restoreMisdated(pool, unit, entry, write) : new Conflict(Why.KNOWN_OTHERWISE, "");
     }
 

@@ -11,11 +11,9 @@ import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.EndReason;
-import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.StaticOrigin;
 import io.nexus.statemachine.rows.AllocationRow;
-import io.nexus.statemachine.rows.ExpiryGuardRow;
 import io.nexus.statemachine.rows.ReservationRow;
 import io.nexus.statemachine.rows.Suspicion;
 import java.util.concurrent.TimeUnit;
@@ -128,8 +126,7 @@ record StaticHandler(BatchTransaction transaction, ReserveHandler reserveHandler
         if (row.type() != AllocType.PERMANENT) {
             return !row.endedBy(now) || transaction.guard().keeps(lease.pool(), row);
         }
-        ExpiryGuardRow guard = transaction.guard().row();
-        long silenceMillis = (guard == null ? ExpiryLimits.DEFAULT : guard.limits()).silenceMillis();
+        long silenceMillis = transaction.guard().silenceMillis();
         return hasUnreportedSession(row)
                 ? now - row.renewedAtMillis() < silenceMillis
                 : transaction.guard().liveness(lease.pool()).isInUse(row);

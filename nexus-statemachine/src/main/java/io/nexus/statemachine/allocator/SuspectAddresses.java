@@ -1,9 +1,9 @@
 package io.nexus.statemachine.allocator;
 
-import static io.nexus.statemachine.allocator.session.Loops.filter;
-
+import io.nexus.statemachine.allocator.session.EndEvidence;
 import io.nexus.statemachine.allocator.session.RuleListener;
 import io.nexus.statemachine.allocator.session.RuleListener.SuspectEvent;
+import io.nexus.statemachine.allocator.session.SessionLiveness;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Bng;
@@ -11,7 +11,6 @@ import io.nexus.statemachine.model.EndReason;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.Stage;
 import io.nexus.statemachine.rows.AllocationRow;
-import io.nexus.statemachine.rows.ExpiryGuardRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.Suspicion;
 import java.util.List;
@@ -52,53 +51,48 @@ final class SuspectAddresses {
     /** Describes an inference about the sessions of this row. Returns null if the segment keeps no suspect addresses. */
     @Nullable
     Suspicion infer(Suspicion.Cause cause, Bng bng, PoolState pool, AllocationRow lease) {
-        ExpiryGuardRow guard = transaction.guard().row();
-        return guard == null || !transaction.guard().tracksEvidence()
+
+        return !transaction.rules().keepsSuspects()
                 ? null
                 : new Suspicion(
                         cause,
                         bng,
                         lease,
-                        guard.limits().silenceMillis(),
+                        transaction.guard().silenceMillis(),
                         0,
                         ReleasePolicy.isKept(pool.terms(), lease),
                         0);
     }
 
-    /** Returns the inference behind an expiry; null for a lease of the API, or a new offer that no BNG was given. */
+    /** Returns the suspicion that this evidence leaves; null for proof. */
+    @Nullable
+    Suspicion infer(EndEvidence evidence, Bng bng, PoolState pool, AllocationRow lease) {
+        Suspicion.Cause cause = evidence.cause();
+        return cause == null ? null : infer(cause, bng, pool, lease);
+    }
+
+    /** Returns the suspicion that an expiry leaves; null for proof. */
     @Nullable
     Suspicion inferExpiry(UnitState lease) {
         AllocationRow row = lease.row();
-        if (row.usage().hasImportedSession()) {
-            return infer(Suspicion.Cause.NO_START, Bng.named(row.attachment().gateway()), lease.pool(), row);
-        }
-        List<AccountingSession> own =
-                filter(row.usage().sessions(), session -> session.state() != AccountingSession.State.FOREIGN);
-        if (own.isEmpty() || (row.stage().isOffer() && own.get(0).state() == AccountingSession.State.PENDING_CREATOR)) {
-            return null;
-        }
-        AccountingSession last = own.get(own.size() - 1);
-        Suspicion.Cause cause = transaction.guard().liveness(lease.pool()).isOverLimit(last)
-                ? Suspicion.Cause.SILENCE_LIMIT
-                : last.isPending() ? Suspicion.Cause.NO_START : Suspicion.Cause.MISSING_REPORTS;
-        return infer(cause, last.bng(), lease.pool(), row);
+        SessionLiveness liveness = transaction.guard().liveness(lease.pool());
+        List<AccountingSession> own = liveness.withoutInference().ownSessions(row);
+        AccountingSession last = own.isEmpty() || row.usage().hasImportedSession() ? null : own.get(own.size() - 1);
+        return infer(EndEvidence.ofExpiry(row, liveness), bngOf(last, row), lease.pool(), row);
     }
 
-    /** Returns the suspicion that a release adds; null if no session may use the address, or if it is suspect anyway. */
+    /** Returns the suspicion that a release adds; null for proof, or if the address is suspect anyway. */
     @Nullable
     Suspicion inferRelease(UnitState lease) {
         AllocationRow row = lease.row();
-        LeaseUsage usage = row.usage();
-        boolean mayBeInUse = usage.isInUse(session -> true)
-                || usage.hasImportedSession()
-                || (usage.binding() != null
-                        && transaction.guard().liveness(lease.pool()).isInDoubt(usage));
-        if (!mayBeInUse || row.stage().isOffer() || outlasting(lease) != null) {
-            return null;
-        }
-        AccountingSession last = usage.latestUser();
-        Bng bng = last == null ? Bng.named(row.attachment().gateway()) : last.bng();
-        return infer(Suspicion.Cause.RELEASED, bng, lease.pool(), row);
+        EndEvidence evidence = EndEvidence.ofRelease(row, transaction.guard().liveness(lease.pool()));
+        return evidence == EndEvidence.PROOF || outlasting(lease) != null
+                ? null
+                : infer(evidence, bngOf(row.usage().latestUser(), row), lease.pool(), row);
+    }
+
+    private static Bng bngOf(@Nullable AccountingSession session, AllocationRow lease) {
+        return session == null ? Bng.named(lease.attachment().gateway()) : session.bng();
     }
 
     /** Returns the suspicion that remains however the lease ends, because it concerns an earlier lease or another holder; usually null. */
@@ -155,7 +149,7 @@ final class SuspectAddresses {
     /** Ends a lease by this inference, or with null by proof. */
     void end(UnitState lease, EndReason reason, @Nullable Suspicion suspicion) {
         FormerRow former = ReleasePolicy.released(lease, transaction.clockMillis(), transaction);
-        if (suspicion != null && !ReleasePolicy.isDeclined(former)) {
+        if (suspicion != null && !ReleasePolicy.isStrictQuarantine(former)) {
             former = ReleasePolicy.suspect(lease, suspicion, transaction);
             announce(SuspectEvent.INFERRED, suspicion, lease);
         }
@@ -208,25 +202,21 @@ final class SuspectAddresses {
 
     /** True if less than half of the silence limit remains of the suspicion. A renewal at every report would cost a write each. */
     boolean isHalfOver(UnitState unit) {
-        return missingMillis(unit) > silenceMillis() / 2;
+        return missingMillis(unit) > transaction.guard().silenceMillis() / 2;
     }
 
     /** Lets the suspicion last for the silence limit from now. */
     void renew(UnitState unit) {
         long missingMillis = missingMillis(unit);
-        update(unit, suspicion -> suspicion.shortenedBy(-missingMillis));
+        update(unit, suspicion -> suspicion.lasting(suspicion.millis() + missingMillis));
     }
 
     private long missingMillis(UnitState unit) {
         long elapsedMillis = transaction.clockMillis()
                 - Objects.requireNonNull(unit.former()).endedAtMillis();
-        return silenceMillis()
+        return transaction.guard().silenceMillis()
                 + elapsedMillis
                 - Objects.requireNonNull(unit.suspicion()).millis();
-    }
-
-    private long silenceMillis() {
-        return Objects.requireNonNull(transaction.guard().row()).limits().silenceMillis();
     }
 
     /** Lifts the suspicion, and adds the time until the Stop to the history. */

@@ -136,7 +136,7 @@ final class SuspectSelector {
         return isForLogin || unit.suspicion() == null
                 ? offer
                 : offer.withUsage(
-                        new LeaseUsage(null, List.of(), former(unit).endedAtMillis()),
+                        LeaseUsage.NONE.inDoubtSince(former(unit).endedAtMillis()),
                         transaction.incarnation(),
                         transaction.seq());
     }

@@ -149,7 +149,7 @@ final class UnitRestorer {
         }
         boolean keepsLruOrder =
                 (pool.terms().policy() == AllocPolicy.LRU || pool.lostWrites().isAvoiding())
-                        && imported.kind() != FormerRow.Kind.DECLINED
+                        && !imported.kind().isStrictQuarantine()
                         && !pool.plan().isGivenUp(unit);
         boolean matters = unitState.currentRow() == null && !pool.isSealed() && (!isExpired || keepsLruOrder);
         if (write && matters && !isUsedSince(unitState, imported.endedAtMillis())) {

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param binding null if no login or report has bound the lease to a line
  * @param sessions in the order of their last packets
- * @param inferredAtMillis when the lease last dropped a session that may still be up; 0 if never. For an offer
- *     of a suspect address, when that became suspect. Needs feature level 3.
+ * @param inferredAtMillis the stored form of {@link #doubtSinceMillis}, {@link #markedUnverified} and {@link #IMPORTED_SESSION};
+ *     0 for none. Needs feature level 3.
  */
 public record LeaseUsage(
         @Nullable Binding binding,
@@ -98,9 +98,32 @@ public record LeaseUsage(
         return new LeaseUsage(binding, sessions, inferredAtMillis, state);
     }
 
+    /** Returns when the lease last dropped a session that may be up, or when an offered address became suspect; 0 if never. */
     @Internal
-    public LeaseUsage withInferredAt(long millis) {
+    public long doubtSinceMillis() {
+        return inferredAtMillis;
+    }
+
+    @Internal
+    public LeaseUsage inDoubtSince(long millis) {
         return new LeaseUsage(binding, sessions, millis, importState);
+    }
+
+    /** Records that a change of the row does not verify it after lost writes. The mark is a doubt since the very end of the loss. */
+    @Internal
+    public LeaseUsage markedUnverified(long lossEndedMillis) {
+        return inDoubtSince(lossEndedMillis);
+    }
+
+    @Internal
+    public boolean isMarkedUnverified(long lossEndedMillis) {
+        return inferredAtMillis == lossEndedMillis;
+    }
+
+    /** Removes that mark, and keeps the doubt. */
+    @Internal
+    public LeaseUsage verified() {
+        return inDoubtSince(inferredAtMillis - 1);
     }
 
     /** True if nothing is known of a line or a session, whatever the import state. */

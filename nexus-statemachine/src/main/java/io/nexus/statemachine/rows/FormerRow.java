@@ -57,8 +57,14 @@ public record FormerRow(
         YIELDING,
         /** The previous holder has another address; the unit is only quarantined. */
         RESTING,
-        /** The previous holder declined the address because it was in use. */
+        /** Nobody gets the unit during its quarantine, which follows a decline or another sign of a second user. */
         DECLINED;
+
+        /** True for a quarantine that keeps the unit from everybody, whatever its cause. */
+        @Internal
+        public boolean isStrictQuarantine() {
+            return this == DECLINED;
+        }
 
         /** Returns true if the previous holder gets the unit back on request. */
         public boolean isForItsOwner() {

@@ -83,8 +83,8 @@ public record Suspicion(
                 cause, bng, lease, millis, Math.max(1, interval + interval / 2), hasStrictHold, queuedMillis);
     }
 
-    public Suspicion shortenedBy(long elapsedMillis) {
-        return new Suspicion(cause, bng, lease, millis - elapsedMillis, reservedMillis, hasStrictHold, queuedMillis);
+    public Suspicion lasting(long totalMillis) {
+        return new Suspicion(cause, bng, lease, totalMillis, reservedMillis, hasStrictHold, queuedMillis);
     }
 
     public Suspicion queuedFor(long elapsedMillis) {

@@ -285,7 +285,7 @@ public final class UnitReader {
         if (former.suspicion() != null) {
             return describeSuspect(former, former.suspicion(), nowMillis);
         }
-        if (former.kind() == FormerRow.Kind.DECLINED) {
+        if (former.kind().isStrictQuarantine()) {
             return describe(
                     State.DECLINED,
                     former,

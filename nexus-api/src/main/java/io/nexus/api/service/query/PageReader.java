@@ -147,7 +147,7 @@ final class PageReader {
                         entry,
                         former.holder().subscriber(),
                         former.freeAtMillis()));
-            } else if (former.kind() == FormerRow.Kind.DECLINED && isInUse(former, unit)) {
+            } else if (former.kind().isStrictQuarantine() && isInUse(former, unit)) {
                 PoolEntry entry = segmentPool.entry();
                 // The row's holder may not be the user, and must not get the address.
                 String name =

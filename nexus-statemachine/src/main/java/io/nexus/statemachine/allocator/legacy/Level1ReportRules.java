@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.legacy;
 
-import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.allocator.session.ReportMatcher.Reference;
 import io.nexus.statemachine.allocator.session.SessionList;
 import io.nexus.statemachine.allocator.session.SessionTimer;
@@ -17,11 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** What feature level 1 does differently from level 2 with a report. Its reports have no timing. */
 final class Level1ReportRules extends Level2ReportRules implements SessionTimer {
     Level1ReportRules(SessionReport report) {
-        super(new ReportMatcher(report) {
-            @Override
-            protected boolean hasChangedNasAddress(AccountingSession session) {
-                return false;
-            }
+        super(new Level2ReportMatcher(report) {
 
             @Override
             protected boolean mayHaveNumberOf(AccountingSession login) {

@@ -3,6 +3,7 @@ package io.nexus.statemachine.allocator.legacy;
 import io.nexus.statemachine.allocator.session.LineMatcher;
 import io.nexus.statemachine.allocator.session.LineRule;
 import io.nexus.statemachine.allocator.session.LoginRules;
+import io.nexus.statemachine.allocator.session.Reauthentication;
 import io.nexus.statemachine.allocator.session.SessionList;
 import io.nexus.statemachine.allocator.session.SessionLiveness;
 import io.nexus.statemachine.model.AccessLine;
@@ -28,8 +29,15 @@ class Level2LoginRules extends LoginRules {
             }
 
             @Override
-            protected boolean mayBeIdOfOtherLine(AccessLine line, List<AccountingSession> users) {
+            protected boolean isOfEndedBundle(AccountingSession session, AllocationRow lease) {
                 return false;
+            }
+
+            @Override
+            protected boolean considers(Reauthentication result) {
+                return result != Reauthentication.LATEST_TO_START
+                        && result != Reauthentication.ID_REUSED_ON_OTHER_PORT
+                        && result != Reauthentication.ID_OF_STRAY_REPORT;
             }
 
             @Override
@@ -66,6 +74,16 @@ class Level2LoginRules extends LoginRules {
 
     @Override
     public boolean isOwnWhileSuspended(AllocationRow lease, boolean isNameShared, SessionLiveness liveness) {
+        return false;
+    }
+
+    @Override
+    public boolean reservesRequestedAddress() {
+        return false;
+    }
+
+    @Override
+    public boolean awaitsRecovery() {
         return false;
     }
 }

@@ -2,28 +2,12 @@ package io.nexus.statemachine.allocator.legacy;
 
 import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.allocator.session.ReportRules;
-import io.nexus.statemachine.model.AccountingSession;
-import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.rows.BngRow;
 
 /** What feature level 2 does differently with a report. */
 class Level2ReportRules extends ReportRules {
     Level2ReportRules(ReportMatcher matcher) {
         super(matcher);
-    }
-
-    Level2ReportRules(SessionReport report) {
-        this(new ReportMatcher(report) {
-            @Override
-            protected boolean hasChangedNasAddress(AccountingSession session) {
-                return false;
-            }
-
-            @Override
-            protected boolean mayHaveNumberOf(AccountingSession login) {
-                return login.login() == 0;
-            }
-        });
     }
 
     @Override
@@ -44,5 +28,15 @@ class Level2ReportRules extends ReportRules {
     @Override
     public boolean countsShortGap(BngRow bng, boolean isFirstOfSession) {
         return true;
+    }
+
+    @Override
+    public boolean disregardsOldStop() {
+        return false;
+    }
+
+    @Override
+    public boolean recordsUseWithoutLease() {
+        return false;
     }
 }

@@ -5,6 +5,7 @@ import io.nexus.statemachine.allocator.session.LineMatcher;
 import io.nexus.statemachine.allocator.session.LoginRules;
 import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.allocator.session.ReportRules;
+import io.nexus.statemachine.allocator.session.SegmentRules;
 import io.nexus.statemachine.allocator.session.SessionLiveness;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Bng;
@@ -20,7 +21,20 @@ import org.jspecify.annotations.Nullable;
 /** Selects the rules of the feature level at which a command was proposed. */
 @Internal
 public final class RulesByLevel {
+    private static final SegmentRules LEVEL_1 = new Level1SegmentRules();
+    private static final SegmentRules LEVEL_2 = new Level2SegmentRules();
+    private static final SegmentRules NEWEST = new SegmentRules();
+
     private RulesByLevel() {}
+
+    /** Selects by the segment's guard row, which exists from feature level 2 on. */
+    public static SegmentRules ofSegment(@Nullable ExpiryGuardRow guard) {
+        return switch (guard == null ? FeatureLevel.LEVEL_1 : guard.limits().featureLevel()) {
+            case FeatureLevel.LEVEL_1 -> LEVEL_1;
+            case FeatureLevel.LEVEL_2 -> LEVEL_2;
+            default -> NEWEST;
+        };
+    }
 
     public static LoginRules of(LoginAttempt login, Attachment attachment) {
         return switch (login.featureLevel()) {
@@ -34,7 +48,7 @@ public final class RulesByLevel {
         ReportTiming timing = report.timing();
         return switch (timing == null ? FeatureLevel.LEVEL_1 : timing.featureLevel()) {
             case FeatureLevel.LEVEL_1 -> new Level1ReportRules(report);
-            case FeatureLevel.LEVEL_2 -> new Level2ReportRules(report);
+            case FeatureLevel.LEVEL_2 -> new Level2ReportRules(new Level2ReportMatcher(report));
             default -> new ReportRules(new ReportMatcher(report));
         };
     }

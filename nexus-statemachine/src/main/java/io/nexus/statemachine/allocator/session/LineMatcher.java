@@ -11,7 +11,6 @@ import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Bng;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.rows.AllocationRow;
 import java.util.List;
@@ -27,6 +26,7 @@ import java.util.List;
  *   <li>No line has the lease in use: UNUSED, IMPORTED_SAME_LINE, IMPORTED_OTHER_LINE.
  *   <li>OTHER_CIRCUIT, which nothing overrides.
  *   <li><b>Proof</b> of the line: SAME_SESSION_ID, RETRANSMISSION, SAME_CIRCUIT, SAME_BEARER, SAME_MAC, MAC_LEFT_SILENT_BNG.
+ *       {@link Reauthentication} decides the first two.
  *   <li>A <b>likely</b> match: EQUAL_REQUEST, MAC_AND_CIRCUIT, MAC_AT_OTHER_BNG, SAME_PORT, SAME_IMSI, ABANDONED_LOGIN.
  *       A dynamic address skips these, because the login can have a second address instead. They count for a fixed
  *       address and for the one-line policy, where doubt would lock the subscriber out.
@@ -129,9 +129,8 @@ public class LineMatcher {
     }
 
     /** The links of an ended bundle stay listed while another BNG has the lease in use, but do not show where its line is. */
-    private boolean isOfEndedBundle(AccountingSession session, AllocationRow lease) {
-        return login.featureLevel() >= FeatureLevel.LEVEL_3
-                && session.state() == AccountingSession.State.STOPPED
+    protected boolean isOfEndedBundle(AccountingSession session, AllocationRow lease) {
+        return session.state() == AccountingSession.State.STOPPED
                 && session.links() > 0
                 && !lease.usage().isInUse(other -> other.isAt(session.bng()));
     }
@@ -184,7 +183,7 @@ public class LineMatcher {
                 users,
                 session -> !session.isAt(login.bng())
                         && session.loginAtMillis() != 0
-                        && hasReportedSinceAllLogins(session, users));
+                        && Reauthentication.hasReportedSinceAllLogins(session, users));
     }
 
     /** Under the one-line policy, further leases of the name are what earlier doubts have left of this line. */
@@ -196,113 +195,21 @@ public class LineMatcher {
         AccessLine other = login.line();
         return (agree(line.nasPort(), other.nasPort())
                         || (agree(line.portId(), other.portId()) && agree(line.caller(), other.caller())))
-                && any(users, session -> session.isAt(login.bng()) && !isSuperseded(session, users))
+                && any(users, session -> session.isAt(login.bng()) && !Reauthentication.isSuperseded(session, users))
                 && !line.isContradictedBy(other)
                 && !differ(line.endpoint(), other.endpoint());
     }
 
     private boolean isSameSession(Use use) {
-        AccessLine line = use.line;
-        List<AccountingSession> users = use.users;
-        AccessLine other = login.line();
         if (login.login() == 0 && login.sessionId().isEmpty()) {
             // Without a session id or Request Authenticator, a retransmission looks like any equal request.
-            return isEqualToWaitingLogins(use) && all(users, this::isAtLoginBng);
+            return isEqualToWaitingLogins(use) && all(use.users, this::isAtLoginBng);
         }
-        // A restarted BNG reuses session ids, and BNGs with factory settings look alike.
-        boolean mayBeLine = agree(line.mac(), other.mac())
-                || agree(line.agentCircuit(), other.agentCircuit())
-                || !(differ(line.nasPort(), other.nasPort())
-                        || differ(line.caller(), other.caller())
-                        || differ(line.endpoint(), other.endpoint()));
-        // A late duplicate of an earlier login supersedes nothing. Default circuit ids repeat across access nodes,
-        // so all else must agree too, or the session must have sent a report since that login.
-        boolean isSameCircuit = agree(line.agentCircuit(), other.agentCircuit())
-                && line.hasSameDevice(other)
-                && !differ(line.portId(), other.portId());
-        for (AccountingSession session : users) {
-            boolean isSameRequest = login.sessionId().isEmpty()
-                    ? session.login() == login.login()
-                    : session.id().equals(login.sessionId());
-            boolean isCurrent = !isSuperseded(session, users)
-                    || (isSameCircuit
-                            && (line.isSameButForRemoteId(other) || hasReportedSinceAllLogins(session, users)))
-                    || outlastsLaterLogins(session, use);
-            if (isSameRequest && isCurrent && session.isUser() && session.isAt(login.bng())) {
-                return mayBeLine && !mayBeIdOfOtherLine(line, users);
-            }
-        }
-        return false;
+        return Reauthentication.of(login, use.line, use.users, this::considers).isSameSession();
     }
 
-    /**
-     * With only a circuit id or only a MAC address, a session outlasts a later login if it has reported on time since. A circuit id
-     * needs equal ports too. A clone's report can list a session too, so a MAC address counts only for a session that has logged in.
-     * From feature level 3, a circuit id also lets such a session outlast later logins that have not started.
-     */
-    private boolean outlastsLaterLogins(AccountingSession session, Use use) {
-        boolean isOwnDevice = session.loginAtMillis() != 0
-                && use.line.hasSameDevice(login.line())
-                && !use.line.isContradictedBy(login.line());
-        boolean isOwnCircuit = agree(use.line.agentCircuit(), login.line().agentCircuit())
-                && use.line.isSameButForRemoteId(login.line());
-        boolean hasReportedSince = session.timing().isMeasured() // never below feature level 3
-                && hasReportedSinceAllLogins(session, use.users);
-        boolean isLatestToStart = login.featureLevel() >= FeatureLevel.LEVEL_3
-                && session.loginAtMillis() != 0
-                && all(use.users, other -> other.isPending() || other.loginAtMillis() <= session.loginAtMillis());
-        return (isOwnDevice && hasReportedSince) || (isOwnCircuit && (hasReportedSince || isLatestToStart));
-    }
-
-    /** True if the login's session id proves nothing, although the lease lists it. */
-    protected boolean mayBeIdOfOtherLine(AccessLine line, List<AccountingSession> users) {
-        return isIdReusedOnOtherPort(line, users) || isIdOfStrayReport(line, users);
-    }
-
-    /**
-     * True if the id came without a login and without the address, which another session names. A lease that was learnt from
-     * accounting has no login that would supersede such a report of a look-alike line.
-     */
-    private boolean isIdOfStrayReport(AccessLine line, List<AccountingSession> users) {
-        return !login.sessionId().isEmpty()
-                && !line.hasSameDevice(login.line())
-                && !agree(line.agentCircuit(), login.line().agentCircuit())
-                && any(
-                        users,
-                        other ->
-                                other.timing().namesAddress() && other.related().isEmpty())
-                && !any(
-                        users,
-                        own -> own.id().equals(login.sessionId())
-                                && (own.loginAtMillis() != 0 || own.timing().namesAddress()));
-    }
-
-    /**
-     * True if the login comes from another port, and the line has logged in under another id too. A late duplicate can make
-     * an ended session look like the line's latest, although the BNG has given its id to a clone.
-     */
-    private boolean isIdReusedOnOtherPort(AccessLine line, List<AccountingSession> users) {
-        return !login.sessionId().isEmpty()
-                && differ(line.portId(), login.line().portId())
-                && !agree(line.agentCircuit(), login.line().agentCircuit())
-                && any(users, other -> other.loginAtMillis() != 0 && !other.id().equals(login.sessionId()));
-    }
-
-    /**
-     * True if the lease belongs to another login than the session's: a later one, or any if only a stray report has listed
-     * the session. The BNG may have given the session's id to another line by now.
-     */
-    private static boolean isSuperseded(AccountingSession session, List<AccountingSession> users) {
-        return any(
-                users,
-                other -> other.loginAtMillis() > session.loginAtMillis()
-                        && !(other.isAt(session.bng())
-                                && (other.id().isEmpty() || other.id().equals(session.id()))));
-    }
-
-    private static boolean hasReportedSinceAllLogins(AccountingSession session, List<AccountingSession> users) {
-        return !session.isPending()
-                && all(users, other -> other.loginAtMillis() < session.timing().measuredAtMillis());
+    protected boolean considers(Reauthentication result) {
+        return true;
     }
 
     /** True for a login at another BNG, but not for another port of what may be the same BNG behind another proxy. */

@@ -85,6 +85,16 @@ public class LoginRules {
         return login.rejectsSecondLine();
     }
 
+    /** An address that the AAA server's reply names becomes the subscriber's static address. */
+    public boolean reservesRequestedAddress() {
+        return true;
+    }
+
+    /** A redial waits while the segment still recovers its leases. */
+    public boolean awaitsRecovery() {
+        return true;
+    }
+
     /** Decides on a login under this identity, which requests a static address or, with null, any. */
     public final Decision decide(
             Identity holder, @Nullable Prefix requested, List<Lease> leases, boolean isNameShared) {

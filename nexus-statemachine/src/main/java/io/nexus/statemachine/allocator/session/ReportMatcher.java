@@ -8,7 +8,6 @@ import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AccountingSession.State;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.ReportTiming;
 import io.nexus.statemachine.model.SentNames;
@@ -16,6 +15,7 @@ import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionReport.Flag;
 import io.nexus.statemachine.rows.AllocationRow;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Decides whether the session of an accounting report belongs to the line of a lease. Pure.
@@ -127,7 +127,7 @@ public class ReportMatcher {
 
     /**
      * True if only the remote id differs, and the lease lists the session, or its BNG, NAS-Port and device. An ISP may change
-     * the remote id during a connection, and a pool may miss the re-authentication that shows it. Needs feature level 3.
+     * the remote id during a connection, and a pool may miss the re-authentication that shows it.
      */
     public boolean hasOnlyNewRemoteId(AccessLine line, List<AccountingSession> own) {
         return differsOnlyInRemoteId(line)
@@ -139,7 +139,7 @@ public class ReportMatcher {
 
     /**
      * True if the session began during the lease and at its BNG, and only the remote id differs. Either the line's remote id has
-     * changed, or the session belongs to a similar line behind another access node. The rule needs feature level 3.
+     * changed, or the session belongs to a similar line behind another access node.
      */
     public boolean mayUseUnderOtherRemoteId(AllocationRow lease) {
         return any(lease.usage().lines(), this::differsOnlyInRemoteId)
@@ -147,16 +147,14 @@ public class ReportMatcher {
                 && beganDuring(lease);
     }
 
-    /** A session keeps its MAC address and its SIM, so a difference shows a reused session id. The IMSI counts from level 3. */
-    private boolean isFromOtherDevice(AccessLine line) {
+    /** A session keeps its MAC address and its SIM, so a difference shows a reused session id. */
+    protected boolean isFromOtherDevice(AccessLine line) {
         return line.hasOtherDevice(report.line())
-                || (AccessLine.differ(line.imsi(), report.line().imsi())
-                        && report.requiredFeatureLevel() >= FeatureLevel.LEVEL_3);
+                || AccessLine.differ(line.imsi(), report.line().imsi());
     }
 
-    private boolean differsOnlyInRemoteId(AccessLine line) {
+    protected boolean differsOnlyInRemoteId(AccessLine line) {
         return AccessLine.differ(line.agentRemote(), report.line().agentRemote())
-                && report.requiredFeatureLevel() >= FeatureLevel.LEVEL_3
                 && line.agentCircuit() != 0
                 && line.isSameButForRemoteId(report.line());
     }
@@ -182,16 +180,14 @@ public class ReportMatcher {
      * share all other attributes: a VPN gateway may send the Calling-Station-Id {@code pptpd} for everyone. A RADIUS server may
      * replace a login's name, so the name shows nothing before the first report, or while a login without a session id waits,
      * unless the session began long after that login.
-     * A report without a session id may come from the open session under a new name. The rule needs feature level 3.
+     * A report without a session id may come from the open session under a new name.
      */
     public boolean mayBeOfOtherUser(AllocationRow lease) {
         String holder = lease.holder().subscriber();
         AccessLine line = lease.usage().lines().get(0);
-        ReportTiming timing = report.timing();
+        ReportTiming timing = Objects.requireNonNull(report.timing());
         AccessLine other = report.line();
-        if (timing == null
-                || timing.featureLevel() < FeatureLevel.LEVEL_3
-                || report.sessionId().isEmpty()
+        if (report.sessionId().isEmpty()
                 || areRelated(holder, report.subscriber())
                 || line.hasSameDevice(other)
                 || AccessLine.agree(line.agentCircuit(), other.agentCircuit())
@@ -220,25 +216,24 @@ public class ReportMatcher {
 
     /** True if an inference has dropped this device's sessions at the lease's BNG, and left only those at a former one. */
     private boolean wasTakenForEnded(AllocationRow lease, AccessLine line) {
-        return lease.usage().inferredAtMillis() != 0 // never below feature level 3
+        return lease.usage().doubtSinceMillis() != 0
                 && line.hasSameDevice(report.line())
                 && report.bng().hasLabel(lease.attachment().gateway());
     }
 
     /** A standby BNG continues a session without a login. A login that this lease does not list is a clone's. */
-    private boolean mayBeAtStandby(AccessLine line) {
+    protected boolean mayBeAtStandby(AccessLine line) {
         boolean hasLogin = report.login() != 0 || report.is(Flag.HAS_LOGIN_AT_BNG);
-        return line.mac() != 0 && (!hasLogin || report.requiredFeatureLevel() < FeatureLevel.LEVEL_3);
+        return line.mac() != 0 && !hasLogin;
     }
 
-    /** True if the line's latest login came from the reporting BNG, which is then no standby. Needs feature level 3. */
+    /** True if the line's latest login came from the reporting BNG, which is then no standby. */
     public boolean isAtBngOfLatestLogin(List<AccountingSession> sessions) {
-        return report.requiredFeatureLevel() >= FeatureLevel.LEVEL_3
-                && any(
-                        sessions,
-                        own -> own.loginAtMillis() != 0
-                                && own.isAt(report.bng())
-                                && all(sessions, other -> other.loginAtMillis() <= own.loginAtMillis()));
+        return any(
+                sessions,
+                own -> own.loginAtMillis() != 0
+                        && own.isAt(report.bng())
+                        && all(sessions, other -> other.loginAtMillis() <= own.loginAtMillis()));
     }
 
     private boolean hasSameId(AccountingSession session) {

@@ -4,7 +4,6 @@ import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.session.ReportMatcher.Reference;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.LeaseUsage.Binding;
 import io.nexus.statemachine.model.ReportTiming;
 import io.nexus.statemachine.model.SessionReport;
@@ -93,13 +92,14 @@ public class ReportRules {
         return true;
     }
 
-    /** True if a Stop shows that the address is unused. Otherwise it may have ended only another family, link or service. */
-    public final boolean provesEnd(Reference reference) {
-        boolean isWhole =
-                report.parentId().isEmpty() || report.parentId().equals(report.sessionId()) || report.links() > 0;
-        boolean mayLeaveUnlistedSession =
-                report.is(Flag.CONTINUED) && report.requiredFeatureLevel() >= FeatureLevel.LEVEL_3;
-        return reference == Reference.NAMED && isWhole && !report.is(Flag.SERVICE) && !mayLeaveUnlistedSession;
+    /** A quiet segment may never evict a remembered Stop, so an Interim-Update disregards one that is due for eviction. */
+    public boolean disregardsOldStop() {
+        return !report.is(Flag.STOP) && Objects.requireNonNull(report.timing()).isUpdate();
+    }
+
+    /** The history shows the time in which a session reported an address without having its lease. */
+    public boolean recordsUseWithoutLease() {
+        return true;
     }
 
     /**

@@ -27,13 +27,13 @@ public final class SessionList {
     /** Before this command, the lease was in doubt and had a twin: a second device that may use the address. */
     private final boolean hadTwinInDoubt;
 
-    private long inferredAtMillis;
+    private long doubtSinceMillis;
 
     public SessionList(LeaseUsage usage, SessionLiveness liveness) {
         this.sessions = new ArrayList<>(usage.sessions());
         this.liveness = liveness;
         this.importState = usage.importState();
-        this.inferredAtMillis = usage.hasImportedSession() ? 0 : usage.inferredAtMillis();
+        this.doubtSinceMillis = usage.hasImportedSession() ? 0 : usage.doubtSinceMillis();
         this.importMarker = usage.hasImportedSession() ? usage.inferredAtMillis() : 0;
         this.hadTwinInDoubt = liveness.isInDoubt(usage)
                 && any(sessions, session -> session.timing().hasTwin());
@@ -73,10 +73,10 @@ public final class SessionList {
         if (!isSameLine
                 || dropped.size() > 1
                 || (!hasOneStopped && any(dropped, session -> !session.timing().namesAddress()))) {
-            inferredAtMillis = liveness.doubtBeganMillis(
+            doubtSinceMillis = liveness.doubtBeganMillis(
                     former.endedAtMillis() + former.suspicion().millis());
         } else if (liveness.isInDoubt(usage)) {
-            inferredAtMillis = usage.inferredAtMillis();
+            doubtSinceMillis = usage.doubtSinceMillis();
         }
     }
 
@@ -103,7 +103,7 @@ public final class SessionList {
     public List<AccountingSession> takeByInference(Predicate<AccountingSession> test) {
         List<AccountingSession> taken = take(test);
         for (AccountingSession dropped : filter(taken, liveness::leavesDoubt)) {
-            inferredAtMillis = liveness.nowMillis();
+            doubtSinceMillis = liveness.nowMillis();
             if (!has(later -> DisplacedSessions.hasReplaced(later, dropped))) {
                 sessions.replaceAll(session -> DisplacedSessions.afterInferredEnd(session, dropped));
             }
@@ -138,7 +138,7 @@ public final class SessionList {
         return DisplacedSessions.bindByPrecedence(
                 binding == null
                         ? new LeaseUsage(null, sessions, importMarker, importState)
-                        : new LeaseUsage(binding, sessions, inferredAtMillis));
+                        : new LeaseUsage(binding, sessions, doubtSinceMillis));
     }
 
     /**

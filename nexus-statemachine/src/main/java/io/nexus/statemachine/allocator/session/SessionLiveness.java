@@ -84,8 +84,16 @@ public class SessionLiveness {
 
     /** True if the lease has dropped such a session, within the time for which an address stays suspect. */
     public boolean isInDoubt(LeaseUsage usage) {
-        return usage.inferredAtMillis() != 0
-                && nowMillis - usage.inferredAtMillis() < guard.limits().silenceMillis();
+        return remainingDoubtMillis(usage) > 0;
+    }
+
+    long remainingDoubtMillis(LeaseUsage usage) {
+        long since = usage.doubtSinceMillis();
+        return since == 0 ? 0 : Math.max(0, silenceMillis() - (nowMillis - since));
+    }
+
+    long silenceMillis() {
+        return guard.limits().silenceMillis();
     }
 
     /**

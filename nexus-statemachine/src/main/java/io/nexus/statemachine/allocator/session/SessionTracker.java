@@ -207,7 +207,7 @@ public final class SessionTracker {
             return !report.is(Flag.HAS_SIBLINGS) && session.isAt(report.bng());
         }
         return isAnonymousLogin(session)
-                && !report.is(Flag.CONTINUED)
+                && report.mayClaimLogin()
                 && !rules.isUntiedStop()
                 && (report.login() == 0 || session.login() == 0)
                 && report.beganAtMillis() + CLOCK_SLACK_MILLIS >= session.seenAtMillis();

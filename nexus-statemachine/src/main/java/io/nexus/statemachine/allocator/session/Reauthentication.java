@@ -1,0 +1,160 @@
+package io.nexus.statemachine.allocator.session;
+
+import static io.nexus.statemachine.allocator.session.Loops.all;
+import static io.nexus.statemachine.allocator.session.Loops.any;
+import static io.nexus.statemachine.allocator.session.Loops.filter;
+import static io.nexus.statemachine.model.AccessLine.agree;
+import static io.nexus.statemachine.model.AccessLine.differ;
+
+import io.nexus.crdt.Internal;
+import io.nexus.statemachine.model.AccessLine;
+import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.LoginAttempt;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * Why a login does, or does not, belong to a session that a lease lists. An equal session id is not enough, because a
+ * restarted BNG reuses its ids, and BNGs with factory settings look alike. The first result that applies decides. Pure.
+ *
+ * <p>For example, ann logs in as session 1 and then as session 2. Another login as session 1 is SUPERSEDED, unless it shows
+ * ann's circuit or device, and session 1 still seems to be up. The login as session 2 was then a late duplicate.
+ */
+@Internal
+public enum Reauthentication {
+    /** No live session at the login's BNG has its session id or, if it has none, its Request Authenticator. */
+    NOT_LISTED(false),
+    /** NAS-Port, the line label or the tunnel endpoint differs, and neither a MAC address nor a circuit id agrees. */
+    OTHER_ACCESS(false),
+    /**
+     * NAS-Port-Id differs, and the line has logged in under another id too. A late duplicate can make an ended session look
+     * like the line's latest, although the BNG has given its id to a clone.
+     */
+    ID_REUSED_ON_OTHER_PORT(false),
+    /**
+     * The id came without a login and without the address, which another session names. A lease that was learnt from
+     * accounting has no login that would supersede such a report of a look-alike line.
+     */
+    ID_OF_STRAY_REPORT(false),
+    /** The lease has no later login of another session. */
+    LATEST_LOGIN(true),
+    /**
+     * The circuit id and the MAC address agree. Default circuit ids repeat across access nodes, so the ports must agree too,
+     * or the session must have reported since the later login.
+     */
+    SAME_CIRCUIT_AND_DEVICE(true),
+    /**
+     * The session has reported on time since the later login, and has the same circuit id and ports, or the same MAC address.
+     * A clone's report can list a session too, so the MAC address counts only for a session that has logged in.
+     */
+    REPORTED_SINCE(true),
+    /** The circuit id and the ports agree, and no later login has started a session. */
+    LATEST_TO_START(true),
+    /** The lease belongs to a later login, so the BNG may have given the id to another line. */
+    SUPERSEDED(false);
+
+    private static final List<Reauthentication> ORDER = List.of(values());
+
+    private final boolean isSameSession;
+
+    Reauthentication(boolean isSameSession) {
+        this.isSameSession = isSameSession;
+    }
+
+    boolean isSameSession() {
+        return isSameSession;
+    }
+
+    /** Compares a login with the line of a lease and that line's live sessions. */
+    static Reauthentication of(
+            LoginAttempt login,
+            AccessLine line,
+            List<AccountingSession> users,
+            Predicate<Reauthentication> isConsidered) {
+        AccessLine other = login.line();
+        String id = login.sessionId();
+        List<AccountingSession> listed = filter(
+                users,
+                session -> session.isUser()
+                        && session.isAt(login.bng())
+                        && (id.isEmpty()
+                                ? session.login() == login.login()
+                                : session.id().equals(id)));
+        boolean isSameCircuit = agree(line.agentCircuit(), other.agentCircuit());
+        boolean isSameDevice = line.hasSameDevice(other);
+        boolean isOtherPort = differ(line.portId(), other.portId());
+        boolean isSameAccess = isSameCircuit && line.isSameButForRemoteId(other);
+        for (Reauthentication result : ORDER) {
+            boolean applies = switch (result) {
+                case NOT_LISTED -> listed.isEmpty();
+                case OTHER_ACCESS ->
+                    !agree(line.mac(), other.mac())
+                            && !isSameCircuit
+                            && (differ(line.nasPort(), other.nasPort())
+                                    || differ(line.caller(), other.caller())
+                                    || differ(line.endpoint(), other.endpoint()));
+                case ID_REUSED_ON_OTHER_PORT ->
+                    !id.isEmpty() && isOtherPort && !isSameCircuit && hasLoginUnderOtherId(id, users);
+                case ID_OF_STRAY_REPORT -> !id.isEmpty() && !isSameDevice && !isSameCircuit && isStray(id, users);
+                case LATEST_LOGIN -> any(listed, session -> !isSuperseded(session, users));
+                case SAME_CIRCUIT_AND_DEVICE ->
+                    isSameCircuit
+                            && isSameDevice
+                            && !isOtherPort
+                            && (isSameAccess || any(listed, session -> hasReportedSinceAllLogins(session, users)));
+                case REPORTED_SINCE ->
+                    any(
+                            listed,
+                            session -> session.timing().isMeasured()
+                                    && hasReportedSinceAllLogins(session, users)
+                                    && (isSameAccess
+                                            || (session.loginAtMillis() != 0
+                                                    && isSameDevice
+                                                    && !line.isContradictedBy(other))));
+                case LATEST_TO_START -> isSameAccess && any(listed, session -> isLatestToStart(session, users));
+                case SUPERSEDED -> false;
+            };
+            if (applies && isConsidered.test(result)) {
+                return result;
+            }
+        }
+        return SUPERSEDED;
+    }
+
+    private static boolean hasLoginUnderOtherId(String id, List<AccountingSession> users) {
+        return any(users, other -> other.loginAtMillis() != 0 && !other.id().equals(id));
+    }
+
+    private static boolean isStray(String id, List<AccountingSession> users) {
+        return any(
+                        users,
+                        other ->
+                                other.timing().namesAddress() && other.related().isEmpty())
+                && !any(
+                        users,
+                        own -> own.id().equals(id)
+                                && (own.loginAtMillis() != 0 || own.timing().namesAddress()));
+    }
+
+    private static boolean isLatestToStart(AccountingSession session, List<AccountingSession> users) {
+        return session.loginAtMillis() != 0
+                && all(users, other -> other.isPending() || other.loginAtMillis() <= session.loginAtMillis());
+    }
+
+    /**
+     * True if the lease belongs to another login than the session's: a later one, or any if only a stray report has listed
+     * the session. The BNG may have given the session's id to another line by now.
+     */
+    static boolean isSuperseded(AccountingSession session, List<AccountingSession> users) {
+        return any(
+                users,
+                other -> other.loginAtMillis() > session.loginAtMillis()
+                        && !(other.isAt(session.bng())
+                                && (other.id().isEmpty() || other.id().equals(session.id()))));
+    }
+
+    static boolean hasReportedSinceAllLogins(AccountingSession session, List<AccountingSession> users) {
+        return !session.isPending()
+                && all(users, other -> other.loginAtMillis() < session.timing().measuredAtMillis());
+    }
+}

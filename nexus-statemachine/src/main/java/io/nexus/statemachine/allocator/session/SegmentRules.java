@@ -1,0 +1,53 @@
+package io.nexus.statemachine.allocator.session;
+
+import io.nexus.crdt.Internal;
+import io.nexus.statemachine.rows.AllocationRow;
+
+/**
+ * The rules that apply to a segment's commands whatever their own feature level. A segment's level is the highest that its
+ * log has required. This class states the newest rules, and a subclass for each released level states what differs. Pure.
+ */
+@Internal
+public class SegmentRules {
+    /** A lease that ends without proof leaves a suspect address. */
+    public boolean keepsSuspects() {
+        return true;
+    }
+
+    /** A BNG's row counts its sessions on each path, after every command. */
+    public boolean tracksPaths() {
+        return true;
+    }
+
+    /** A lease and its history show the MAC address and circuit of the line that uses it, because lines may share a name. */
+    public boolean followsDevice() {
+        return true;
+    }
+
+    /** A recovery records an orphan whose address has another holder. */
+    public boolean recordsCollisions() {
+        return true;
+    }
+
+    /** A restore corrects rows from the future, and an outage may be a clock that runs ahead. */
+    public boolean distrustsClocks() {
+        return true;
+    }
+
+    /** In a pool group, a reservation precedes a hold in another pool. */
+    public boolean prefersReservation() {
+        return true;
+    }
+
+    /** A BNG reuses the holds in its blocks under every policy, and a failover binds no block. */
+    public boolean conservesBlocks() {
+        return true;
+    }
+
+    /** Returns how much longer the holder of a superseded lease may use the address. An overdue session needs time to report. */
+    public long remainingUseMillis(AllocationRow lease, long untilDeadlineMillis) {
+        return lease.usage().sessions().isEmpty()
+                ? untilDeadlineMillis
+                : Math.max(untilDeadlineMillis, lease.leaseMillis());
+    }
+}
