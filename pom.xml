@@ -367,7 +367,13 @@
                     </includes>
                     <excludes>
                       <exclude>@io.nexus.crdt.Internal</exclude>
+                      <exclude>io.nexus.statemachine.allocator.index</exclude>
+                      <exclude>io.nexus.statemachine.allocator.lease</exclude>
                       <exclude>io.nexus.statemachine.allocator.legacy</exclude>
+                      <exclude>io.nexus.statemachine.allocator.radius</exclude>
+                      <exclude>io.nexus.statemachine.allocator.recovery</exclude>
+                      <exclude>io.nexus.statemachine.allocator.select</exclude>
+                      <exclude>io.nexus.statemachine.allocator.state</exclude>
                       <exclude>io.nexus.statemachine.allocator.session</exclude>
                     </excludes>
                   </parameter>

@@ -1,5 +1,7 @@
 package io.nexus.statemachine.allocator;
 
+import io.nexus.statemachine.allocator.index.UnitBitmap;
+import io.nexus.statemachine.allocator.state.PoolState;
 import io.nexus.statemachine.rows.CountersRow;
 import org.roaringbitmap.RoaringBitmap;
 

@@ -1,5 +1,10 @@
 package io.nexus.statemachine.allocator;
 
+import io.nexus.statemachine.allocator.recovery.RecoveryHandler;
+import io.nexus.statemachine.allocator.state.BatchTransaction;
+import io.nexus.statemachine.allocator.state.PoolState;
+import io.nexus.statemachine.allocator.state.StrictQuarantine;
+import io.nexus.statemachine.allocator.state.UnitState;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;

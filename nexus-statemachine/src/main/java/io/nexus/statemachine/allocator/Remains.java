@@ -1,5 +1,6 @@
 package io.nexus.statemachine.allocator;
 
+import io.nexus.statemachine.allocator.state.ReleasePolicy;
 import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.CutoffsRow;

@@ -1,5 +1,11 @@
 package io.nexus.statemachine.allocator;
 
+import io.nexus.statemachine.allocator.lease.AllocateHandler;
+import io.nexus.statemachine.allocator.state.BatchTransaction;
+import io.nexus.statemachine.allocator.state.CommandDeduplicator;
+import io.nexus.statemachine.allocator.state.PoolState;
+import io.nexus.statemachine.allocator.state.Rejections;
+import io.nexus.statemachine.allocator.state.UnitState;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.DedupCommand.Once;

@@ -2,7 +2,15 @@ package io.nexus.statemachine.allocator;
 
 import io.nexus.crdt.Internal;
 import io.nexus.crdt.Position;
+import io.nexus.statemachine.allocator.index.ExpiryIndex;
+import io.nexus.statemachine.allocator.index.RecentCommands;
+import io.nexus.statemachine.allocator.lease.BngReleaseHandler;
+import io.nexus.statemachine.allocator.radius.StaticSweeper;
 import io.nexus.statemachine.allocator.session.RuleListener;
+import io.nexus.statemachine.allocator.state.BatchTransaction;
+import io.nexus.statemachine.allocator.state.ExpiryGuard;
+import io.nexus.statemachine.allocator.state.PoolState;
+import io.nexus.statemachine.allocator.state.SegmentState;
 import io.nexus.statemachine.command.Batch;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Envelope;
@@ -95,8 +103,8 @@ public final class SegmentEngine implements Engine {
 
     /* --------------- accessors for tests --------------- */
 
-    @Nullable
-    PoolState pool(int instance) {
+    @Internal
+    public @Nullable PoolState pool(int instance) {
         return state.pools.get(instance);
     }
 

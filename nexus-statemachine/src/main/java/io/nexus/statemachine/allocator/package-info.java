@@ -3,6 +3,10 @@
  * which subscriber holds which address, and returns the changed rows. It uses no clock, no randomness and no I/O other
  * than the rows that it is given. Only the Raft group's apply thread calls it, except where a method says otherwise.
  *
+ * <p>This package has only the entry point and the released types. It may use all its subpackages, and each of those uses only
+ * the ones before it: {@code session}, {@code legacy}, {@code index}, {@code state}, {@code select}, {@code lease},
+ * {@code recovery}, {@code radius}.
+ *
  * <p>A unit is the index of an address or prefix in its pool. A unit is free (it has no row), allocated (it has an
  * {@code AllocationRow}), or on hold or quarantined (it has a {@code FormerRow}). A hold gives the last holder a right
  * to return to the unit; a quarantine keeps the unit from other subscribers. A withheld unit is one that the pool never

@@ -3,6 +3,8 @@ package io.nexus.statemachine.allocator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.crdt.Position;
+import io.nexus.statemachine.allocator.index.RecentCommands;
+import io.nexus.statemachine.allocator.state.PoolState;
 import io.nexus.statemachine.codec.BatchCodec;
 import io.nexus.statemachine.codec.OutcomeCodec;
 import io.nexus.statemachine.command.Batch;

@@ -3,6 +3,7 @@ package io.nexus.statemachine.allocator;
 import static io.nexus.statemachine.allocator.TinySegment.require;
 
 import io.nexus.crdt.Position;
+import io.nexus.statemachine.allocator.index.RecentCommands;
 import io.nexus.statemachine.audit.AllocatorAudit;
 import io.nexus.statemachine.audit.AuditResult;
 import io.nexus.statemachine.audit.SegmentAudit;

@@ -2,6 +2,8 @@ package io.nexus.statemachine.allocator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.statemachine.allocator.index.ExpiryIndex;
+import io.nexus.statemachine.allocator.state.PoolState;
 import io.nexus.statemachine.engine.MapRows;
 import io.nexus.statemachine.model.AllocPolicy;
 import io.nexus.statemachine.model.Identity;

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.statemachine.allocator.NaivePool.Former;
 import io.nexus.statemachine.allocator.NaivePool.Holding;
+import io.nexus.statemachine.allocator.select.AddressSelector;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.AllocType;

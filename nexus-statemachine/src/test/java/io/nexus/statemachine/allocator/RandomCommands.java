@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /** Commands on one tiny pool or two, of few subscribers, so that everything meets everything. */
-final class RandomCommands {
+public final class RandomCommands {
     private static final AllocType[] TYPES = {null, null, AllocType.SESSION, AllocType.STICKY, AllocType.PERMANENT};
     private static final long[] SECONDS = {0, 0, 1, 10, 45, 300};
     private static final String[] CIDRS = {"10.0.0.0/29", "10.0.1.0/30", "2001:db8::/126"};
@@ -27,7 +27,7 @@ final class RandomCommands {
     private PoolEntry first;
     private PoolEntry second;
 
-    RandomCommands(SplittableRandom random) {
+    public RandomCommands(SplittableRandom random) {
         this.random = random;
         this.first = pool(1, CIDRS[random.nextInt(CIDRS.length)]);
         this.second = pool(2, "10.0.2.0/29");
@@ -117,17 +117,17 @@ final class RandomCommands {
     }
 
     /** What every sequence begins with. */
-    List<Command> opening() {
+    public List<Command> opening() {
         return List.of(new Command.OpenPool(first), new Command.OpenPool(second));
     }
 
     /** To the next batch, in milliseconds: mostly little, seldom back, seldom a quarter of an hour. */
-    long pause() {
+    public long pause() {
         int kind = random.nextInt(20);
         return kind == 0 ? -random.nextInt(20_000) : kind == 1 ? 900_000 : random.nextInt(kind < 8 ? 30_000 : 1_500);
     }
 
-    Command next() {
+    public Command next() {
         PoolEntry pool = random.nextInt(4) > 0 ? first : second;
         int instance = random.nextInt(80) == 0 ? 99 : pool.instance();
         int kind = random.nextInt(100);

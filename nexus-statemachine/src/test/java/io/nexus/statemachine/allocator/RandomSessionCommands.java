@@ -28,7 +28,7 @@ import java.util.SplittableRandom;
  * Generates seeded RADIUS traffic for the command log fixture. Most reports continue a recent login; the others change
  * its BNG, line, session id or address. There are few names of each kind, so that sessions collide.
  */
-final class RandomSessionCommands {
+public final class RandomSessionCommands {
     private static final List<Bng> BNGS = List.of(
             new Bng("g0", "192.0.2.1", "", "192.0.2.1"),
             new Bng("g1", "", "2001:db8::1", "192.0.2.9"),
@@ -48,17 +48,17 @@ final class RandomSessionCommands {
 
     private record Session(int instance, Identity holder, LoginAttempt attempt, Prefix address, long unit) {}
 
-    RandomSessionCommands(SplittableRandom random) {
+    public RandomSessionCommands(SplittableRandom random) {
         this.random = random;
     }
 
     /** Notes a successful login, so that later commands refer to it. */
-    void accepted(SessionCommand.Login login, Allocation lease) {
+    public void accepted(SessionCommand.Login login, Allocation lease) {
         sessions.add(new Session(lease.instance(), lease.owner(), login.attempt(), lease.prefix(), lease.unit()));
     }
 
     /** Returns a new login to the pool, or a command for a recent login to any pool. */
-    Command next(int instance, long nowMillis) {
+    public Command next(int instance, long nowMillis) {
         if (sessions.isEmpty() || random.nextInt(3) == 0) {
             return oneIn(8) ? importedLease(instance) : login(instance);
         }
@@ -77,7 +77,7 @@ final class RandomSessionCommands {
     }
 
     /** Returns the command with the random timing of feature level 2 or 3. Some reports become heartbeats. */
-    Command atLevel(int level, Command command, long nowMillis) {
+    public Command atLevel(int level, Command command, long nowMillis) {
         if (command instanceof SessionCommand.Login login) {
             LoginAttempt a = login.attempt();
             return new SessionCommand.Login(

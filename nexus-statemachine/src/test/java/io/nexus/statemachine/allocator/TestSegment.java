@@ -3,6 +3,7 @@ package io.nexus.statemachine.allocator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.crdt.Position;
+import io.nexus.statemachine.allocator.lease.BngReleaseHandler;
 import io.nexus.statemachine.audit.SegmentAudit;
 import io.nexus.statemachine.command.Batch;
 import io.nexus.statemachine.command.Command;
@@ -33,31 +34,32 @@ import java.util.List;
 import java.util.Map;
 
 /** One segment with its rows in memory and a clock that tests move; every step is validated. */
-final class TestSegment {
-    static final int SEGMENT = 3;
-    static final long START = 1_790_000_000_000L;
-    static final byte[] NO_MAC = new byte[0];
+public final class TestSegment {
+    public static final int SEGMENT = 3;
+    public static final long START = 1_790_000_000_000L;
+    public static final byte[] NO_MAC = new byte[0];
 
     /** Nothing is left of an allocation that ends. */
-    static final PoolTerms FORGETFUL = new PoolTerms(AllocPolicy.ROTATE, HoldPolicy.SOFT, 0, 0, 0, 60, 0, 86_400);
+    public static final PoolTerms FORGETFUL =
+            new PoolTerms(AllocPolicy.ROTATE, HoldPolicy.SOFT, 0, 0, 0, 60, 0, 86_400);
 
-    final MapRows rows = new MapRows(new NexusIndexRule());
-    SegmentEngine engine;
-    long clock = START;
-    long seq;
+    public final MapRows rows = new MapRows(new NexusIndexRule());
+    public SegmentEngine engine;
+    public long clock = START;
+    public long seq;
     /** Rows that the last batch read by their keys. */
-    int read;
+    public int read;
 
     private long stateClock;
     private long lastId;
 
     private final int releasedPerBatch;
 
-    TestSegment() {
+    public TestSegment() {
         this(BngReleaseHandler.ROWS_PER_BATCH);
     }
 
-    TestSegment(int releasedPerBatch) {
+    public TestSegment(int releasedPerBatch) {
         this.releasedPerBatch = releasedPerBatch;
         engine = new SegmentEngine(SEGMENT, releasedPerBatch);
         engine.load(rows, null);
@@ -65,13 +67,13 @@ final class TestSegment {
 
     /* --------------- pools --------------- */
 
-    static PoolSpec spec(String cidr, int unitLength, long ttlSeconds) {
+    public static PoolSpec spec(String cidr, int unitLength, long ttlSeconds) {
         Prefix prefix = prefix(cidr);
         return new PoolSpec(
                 "pool-" + cidr, "default", prefix, unitLength, null, List.of(), List.of(), ttlSeconds, Map.of());
     }
 
-    static PoolSpec with(PoolSpec spec, PoolTerms terms) {
+    public static PoolSpec with(PoolSpec spec, PoolTerms terms) {
         return new PoolSpec(
                 spec.id(),
                 spec.space(),
@@ -85,83 +87,83 @@ final class TestSegment {
                 terms);
     }
 
-    static PoolEntry entry(PoolSpec spec, int instance) {
+    public static PoolEntry entry(PoolSpec spec, int instance) {
         return new PoolEntry(spec, instance, SEGMENT);
     }
 
     /** An open pool without a default lease time. */
-    TestSegment with(int instance, String cidr, int unitLength) {
+    public TestSegment with(int instance, String cidr, int unitLength) {
         return with(instance, spec(cidr, unitLength, 0));
     }
 
-    TestSegment with(int instance, PoolSpec spec) {
+    public TestSegment with(int instance, PoolSpec spec) {
         accepted(new Command.OpenPool(entry(spec, instance)));
         return this;
     }
 
-    static Prefix prefix(String text) {
+    public static Prefix prefix(String text) {
         return AddressText.parsePrefix(text).get();
     }
 
-    static Prefix address(String text) {
+    public static Prefix address(String text) {
         return AddressText.parseAddress(text).get();
     }
 
     /* --------------- commands --------------- */
 
-    static Command.Allocate allocate(int instance, String subscriber) {
+    public static Command.Allocate allocate(int instance, String subscriber) {
         return new Command.Allocate(instance, Identity.of(subscriber), NO_MAC, null, null, 0);
     }
 
-    static Command.Allocate lease(int instance, String subscriber, long ttlSeconds) {
+    public static Command.Allocate lease(int instance, String subscriber, long ttlSeconds) {
         return new Command.Allocate(instance, Identity.of(subscriber), NO_MAC, null, null, ttlSeconds);
     }
 
-    static Command.Allocate typed(int instance, String subscriber, AllocType type, long ttlSeconds) {
+    public static Command.Allocate typed(int instance, String subscriber, AllocType type, long ttlSeconds) {
         return new Command.Allocate(instance, Identity.of(subscriber), NO_MAC, null, type, ttlSeconds);
     }
 
-    static Command.Allocate exactly(int instance, String subscriber, Prefix prefix) {
+    public static Command.Allocate exactly(int instance, String subscriber, Prefix prefix) {
         return new Command.Allocate(instance, Identity.of(subscriber), NO_MAC, prefix, null, 0);
     }
 
-    static Command.Renew renew(int instance, String subscriber, long ttlSeconds) {
+    public static Command.Renew renew(int instance, String subscriber, long ttlSeconds) {
         return new Command.Renew(instance, Identity.of(subscriber), ttlSeconds);
     }
 
-    static Command.Release release(int instance, String subscriber) {
+    public static Command.Release release(int instance, String subscriber) {
         return new Command.Release(instance, Identity.of(subscriber), null);
     }
 
     /* --------------- running --------------- */
 
-    long newId() {
+    public long newId() {
         return ++lastId;
     }
 
-    Outcome apply(Command command) {
+    public Outcome apply(Command command) {
         return apply(newId(), command);
     }
 
-    Outcome apply(long commandId, Command command) {
+    public Outcome apply(long commandId, Command command) {
         return applyAll(List.of(new Envelope(commandId, command))).outcomes().get(0);
     }
 
-    List<Outcome> applyAll(Command... commands) {
+    public List<Outcome> applyAll(Command... commands) {
         return applyAll(Arrays.stream(commands)
                         .map(command -> new Envelope(newId(), command))
                         .toList())
                 .outcomes();
     }
 
-    Applied applyAll(List<Envelope> commands) {
+    public Applied applyAll(List<Envelope> commands) {
         Applied applied = applyUnchecked(commands);
         EngineValidator.check(engine, rows);
         return applied;
     }
 
     /** Applies a batch without comparing the engine with all rows. */
-    Applied applyUnchecked(List<Envelope> commands) {
+    public Applied applyUnchecked(List<Envelope> commands) {
         int before = rows.reads();
         Applied applied = engine.apply(new Batch(clock, commands), 1, seq + 1);
         read = rows.reads() - before;
@@ -174,44 +176,44 @@ final class TestSegment {
         return applied;
     }
 
-    Accepted accepted(Command command) {
+    public Accepted accepted(Command command) {
         return accepted(newId(), command);
     }
 
-    Accepted accepted(long commandId, Command command) {
+    public Accepted accepted(long commandId, Command command) {
         Outcome outcome = apply(commandId, command);
         assertThat(outcome).isInstanceOf(Accepted.class);
         return (Accepted) outcome;
     }
 
     /** The one allocation of an accepted command. */
-    Allocation allocation(Command command) {
+    public Allocation allocation(Command command) {
         return allocation(newId(), command);
     }
 
-    Allocation allocation(long commandId, Command command) {
+    public Allocation allocation(long commandId, Command command) {
         List<Allocation> allocations = accepted(commandId, command).allocations();
         assertThat(allocations).hasSize(1);
         return allocations.get(0);
     }
 
-    Rejected rejected(Command command, Reason reason) {
+    public Rejected rejected(Command command, Reason reason) {
         return rejected(newId(), command, reason);
     }
 
-    Rejected rejected(long commandId, Command command, Reason reason) {
+    public Rejected rejected(long commandId, Command command, Reason reason) {
         Outcome outcome = apply(commandId, command);
         assertThat(outcome).isInstanceOf(Rejected.class);
         assertThat(((Rejected) outcome).reason()).isEqualTo(reason);
         return (Rejected) outcome;
     }
 
-    void pass(long seconds) {
+    public void pass(long seconds) {
         clock += seconds * 1000;
     }
 
     /** What the owner would propose now, proposed until nothing is left. */
-    List<Allocation> expireDue() {
+    public List<Allocation> expireDue() {
         List<Allocation> ended = new ArrayList<>();
         List<Command> due = engine.due(clock, 100);
         while (!due.isEmpty()) {
@@ -222,7 +224,7 @@ final class TestSegment {
     }
 
     /** Fails if the rows contradict each other. */
-    void audit() {
+    public void audit() {
         NexusIndexRule rule = new NexusIndexRule();
         Position here = Position.start(SEGMENT, 1, 9).atLog(1, 1, clock);
         assertThat(SegmentAudit.run(new MapSnapshot(rows, here, rule), rule, bytes -> {})
@@ -231,7 +233,7 @@ final class TestSegment {
     }
 
     /** Who had what, with the seconds since {@link #START}. */
-    List<String> history() {
+    public List<String> history() {
         List<String> tenures = new ArrayList<>();
         rows.scan(RowKeys.allOf(RowKeys.HISTORY), (key, value) -> {
             HistoryRow row = HistoryRow.decode(value);
@@ -243,7 +245,7 @@ final class TestSegment {
     }
 
     /** For whom what was reserved, as far as that is over, in order of units and time, with the same seconds. */
-    List<String> pastReservations() {
+    public List<String> pastReservations() {
         List<String> reserved = new ArrayList<>();
         rows.scan(RowKeys.allOf(RowKeys.PAST_RESERVATION), (key, value) -> {
             ReservationRow row = ReservationRow.decode(value);
@@ -254,14 +256,14 @@ final class TestSegment {
     }
 
     /** A new engine over the rows that were committed, for which it is earlier than when they were written. */
-    void restartAt(long earlier) {
+    public void restartAt(long earlier) {
         clock = earlier;
         stateClock = earlier;
         restart();
     }
 
     /** A new engine over the rows that were committed. */
-    void restart() {
+    public void restart() {
         engine = new SegmentEngine(SEGMENT, releasedPerBatch);
         engine.load(rows, Position.start(SEGMENT, 1, 9).atLog(1, 1, stateClock));
         EngineValidator.check(engine, rows);

@@ -38,7 +38,7 @@ record BrokenBuild(String name, String module, String source, String right, Stri
     static final BrokenBuild FORGETS_REPEATS = new BrokenBuild(
             "does not recognise a repeated release",
             "nexus-statemachine",
-            "io/nexus/statemachine/allocator/ReleaseHandler.java",
+            "io/nexus/statemachine/allocator/lease/ReleaseHandler.java",
             "RecentRow.Entry recorded = deduplicator.find(commandId);",
             "RecentRow.Entry recorded = null;");
 

@@ -1,0 +1,147 @@
+package io.nexus.statemachine.allocator.index;
+
+import io.nexus.crdt.Internal;
+import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.AccountingSession.State;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.UnitRow;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.PeekableIntIterator;
+import org.roaringbitmap.RoaringBitmap;
+
+/** The units of one pool that have a session at each BNG. Derived from the rows; single-threaded. */
+@Internal
+public final class BngIndex {
+    private static final long UNIT_MAX = 0xffff_ffffL;
+
+    private final Map<Bng, RoaringBitmap> units = new HashMap<>();
+    private final Map<Bng, Map<Long, Integer>> sessionsByPath = new HashMap<>(); // never iterated
+    private final Map<Bng, IntervalHistogram> intervals = new HashMap<>(); // never iterated
+
+    /** Counts the BNG's reporting sessions with this {@link SessionTiming#path}. */
+    public long sessionsOn(Bng bng, long path) {
+        return sessionsByPath.getOrDefault(bng, Map.of()).getOrDefault(path, 0);
+    }
+
+    /** True if a session at the BNG has reported, so that it has more than logins. */
+    public boolean hasReports(Bng bng) {
+        return sessionsByPath.containsKey(bng);
+    }
+
+    public List<Bng> all() {
+        return units.keySet().stream().sorted().toList();
+    }
+
+    /** Returns the longest report interval among the BNG's leases. */
+    public long longestIntervalMillis(Bng bng) {
+        return intervals.getOrDefault(bng, new IntervalHistogram()).longestMillis();
+    }
+
+    private void count(@Nullable UnitRow row, List<Bng> bngs, int by) {
+        if (row instanceof AllocationRow lease) {
+            for (Bng bng : bngs) {
+                IntervalHistogram histogram = intervals.computeIfAbsent(bng, key -> new IntervalHistogram());
+                histogram.count(lease.usage(), by);
+                if (histogram.isEmpty()) {
+                    intervals.remove(bng);
+                }
+            }
+            for (AccountingSession session : lease.usage().sessions()) {
+                if (session.isReporting()) {
+                    Map<Long, Integer> paths = sessionsByPath.computeIfAbsent(session.bng(), bng -> new HashMap<>());
+                    paths.merge(session.timing().path(), by, (count, more) -> count + more == 0 ? null : count + more);
+                    if (paths.isEmpty()) {
+                        sessionsByPath.remove(session.bng());
+                    }
+                }
+            }
+        }
+    }
+
+    /** Returns true if the unit has joined or left a BNG. */
+    public boolean changed(long unit, @Nullable UnitRow before, @Nullable UnitRow after) {
+        if (before instanceof AllocationRow old
+                && after instanceof AllocationRow next
+                && old.usage().equals(next.usage())) {
+            return false;
+        }
+        List<Bng> was = bngsOf(before);
+        List<Bng> is = bngsOf(after);
+        count(after, is, 1);
+        count(before, was, -1);
+        if (was.equals(is)) {
+            return false;
+        }
+        for (Bng bng : was) {
+            units.computeIfPresent(bng, (key, ofBng) -> {
+                ofBng.remove((int) unit);
+                return ofBng.isEmpty() ? null : ofBng;
+            });
+        }
+        is.forEach(bng -> units.computeIfAbsent(bng, key -> new RoaringBitmap()).add((int) unit));
+        return true;
+    }
+
+    /** Returns the units with a session at the BNG. The caller must not modify them. */
+    public RoaringBitmap unitsOf(Bng bng) {
+        RoaringBitmap ofBng = units.get(bng);
+        return ofBng == null ? new RoaringBitmap() : ofBng;
+    }
+
+    /** Returns the lowest unit of each BNG, in ascending order. */
+    public List<Long> firstUnits() {
+        return units.values().stream()
+                .map(ofBng -> Integer.toUnsignedLong(ofBng.first()))
+                .sorted()
+                .toList();
+    }
+
+    /** Returns the BNGs that share an attribute with this one, closest match first, so the limit drops the weakest. */
+    public List<Bng> findSimilar(Bng reported, int max) {
+        return units.keySet().stream()
+                .filter(reported::sharesAttributeWith)
+                .sorted(Comparator.comparing((Bng bng) -> !bng.isIdenticalTo(reported))
+                        .thenComparing(bng -> !bng.mayBeSenderOf(reported))
+                        .thenComparing(Comparator.naturalOrder()))
+                .limit(max)
+                .toList();
+    }
+
+    /** Returns up to {@code max} units with a session at the BNG, in ascending order from {@code unit}. */
+    public List<Long> unitsFrom(Bng bng, long unit, int max) {
+        List<Long> found = new ArrayList<>();
+        RoaringBitmap ofBng = units.get(bng);
+        if (ofBng != null && unit <= UNIT_MAX) {
+            PeekableIntIterator each = ofBng.getIntIterator();
+            each.advanceIfNeeded((int) unit);
+            while (found.size() < max && each.hasNext()) {
+                found.add(Integer.toUnsignedLong(each.next()));
+            }
+        }
+        return found;
+    }
+
+    /** Placeholders are left out: they do not say reliably at which BNG their sessions are. */
+    public static boolean isIndexed(AccountingSession session) {
+        return session.state() != State.INHERITED && session.state() != State.OVERFLOW;
+    }
+
+    private static List<Bng> bngsOf(@Nullable UnitRow row) {
+        if (!(row instanceof AllocationRow lease) || lease.usage().sessions().isEmpty()) {
+            return List.of();
+        }
+        List<Bng> bngs = new ArrayList<>(1);
+        for (AccountingSession session : lease.usage().sessions()) {
+            if (isIndexed(session) && !bngs.contains(session.bng())) {
+                bngs.add(session.bng());
+            }
+        }
+        return bngs;
+    }
+}

@@ -1,0 +1,187 @@
+package io.nexus.statemachine.allocator.index;
+
+import io.nexus.crdt.Internal;
+import io.nexus.statemachine.model.AddressPlan;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.Invariant;
+import io.nexus.statemachine.model.UnitRange;
+import io.nexus.statemachine.rows.FormerRow;
+import io.nexus.statemachine.rows.Suspicion;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.RoaringBitmap;
+
+/**
+ * Indexes the units of a pool that are on hold or quarantined, in the order in which the pool reuses them when it has
+ * no free unit. Single-threaded.
+ */
+@Internal
+public final class HoldIndex {
+    private final RoaringBitmap units = new RoaringBitmap();
+    private final ReuseQueue yielding = new ReuseQueue();
+    private final ReuseQueue kept = new ReuseQueue();
+    private final ReuseQueue suspect = new ReuseQueue();
+    private final Map<Bng, RoaringBitmap> trustedRestarts = new HashMap<>(); // never iterated
+    private long count;
+    private final RoaringBitmap suspects = new RoaringBitmap();
+    private final RoaringBitmap releasedSuspects = new RoaringBitmap();
+    private @Nullable BlockHoldIndex byBlock;
+
+    /**
+     * Copies the soft holds that are not withheld into a new index of the pool's blocks, and keeps them current there. The caller
+     * must call this after each {@link #withhold}. Null means no blocks.
+     */
+    public void copyTo(@Nullable BlockIndex blocks) {
+        byBlock = blocks == null ? null : blocks.holds();
+        if (byBlock != null) {
+            yielding.forEach(byBlock::add);
+        }
+    }
+
+    public long suspectCount() {
+        return suspects.getLongCardinality();
+    }
+
+    /** Returns the live bitmap, which the caller must not modify. */
+    public RoaringBitmap suspects() {
+        return suspects;
+    }
+
+    /** True if a unit is suspect {@linkplain Suspicion#isFromRelease because of a release}. */
+    public boolean hasReleasedSuspects() {
+        return !releasedSuspects.isEmpty();
+    }
+
+    /** Counts those of the suspect units for which a deletion or shrink must wait. */
+    public long countAwaited(RoaringBitmap suspectUnits) {
+        return RoaringBitmap.andNot(suspectUnits, releasedSuspects).getLongCardinality();
+    }
+
+    /** Returns the suspect unit that another line may get first. */
+    public long firstSuspect(LongPredicate isInUse) {
+        return suspect.first(isInUse);
+    }
+
+    /** Returns a unit that a restart of the BNG has made suspect without reserving it, or {@link UnitBitmap#NONE}. */
+    public long firstOfRestart(Bng bng) {
+        RoaringBitmap ofBng = trustedRestarts.get(bng);
+        return ofBng == null ? UnitBitmap.NONE : Integer.toUnsignedLong(ofBng.first());
+    }
+
+    public long count() {
+        return count;
+    }
+
+    public boolean contains(long unit) {
+        return units.contains((int) unit);
+    }
+
+    /** Returns the live bitmap, which the caller must not modify. */
+    public RoaringBitmap units() {
+        return units;
+    }
+
+    /** Of the units that any subscriber may get if the pool needs them, returns the one whose quarantine ends first. */
+    public long firstYielding(LongPredicate isInUse) {
+        return yielding.first(isInUse);
+    }
+
+    /** Like {@link #firstYielding}, but prefers the unit whose quarantine has ended last. */
+    public long lastYielding(long nowMillis, LongPredicate isInUse) {
+        long unit = yielding.lastBefore(nowMillis, isInUse);
+        return unit != UnitBitmap.NONE ? unit : yielding.first(isInUse);
+    }
+
+    /** Returns the first wanted unit among the {@code limit} that {@link #firstYielding} would return next. */
+    public long firstYieldingAmong(int limit, LongPredicate isInUse, LongPredicate isWanted) {
+        return yielding.firstAmong(limit, isInUse, isWanted);
+    }
+
+    /** Of the units that are kept for their last holder, returns the one that becomes free first. */
+    public long firstKept(LongPredicate isInUse) {
+        return kept.first(isInUse);
+    }
+
+    /** Tells {@link #firstYielding} and {@link #firstKept} that these units may no longer be in use. */
+    public void stopSkipping(UnitRange range) {
+        yielding.stopSkipping(range);
+        kept.stopSkipping(range);
+        suspect.stopSkipping(range);
+        if (byBlock != null) {
+            byBlock.stopSkipping(range);
+        }
+    }
+
+    /** Excludes the units that the pool never chooses from {@link #firstYielding} and {@link #firstKept}. */
+    public void withhold(AddressPlan plan) {
+        RoaringBitmap withheld = new RoaringBitmap();
+        for (UnitRange range : plan.offLimits()) {
+            withheld.add(range.first(), range.last() + 1);
+        }
+        yielding.withhold(withheld);
+        kept.withhold(withheld);
+        suspect.withhold(withheld);
+    }
+
+    public void add(long unit, FormerRow former) {
+        Invariant.check(units.checkedAdd((int) unit), "unit %d is already in the hold index", unit);
+        count++;
+        if (former.suspicion() != null) {
+            suspect.add(unit, former.reusableAtMillis());
+            suspects.add((int) unit);
+            if (former.suspicion().isFromRelease()) {
+                releasedSuspects.add((int) unit);
+            }
+            flipRestart(unit, former);
+            return;
+        }
+        switch (former.kind()) {
+            case KEPT -> kept.add(unit, former.freeAtMillis());
+            case YIELDING, RESTING -> {
+                yielding.add(unit, former.restedAtMillis());
+                if (byBlock != null && !yielding.isWithheld(unit)) {
+                    byBlock.add(unit, TimeUnit.MILLISECONDS.toSeconds(former.restedAtMillis()));
+                }
+            }
+            case DECLINED -> {}
+        }
+    }
+
+    public void remove(long unit, FormerRow former) {
+        Invariant.check(units.checkedRemove((int) unit), "unit %d is not in the hold index", unit);
+        count--;
+        if (former.suspicion() != null) {
+            suspect.remove(unit, former.reusableAtMillis());
+            suspects.remove((int) unit);
+            releasedSuspects.remove((int) unit);
+            flipRestart(unit, former);
+            return;
+        }
+        switch (former.kind()) {
+            case KEPT -> kept.remove(unit, former.freeAtMillis());
+            case YIELDING, RESTING -> {
+                yielding.remove(unit, former.restedAtMillis());
+                if (byBlock != null && !yielding.isWithheld(unit)) {
+                    byBlock.remove(unit, TimeUnit.MILLISECONDS.toSeconds(former.restedAtMillis()));
+                }
+            }
+            case DECLINED -> {}
+        }
+    }
+
+    /** Adds the unit to those of its restart, or removes it if it is among them. */
+    private void flipRestart(long unit, FormerRow former) {
+        Suspicion suspicion = Objects.requireNonNull(former.suspicion());
+        if (suspicion.trustsRestart()) {
+            RoaringBitmap ofBng = trustedRestarts.computeIfAbsent(suspicion.bng(), bng -> new RoaringBitmap());
+            ofBng.flip((int) unit);
+            if (ofBng.isEmpty()) {
+                trustedRestarts.remove(suspicion.bng());
+            }
+        }
+    }
+}

@@ -1,0 +1,308 @@
+package io.nexus.statemachine.allocator.lease;
+
+import io.nexus.crdt.Digest;
+import io.nexus.crdt.Internal;
+import io.nexus.statemachine.allocator.state.BatchTransaction;
+import io.nexus.statemachine.allocator.state.CommandDeduplicator;
+import io.nexus.statemachine.allocator.state.LostWrites;
+import io.nexus.statemachine.allocator.state.PoolState;
+import io.nexus.statemachine.allocator.state.Rejections;
+import io.nexus.statemachine.allocator.state.ReleasePolicy;
+import io.nexus.statemachine.allocator.state.UnitState;
+import io.nexus.statemachine.codec.ByteWriter;
+import io.nexus.statemachine.command.Command.Decline;
+import io.nexus.statemachine.command.Command.Expire;
+import io.nexus.statemachine.command.Command.Release;
+import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.command.Outcome.Accepted;
+import io.nexus.statemachine.command.ReleaseUnused;
+import io.nexus.statemachine.command.SeatCommand;
+import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.AllocPolicy;
+import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.EndReason;
+import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.LeaseUsage;
+import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.FormerRow;
+import io.nexus.statemachine.rows.RecentRow;
+import io.nexus.statemachine.rows.Suspicion;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies Release, Decline and Expire. The id of every release is recorded, even if it found no allocation, so that a
+ * late duplicate cannot free an address that the subscriber got afterwards. An instance lives for one batch.
+ */
+@Internal
+public final class ReleaseHandler {
+    private static final byte[] NOTHING = new byte[0];
+    /** Fingerprint suffixes for a command that was rejected for its generation, and for a decline. */
+    private static final int TAG_GENERATION_CHANGED = 1;
+
+    private static final int TAG_DECLINE = 2;
+    /** The fingerprint tag that precedes a gateway id. */
+    private static final int TAG_GATEWAY = 3;
+
+    private final BatchTransaction transaction;
+    private final CommandDeduplicator deduplicator;
+
+    public ReleaseHandler(BatchTransaction transaction, CommandDeduplicator deduplicator) {
+        this.transaction = transaction;
+        this.deduplicator = deduplicator;
+    }
+
+    /* --------------- release and decline --------------- */
+
+    public Outcome release(long commandId, Release command, @Nullable PoolState pool) {
+        return end(commandId, toRequest(command), pool, transaction.suspects()::inferRelease, row -> true);
+    }
+
+    public Outcome releaseUnused(long commandId, ReleaseUnused command, @Nullable PoolState pool) {
+        return end(
+                commandId,
+                toRequest(command.step()),
+                pool,
+                lease -> null, // a corrected import withdraws the session that the earlier one showed
+                row -> row.renewedAtMillis() / 1_000 == command.renewedAtSeconds()
+                        && row.usage().importState() != LeaseUsage.ImportState.USED
+                        && row.usage().binding() == null
+                        && row.usage().sessions().stream().noneMatch(AccountingSession::isUser));
+    }
+
+    public Outcome decline(long commandId, Decline command, @Nullable PoolState pool) {
+        return end(commandId, toRequest(command), pool, lease -> null, row -> true);
+    }
+
+    private static Request toRequest(Release command) {
+        return new Request(
+                command.instance(), command.holder(), command.prefix(), command.generation(), command.gateway(), false);
+    }
+
+    private static Request toRequest(Decline command) {
+        return new Request(
+                command.instance(), command.holder(), command.prefix(), command.generation(), command.gateway(), true);
+    }
+
+    /** The common fields of a Release or Decline command. */
+    private record Request(
+            int instance, Identity holder, @Nullable Prefix prefix, int generation, String gateway, boolean declines) {
+        boolean matches(Allocation allocation) {
+            boolean isSamePrefix = prefix == null || prefix.equals(allocation.prefix());
+            return isSamePrefix && allocation.attachment().mayBeAt(gateway);
+        }
+
+        Outcome noAllocation(PoolState pool) {
+            return gateway.isEmpty()
+                    ? Rejections.noAllocation(pool, holder, prefix)
+                    : Rejections.noAllocationAt(pool, holder, gateway);
+        }
+
+        int fingerprint() {
+            return digest(bytes());
+        }
+
+        int generationChangedFingerprint() {
+            return digest(bytes().u8(TAG_GENERATION_CHANGED));
+        }
+
+        private static int digest(ByteWriter bytes) {
+            return (int) Digest.of(bytes.toByteArray(), NOTHING).lo();
+        }
+
+        private ByteWriter bytes() {
+            ByteWriter bytes = new ByteWriter(128);
+            bytes.u32(instance & 0xffff_ffffL)
+                    .string(holder.subscriber())
+                    .bytes(holder.duid())
+                    .u32(holder.iaid() & 0xffff_ffffL);
+            if (prefix != null) {
+                bytes.u64(prefix.hi()).u64(prefix.lo()).u8(prefix.length());
+            }
+            if (generation != 0) {
+                bytes.u32(generation);
+            }
+            if (!gateway.isEmpty()) {
+                bytes.u8(TAG_GATEWAY).string(gateway);
+            }
+            return declines ? bytes.u8(TAG_DECLINE) : bytes;
+        }
+    }
+
+    /** @param suspicionOf returns the suspicion that the release of a lease leaves, or null */
+    private Outcome end(
+            long commandId,
+            Request request,
+            @Nullable PoolState pool,
+            Function<UnitState, @Nullable Suspicion> suspicionOf,
+            Predicate<AllocationRow> isExpected) {
+        if (pool == null) {
+            return Rejections.unknownPool(request.instance);
+        }
+        RecentRow.Entry recorded = deduplicator.find(commandId);
+        if (recorded != null) {
+            return replay(commandId, recorded, request, pool);
+        }
+        if (pool.isSealed()) {
+            return Rejections.sealed(pool);
+        }
+        if (request.prefix != null && pool.plan().unit(request.prefix).isEmpty()) {
+            return Rejections.notInPool(pool, request.prefix);
+        }
+        UnitState unitState = transaction.subscribers().find(pool, request.holder);
+        if (unitState == null || !request.matches(unitState.allocation())) {
+            deduplicator.remember(new RecentRow.Refused(commandId, request.fingerprint()));
+            return request.noAllocation(pool);
+        }
+        if (unitState.row().commandId() == commandId) {
+            return Rejections.idReused("the allocation");
+        }
+        if (!unitState.matchesGeneration(request.generation) || !isExpected.test(unitState.row())) {
+            deduplicator.remember(new RecentRow.Refused(commandId, request.generationChangedFingerprint()));
+            return Rejections.generationChanged(pool, request.holder, request.generation);
+        }
+        Allocation allocation = unitState.allocation();
+        deduplicator.remember(new RecentRow.Released(commandId, request.fingerprint(), unitState.ended()));
+        if (request.declines) {
+            transaction.end(unitState, ReleasePolicy.declined(unitState, transaction), EndReason.DECLINED);
+        } else {
+            transaction.statics().onRelease(unitState);
+            transaction.suspects().end(unitState, EndReason.RELEASED, suspicionOf.apply(unitState));
+        }
+        return Accepted.of(true, allocation);
+    }
+
+    private static Outcome replay(long commandId, RecentRow.Entry recorded, Request request, PoolState pool) {
+        if (recorded instanceof RecentRow.Released released
+                && released.commandId() == commandId
+                && released.body() == request.fingerprint()
+                && released.ended().instance() == request.instance) {
+            RecentRow.Ended ended = released.ended();
+            return Accepted.of(true, ended.row().toAllocation(pool.entry(), ended.unit()));
+        }
+        if (recorded instanceof RecentRow.Refused refused && refused.body() == request.fingerprint()) {
+            return request.noAllocation(pool);
+        }
+        if (recorded instanceof RecentRow.Refused refused && refused.body() == request.generationChangedFingerprint()) {
+            return Rejections.generationChanged(pool, request.holder, request.generation);
+        }
+        return Rejections.idReused("another request");
+    }
+
+    /** Returns the fingerprint of a release. It is part of the stored format, so its test vectors must never change. */
+    static int fingerprint(Release command) {
+        return toRequest(command).fingerprint();
+    }
+
+    /** Ends an offer early, with the same effect as its expiry. Any other allocation stays. */
+    Outcome withdraw(SeatCommand.LeaveSeat command, @Nullable PoolState pool) {
+        UnitState unitState = pool == null || pool.isSealed()
+                ? null
+                : transaction.subscribers().find(pool, command.holder());
+        if (unitState == null
+                || !unitState.row().stage().isOffer()
+                || unitState.row().generation() != command.generation()) {
+            return Accepted.UNCHANGED;
+        }
+        Allocation allocation = unitState.allocation();
+        expire(unitState);
+        return Accepted.of(true, allocation);
+    }
+
+    /* --------------- expire --------------- */
+
+    /** Checks each unit again, because it may have been renewed, released or reallocated since the proposal. */
+    public Outcome expire(Expire command, @Nullable PoolState pool) {
+        if (pool == null) {
+            return Accepted.UNCHANGED;
+        }
+        List<Allocation> ended = new ArrayList<>();
+        boolean changed = false;
+        for (long unit : command.units()) {
+            UnitState unitState = transaction.unit(pool, unit);
+            FormerRow former = unitState.former();
+            if (former != null) {
+                changed |= expireHold(unitState, former);
+            } else if (unitState.isAllocated() && unitState.row().endedBy(transaction.clockMillis())) {
+                if (transaction.guard().isShortenedByStep(unitState.row())) {
+                    postpone(unitState);
+                    changed = true;
+                } else if (transaction.guard().keeps(pool, unitState.row())) {
+                    transaction.guard().setAside(unitState);
+                } else {
+                    ended.add(unitState.allocation());
+                    expire(unitState);
+                    changed = true;
+                }
+            }
+        }
+        return changed ? new Accepted(true, ended, null) : Accepted.UNCHANGED;
+    }
+
+    /** Renews a lease for the time that clock steps took from it. That does not verify a lease from before lost writes. */
+    private void postpone(UnitState lease) {
+        AllocationRow row = lease.row();
+        LostWrites lost = lease.pool().lostWrites();
+        LeaseUsage usage = lost.isUnverified(row) ? row.usage().markedUnverified(lost.endedMillis()) : row.usage();
+        transaction.replace(
+                lease,
+                new AllocationRow(
+                        row.type(),
+                        row.generation(),
+                        transaction.incarnation(),
+                        transaction.seq(),
+                        row.commandId(),
+                        row.holder(),
+                        row.mac(),
+                        row.allocatedAtMillis(),
+                        transaction.clockMillis(),
+                        transaction.guard().deadlineAfterSteps(row),
+                        row.stage(),
+                        row.attachment(),
+                        row.attachedAtMillis(),
+                        row.leaseMillis(),
+                        usage));
+    }
+
+    /** Ends an expired lease or offer. */
+    public void expire(UnitState unitState) {
+        deduplicator.rememberEnd(unitState, transaction.clockMillis());
+        EndReason reason = unitState.row().stage().isOffer() ? EndReason.UNCONFIRMED : EndReason.EXPIRED;
+        transaction.suspects().end(unitState, reason, transaction.suspects().inferExpiry(unitState));
+    }
+
+    /**
+     * Frees a unit whose hold and quarantine are over, and returns true if its row changes. A pool with policy LRU
+     * keeps the row, which gives the order of reuse.
+     */
+    private boolean expireHold(UnitState unitState, FormerRow former) {
+        PoolState pool = unitState.pool();
+        if (!pool.isSealed() && former.freeAtMillis() > transaction.clockMillis()) {
+            return false;
+        }
+        FormerRow collided = ReleasePolicy.collided(unitState, former, transaction);
+        if (collided != null) {
+            transaction.setFormer(unitState, former, collided);
+            return true;
+        }
+        boolean keepsLruOrder =
+                (pool.terms().policy() == AllocPolicy.LRU || pool.lostWrites().keepsHold(former))
+                        && pool.reservations().claimantOf(unitState.unit()) == null
+                        && !pool.plan().isGivenUp(unitState.unit());
+        if (!keepsLruOrder || pool.isSealed()) {
+            transaction.setFormer(unitState, former, null);
+            return true;
+        }
+        boolean joinsLruOrder = former.kind().isStrictQuarantine() || former.suspicion() != null;
+        FormerRow last = joinsLruOrder ? ReleasePolicy.quarantineOnly(former, transaction) : former;
+        if (joinsLruOrder) {
+            transaction.setFormer(unitState, former, last);
+        }
+        transaction.stopTrackingHold(unitState, last); // the row records the last use
+        return joinsLruOrder;
+    }
+}

@@ -1,0 +1,140 @@
+package io.nexus.statemachine.allocator.lease;
+
+import io.nexus.crdt.Internal;
+import io.nexus.statemachine.allocator.state.BatchTransaction;
+import io.nexus.statemachine.model.AllocType;
+import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.LeaseUsage;
+import io.nexus.statemachine.model.PoolTerms;
+import io.nexus.statemachine.model.Stage;
+import io.nexus.statemachine.rows.AllocationRow;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The allocation type and lease time that a request asks for, resolved against the pool's default.
+ *
+ * @param ttlMillis the lease time; 0 if and only if the type is PERMANENT
+ * @param isByDefault the type is PERMANENT only because neither the request nor the pool gives a lease time
+ */
+@Internal
+public record RequestedLease(AllocType type, long ttlMillis, boolean isByDefault) {
+    private static final long MILLIS_PER_SECOND = 1_000;
+
+    /**
+     * Returns the error in a request's lease time, or null if it is valid. A request without a type gets a lease if the
+     * request or the pool gives a lease time.
+     *
+     * @param ttlSeconds the requested lease time; 0 for the pool's default
+     * @param poolTtlSeconds the pool's default; 0 if it has none
+     */
+    static @Nullable String validate(@Nullable AllocType type, long ttlSeconds, long poolTtlSeconds) {
+        if (ttlSeconds < 0) {
+            return "must not be negative, but is " + ttlSeconds;
+        }
+        if (type == AllocType.PERMANENT && ttlSeconds > 0) {
+            return "must be omitted for a permanent allocation, but is " + ttlSeconds;
+        }
+        boolean isLease = type != null && type != AllocType.PERMANENT;
+        if (isLease && ttlSeconds == 0 && poolTtlSeconds == 0) {
+            return "is required for a lease, because the pool has no default lease time";
+        }
+        return null;
+    }
+
+    /** Resolves a request that has passed {@link #validate}. */
+    public static RequestedLease of(@Nullable AllocType type, long ttlSeconds, long poolTtlSeconds) {
+        long seconds = ttlSeconds > 0 ? ttlSeconds : poolTtlSeconds;
+        if (type == AllocType.PERMANENT || (type == null && seconds == 0)) {
+            return new RequestedLease(AllocType.PERMANENT, 0, type == null);
+        }
+        long millis = seconds > Long.MAX_VALUE / MILLIS_PER_SECOND ? Long.MAX_VALUE : seconds * MILLIS_PER_SECOND;
+        return new RequestedLease(type == null ? AllocType.SESSION : type, millis, false);
+    }
+
+    /** Resolves the lifetime of an offer. */
+    static RequestedLease ofOffer(long ttlSeconds, PoolTerms pool) {
+        return of(AllocType.SESSION, ttlSeconds, pool.offerSeconds());
+    }
+
+    /**
+     * Resolves a renewal. If neither the request nor the pool gives a lease time, for example because the pool's
+     * default was removed, a lease is extended by its previous lease time, and an offer is treated as by a
+     * confirmation.
+     */
+    public static RequestedLease ofRenewal(AllocationRow row, long ttlSeconds, long poolTtlSeconds) {
+        if (row.type() == AllocType.PERMANENT || ttlSeconds > 0 || poolTtlSeconds > 0) {
+            return of(row.type(), ttlSeconds, poolTtlSeconds);
+        }
+        return row.stage().isOffer() ? of(null, 0, 0) : new RequestedLease(row.type(), row.leaseMillis(), false);
+    }
+
+    /** Returns the deadline of a lease that starts or is extended now, capped at Long.MAX_VALUE; 0 means never. */
+    public long deadlineMillis(long clockMillis) {
+        return type == AllocType.PERMANENT ? 0 : saturatedAdd(clockMillis, ttlMillis);
+    }
+
+    private static long saturatedAdd(long clockMillis, long millis) {
+        return millis > Long.MAX_VALUE - clockMillis ? Long.MAX_VALUE : clockMillis + millis;
+    }
+
+    /**
+     * Applies this request to an existing allocation.
+     *
+     * <ul>
+     *   <li>Nothing granted earlier is withdrawn: a deadline only moves later, and a permanent or sticky allocation
+     *       stays so.
+     *   <li>A request without a lease time does not make a running lease permanent.
+     *   <li>A request for less than the remaining time still counts as a renewal, because it shows that the address is
+     *       in use.
+     *   <li>A request without a lease time that names a BNG extends the lease by its previous lease time, because a BNG
+     *       renews again after half of the remaining time.
+     *   <li>A request with neither, such as repeated provisioning, does not extend the lease.
+     * </ul>
+     *
+     * @param stage the row's new stage
+     * @param attachment the attachment in the request
+     * @return the new row, or null if nothing changes
+     */
+    @Nullable
+    AllocationRow extend(AllocationRow row, Stage stage, Attachment attachment, BatchTransaction transaction) {
+        Attachment newAttachment = row.attachment().after(attachment);
+        // A row may be ahead of the clock if it was restored from a backup by a version that did not clamp timestamps.
+        long clockMillis = Math.max(transaction.clockMillis(), row.allocatedAtMillis());
+        boolean keepsLeaseTime = isByDefault && !row.stage().isOffer() && !row.endedBy(clockMillis);
+        AllocType strongest = !keepsLeaseTime && type.code() > row.type().code() ? type : row.type();
+        boolean isPermanent = strongest == AllocType.PERMANENT;
+        boolean isUsed = !keepsLeaseTime || !attachment.gateway().isEmpty();
+        long extended = isUsed
+                ? saturatedAdd(clockMillis, keepsLeaseTime ? row.leaseMillis() : ttlMillis)
+                : row.expiresAtMillis();
+        long deadline = isPermanent ? 0 : Math.max(row.expiresAtMillis(), extended);
+        boolean isRenewed = isPermanent ? row.expiresAtMillis() != 0 : isUsed;
+        long renewed = isRenewed ? clockMillis : row.renewedAtMillis();
+        if (strongest == row.type()
+                && deadline == row.expiresAtMillis()
+                && renewed == row.renewedAtMillis()
+                && stage == row.stage()
+                && newAttachment.equals(row.attachment())) {
+            return null;
+        }
+        long leaseMillis = isPermanent ? 0 : deadline - clockMillis;
+        return new AllocationRow(
+                strongest,
+                row.generation(),
+                transaction.incarnation(),
+                transaction.seq(),
+                row.commandId(),
+                row.holder(),
+                row.mac(),
+                row.allocatedAtMillis(),
+                renewed,
+                deadline,
+                stage,
+                newAttachment,
+                newAttachment.equals(row.attachment()) ? row.attachedAtMillis() : clockMillis,
+                deadline == row.expiresAtMillis() ? row.leaseMillis() : leaseMillis,
+                row.stage().isOffer() && !stage.isOffer() && row.usage().binding() == null
+                        ? new LeaseUsage(null, row.usage().sessions())
+                        : row.usage());
+    }
+}

@@ -1,0 +1,116 @@
+package io.nexus.statemachine.allocator.radius;
+
+import io.nexus.statemachine.allocator.index.RecentCommands;
+import io.nexus.statemachine.allocator.legacy.RulesByLevel;
+import io.nexus.statemachine.allocator.session.EndEvidence;
+import io.nexus.statemachine.allocator.session.ReportMatcher.Reference;
+import io.nexus.statemachine.allocator.session.ReportRules;
+import io.nexus.statemachine.allocator.session.SessionLiveness;
+import io.nexus.statemachine.allocator.session.SessionTimer;
+import io.nexus.statemachine.allocator.session.SessionTracker;
+import io.nexus.statemachine.allocator.state.BatchTransaction;
+import io.nexus.statemachine.allocator.state.CommandDeduplicator;
+import io.nexus.statemachine.allocator.state.PoolState;
+import io.nexus.statemachine.allocator.state.UnitState;
+import io.nexus.statemachine.command.SessionCommand.Report;
+import io.nexus.statemachine.model.LeaseUsage;
+import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.SessionReport;
+import io.nexus.statemachine.model.SessionReport.Flag;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.RecentRow;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** One accounting report to one pool, with what the pool remembers of its session's Stop. Lives for one command. */
+final class PoolReport {
+    private static final long MILLIS_PER_SECOND = 1_000;
+
+    /** Spreads the pool instance over the key under which a Stop is remembered. */
+    private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
+
+    final BatchTransaction transaction;
+    final PoolState pool;
+    final Report command;
+    final ReportRules rules;
+    final SessionTimer timer;
+
+    /** The addresses that the packet names. */
+    final List<Prefix> named;
+
+    /** The pool remembers a Stop with this session id. */
+    final boolean hasStopped;
+
+    /** The session began after that Stop, as far as its packet shows. */
+    final boolean beganAfterStop;
+
+    private final CommandDeduplicator deduplicator;
+    private final long stopKey;
+
+    PoolReport(
+            BatchTransaction transaction,
+            CommandDeduplicator deduplicator,
+            PoolState pool,
+            Report command,
+            long lostUntilMillis) {
+        SessionReport report = command.report();
+        this.transaction = transaction;
+        this.deduplicator = deduplicator;
+        this.pool = pool;
+        this.command = command;
+        this.rules = RulesByLevel.of(report);
+        this.timer = rules.timer(timing -> new ReportTimer(transaction, pool, command, rules, timing, lostUntilMillis));
+        this.named = rules.protectsUnavailableAddresses()
+                ? WidePrefixReports.withUnreservedUnits(pool, command.named())
+                : command.named();
+        this.stopKey = report.sessionKey() + pool.instance() * GOLDEN_RATIO;
+        RecentRow.Entry stop = report.sessionKey() == 0 ? null : deduplicator.find(stopKey);
+        this.hasStopped = stop != null
+                && !(rules.disregardsOldStop()
+                        && isBefore(stop, transaction.clockMillis() - RecentCommands.RETENTION_MILLIS));
+        this.beganAfterStop = hasStopped && isBefore(stop, report.beganAtMillis() - SessionTracker.CLOCK_SLACK_MILLIS);
+    }
+
+    private static boolean isBefore(RecentRow.@Nullable Entry stop, long millis) {
+        return stop instanceof RecentRow.Refused remembered && seconds(millis) - remembered.body() > 0;
+    }
+
+    /** Wraps around, so only differences are meaningful. */
+    private static int seconds(long millis) {
+        return (int) (millis / MILLIS_PER_SECOND);
+    }
+
+    void rememberIfStop() {
+        if (command.report().is(Flag.STOP) && command.report().sessionKey() != 0 && !hasStopped) {
+            deduplicator.remember(new RecentRow.Refused(stopKey, seconds(transaction.clockMillis())));
+        }
+    }
+
+    /** True if the report follows the Stop of its own session. */
+    boolean isLate() {
+        return rules.isLate(hasStopped, beganAfterStop);
+    }
+
+    /** False if the report is late or older than a lease time, or if the pool leaves the address out. */
+    boolean showsUse(UnitState unit) {
+        return !command.isOutdated() && !isLate() && !pool.plan().isWithheld(unit.unit());
+    }
+
+    long leaseMillis() {
+        return command.leaseSeconds() * MILLIS_PER_SECOND;
+    }
+
+    /** A lease lasts longer than its pool's lease time if its sessions report at a longer interval. */
+    long leaseMillis(AllocationRow lease) {
+        return Math.max(leaseMillis(), lease.leaseMillis());
+    }
+
+    SessionLiveness liveness() {
+        return transaction.guard().liveness(pool);
+    }
+
+    /** Judges this Stop, given the lease before it and the sessions that remain. */
+    EndEvidence evidence(AllocationRow before, LeaseUsage after, Reference reference) {
+        return EndEvidence.ofStop(command.report(), reference, before, after, liveness(), leaseMillis(before));
+    }
+}

@@ -1,0 +1,414 @@
+package io.nexus.statemachine.allocator.radius;
+
+import io.nexus.crdt.Internal;
+import io.nexus.statemachine.allocator.index.WidePrefixIndex;
+import io.nexus.statemachine.allocator.lease.BngReleaseHandler;
+import io.nexus.statemachine.allocator.lease.RenewHandler;
+import io.nexus.statemachine.allocator.lease.RequestedLease;
+import io.nexus.statemachine.allocator.recovery.LearningHandler;
+import io.nexus.statemachine.allocator.session.EndEvidence;
+import io.nexus.statemachine.allocator.session.ReportMatcher;
+import io.nexus.statemachine.allocator.session.ReportMatcher.Reference;
+import io.nexus.statemachine.allocator.session.ReportRule;
+import io.nexus.statemachine.allocator.session.RuleListener;
+import io.nexus.statemachine.allocator.session.SessionList;
+import io.nexus.statemachine.allocator.session.SessionLiveness;
+import io.nexus.statemachine.allocator.session.SessionStates;
+import io.nexus.statemachine.allocator.session.SessionTracker;
+import io.nexus.statemachine.allocator.session.UnboundLeases;
+import io.nexus.statemachine.allocator.state.BatchTransaction;
+import io.nexus.statemachine.allocator.state.CommandDeduplicator;
+import io.nexus.statemachine.allocator.state.LostWrites;
+import io.nexus.statemachine.allocator.state.PoolState;
+import io.nexus.statemachine.allocator.state.RecoveryProgress;
+import io.nexus.statemachine.allocator.state.Rejections;
+import io.nexus.statemachine.allocator.state.RestartQueue;
+import io.nexus.statemachine.allocator.state.UnitState;
+import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.command.Outcome.Rejected;
+import io.nexus.statemachine.command.QueuedRestart;
+import io.nexus.statemachine.command.SessionCommand.Report;
+import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.AccountingSession.State;
+import io.nexus.statemachine.model.AllocType;
+import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.EndReason;
+import io.nexus.statemachine.model.Heartbeat;
+import io.nexus.statemachine.model.LeaseMatch;
+import io.nexus.statemachine.model.LeaseUsage;
+import io.nexus.statemachine.model.LeaseUsage.Binding;
+import io.nexus.statemachine.model.ReportTiming;
+import io.nexus.statemachine.model.SessionReport;
+import io.nexus.statemachine.model.SessionReport.Flag;
+import io.nexus.statemachine.model.Stage;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.FormerRow;
+import io.nexus.statemachine.rows.Suspicion;
+import io.nexus.statemachine.rows.UnitRow;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies one accounting report to the leases of one pool. Lives for one command.
+ *
+ * <p>A <em>line</em> is one device's connection to a BNG, and a <em>unit</em> is an address or prefix of the pool. For each of
+ * the {@link ReportCandidates}, the first rule that applies decides:
+ *
+ * <ol>
+ *   <li>If the lease is the session's ({@link ReportMatcher}), a Start or Interim-Update extends it and a Stop ends the
+ *       session. A Stop of an earlier session with the same id changes nothing, because the address is in use again. The last Stop
+ *       ends the lease, and {@link EndEvidence#ofStop} says whether it leaves the address suspect.
+ *   <li>If the session's lease has ended by inference, the report resumes it, and a Stop confirms the end.
+ *   <li>If the packet does not name the address, the session gets no lease. A suspect address of its line stays in doubt.
+ *       A lease that may be its line's is put <em>in doubt</em>: its last Stop will leave the address suspect.
+ *   <li>If the address has no lease, the report gets one, so that no other line gets the address. A report that is older
+ *       than a lease time, or follows its Stop, shows no use and gets none.
+ *   <li>If the lease is {@linkplain LostWrites unverified} after a restore or recovery, the report replaces it.
+ *   <li>Otherwise two lines use the address. The lease lists the reporting session as foreign, which keeps a third line out.
+ * </ol>
+ */
+@Internal
+public final class ReportHandler {
+
+    private final Context context;
+    private final PoolReport input;
+    private final BatchTransaction transaction;
+    private final PoolState pool;
+    private final SessionReport report;
+    private final ReportCandidates candidates;
+    private final SuspectReports suspects;
+    private final ConflictDetector conflicts;
+    private final List<LeaseMatch> matches = new ArrayList<>();
+    private @Nullable Rejected rejection;
+
+    /** The report has kept a lease although it may be late, so it must claim no login in any pool. */
+    private boolean mayBeLate;
+
+    /** The parts of the batch that a report uses. */
+    public record Context(
+            BatchTransaction transaction,
+            CommandDeduplicator deduplicator,
+            BngReleaseHandler bngReleases,
+            RenewHandler renewHandler,
+            LeaseUsageWriter writer,
+            AddressReclaimer reclaimer,
+            RecoveryProgress recovery,
+            LearningHandler learning,
+            RestartQueue restarts,
+            RuleListener listener) {}
+
+    private ReportHandler(Context context, Report command, PoolState pool) {
+        this.context = context;
+        this.transaction = context.transaction;
+        this.pool = pool;
+        this.report = command.report();
+        this.input = new PoolReport(
+                transaction, context.deduplicator, pool, command, context.learning.lostUntilMillis(pool));
+        this.candidates = new ReportCandidates(input, context.bngReleases);
+        this.suspects = new SuspectReports(input, candidates);
+        this.conflicts = new ConflictDetector(input);
+    }
+
+    public static Outcome apply(Context context, long commandId, Report command, @Nullable PoolState pool) {
+        if (pool == null) {
+            return Rejections.unknownPool(command.instance());
+        }
+        return pool.isSealed() ? Rejections.sealed(pool) : new ReportHandler(context, command, pool).apply(commandId);
+    }
+
+    private Outcome apply(long commandId) {
+        Rejected recovering = candidates.isKnown ? null : context.recovery.rejectionForPool(pool.instance());
+        if (recovering != null) {
+            return recovering; // the session's lease may still be on its way into the pool
+        }
+        if (!candidates.references.isEmpty()) {
+            context.learning.onPacket(pool, input.command.leaseSeconds());
+        }
+        candidates.references.forEach(
+                (unit, reference) -> applyAndRecord(commandId, transaction.unit(pool, unit), reference));
+        input.rememberIfStop();
+        Heartbeat heartbeat = input.timer.finish(conflicts.found().size());
+        ReportTiming timing = report.timing();
+        if (timing != null && timing.isUpdate()) {
+            context.learning.onUpdate(
+                    pool, report.bng(), input.timer.sentAtMillis(), heartbeat == null ? 0 : heartbeat.intervalMillis());
+        }
+        return new Outcome.Reported(
+                matches, conflicts.found(), mayBeLate || (input.hasStopped && matches.isEmpty()), rejection, heartbeat);
+    }
+
+    /** Applies the report to a unit. If the packet names the address, the history then shows the session's use of it. */
+    private void applyAndRecord(long commandId, UnitState unitState, Reference reference) {
+        UnitRow before = unitState.currentRow();
+        int earlierMatches = matches.size();
+        apply(commandId, unitState, reference);
+        // After a takeover, the lease's entries may name the other line, so a report without the address counts too.
+        boolean isOfSharedLease = matches.size() > earlierMatches
+                && reference != Reference.REPLACED
+                && before instanceof AllocationRow shared
+                && shared.usage().hasDisplacedSession();
+        if ((reference != Reference.NAMED && !isOfSharedLease)
+                || !input.rules.recordsUseWithoutLease()
+                || input.isLate()
+                || pool.plan().isWithheld(unitState.unit())) {
+            return;
+        }
+        UnitState after = transaction.unit(pool, unitState.unit());
+        ReportedUseRecorder recorder = new ReportedUseRecorder(transaction, after, input.command, input.hasStopped);
+        if (matches.size() == earlierMatches || !conflicts.found().isEmpty()) {
+            recorder.record(null);
+        } else if (before instanceof AllocationRow lease
+                && (!after.isAllocated() || after.matchesGeneration(lease.generation()))) {
+            recorder.onOwnLease(lease);
+        } else {
+            recorder.record(after.row().holder());
+        }
+    }
+
+    private void apply(long commandId, UnitState unitState, Reference reference) {
+        ReportRule rule = ReportCandidates.isLineLease(unitState) ? candidates.match(unitState, reference) : null;
+        if (rule != null) {
+            context.listener.decided(
+                    rule, report.subscriber(), report.sessionId(), pool.plan().prefix(unitState.unit()));
+        }
+        if (rule != null && rule.matches()) {
+            if (reference != Reference.REPLACED || report.is(Flag.STOP)) {
+                AllocationRow row = candidates.rowForReport(unitState, reference);
+                track(unitState, row, new SessionList(row.usage(), input.liveness()), reference, /* isNew= */ false);
+            }
+        } else if (suspects.isOfEndedLease(unitState.former(), reference)) {
+            if (report.is(Flag.STOP)) {
+                suspects.stop(unitState, reference);
+            } else {
+                resumeSuspect(commandId, unitState, reference);
+            }
+        } else if (reference != Reference.NAMED && rule != null) {
+            suspects.notePossibleSession(unitState, reference, context.writer);
+        } else if (reference != Reference.NAMED) {
+            suspects.noteFurtherSession(unitState, reference);
+        } else if (!unitState.isAllocated()) {
+            reclaim(commandId, unitState);
+        } else if (supersedes(unitState)) {
+            supersede(commandId, unitState);
+        } else if (ReportCandidates.isLineLease(unitState)
+                || !ReportMatcher.areRelated(unitState.row().holder().subscriber(), report.subscriber())) {
+            trackForeign(unitState);
+        }
+    }
+
+    /* --------------- a lease of the session's line --------------- */
+
+    /** @param isNew this report has created or resumed the lease */
+    private void track(UnitState lease, AllocationRow row, SessionList sessions, Reference reference, boolean isNew) {
+        long now = transaction.clockMillis();
+        Binding binding = row.usage().binding();
+        if (binding == null) {
+            sessions.inherit(row);
+            binding = new Binding(report.line(), 1, false, 0, 0)
+                    .at(row.attachment().gateway());
+        } else if (input.rules.revealsLine(binding, sessions, reference)) {
+            binding = binding.withLine(report.line());
+        }
+        transaction.statics().noteUse(lease);
+        boolean wasInUse = sessions.has(AccountingSession::isUser)
+                || row.usage().isInUse(sessions::isLive)
+                || row.usage().hasImportedSession();
+        SessionTracker tracker = new SessionTracker(input.rules, sessions, binding, input.command.leaseSeconds(), now);
+        boolean isStop = report.is(Flag.STOP);
+        boolean verifies = verifies(lease.row(), isNew, reference, tracker);
+        if (isStop && tracker.isOfEarlierLogin()) {
+            return;
+        }
+        // A report under a stopped id is late, or a restarted BNG has reused the id. If it may be a new
+        // session, it keeps the lease. It may still be late, so it claims no login.
+        boolean isStoppedId = (input.hasStopped && !tracker.isListed()) || tracker.isStoppedMember();
+        if (isStoppedId && (isStop || !(input.beganAfterStop || tracker.hasAnonymousLogin()))) {
+            return;
+        }
+        mayBeLate |= input.rules.mayBeLateElsewhere(isStoppedId);
+        boolean hasOtherLease = candidates.isSessionOpen && reference == Reference.UNNAMED && !tracker.isListed();
+        SessionTracker.Result result = tracker.open(!isStoppedId
+                && input.rules.mayClaim(binding.line(), reference, candidates.isPortShared, hasOtherLease));
+        String subscriber = row.holder().subscriber();
+        long login = result.session().login();
+        boolean hasLoginAtBng =
+                input.rules.matcher().isAtBngOfLatestLogin(row.usage().sessions());
+        if (isStop && input.timer.isOlderThanLogin(result)) {
+            matches.add(new LeaseMatch(subscriber, binding, login, false, true, hasLoginAtBng));
+        } else if (isStop) {
+            tracker.close(result.session());
+            context.writer.write(lease, pool.lostWrites().afterReport(sessions.toUsage(binding), verifies));
+            Suspicion suspicion = suspects.afterStop(row, lease.row().usage(), reference);
+            boolean isInUse = lease.row().usage().isInUse(sessions::isLive);
+            if (wasInUse) {
+                context.writer.endIfUnused(lease, EndReason.RELEASED, suspicion);
+            }
+            matches.add(new LeaseMatch(subscriber, binding, login, result.previous() == null, isInUse, hasLoginAtBng));
+        } else {
+            AccountingSession session = SessionStates.compact(
+                    input.timer.time(
+                            result, reference == Reference.NAMED, tracker.requestedMillis(), spannedBits(lease)),
+                    subscriber);
+            sessions.replace(result.session(), session);
+            conflicts.check(lease, sessions, session, result.previous());
+            extend(lease, sessions, binding, session.expiresAtMillis(), verifies);
+            matches.add(new LeaseMatch(subscriber, binding, login, result.previous() == null, true, hasLoginAtBng));
+        }
+    }
+
+    /**
+     * True if the lease is verified after this report. A report from before the restore or recovery verifies nothing. While
+     * the pool learns, a Stop may be that old without saying so, and a new session that names no address may have another one.
+     */
+    private boolean verifies(AllocationRow row, boolean isNew, Reference reference, SessionTracker tracker) {
+        LostWrites lost = pool.lostWrites();
+        boolean precedesRepair = lost.isAvoiding() && input.timer.sentAtMillis() < lost.endedMillis();
+        if (!(lost.isLearning() || precedesRepair)
+                || (row.usage().binding() != null && !isNew && !lost.isUnverified(row))) {
+            return true;
+        }
+        return !report.is(Flag.STOP)
+                && !precedesRepair
+                && (reference == Reference.NAMED || (tracker.isListed() && !lost.isMarked(row.usage())));
+    }
+
+    private void extend(UnitState lease, SessionList sessions, Binding binding, long deadlineMillis, boolean verifies) {
+        long now = transaction.clockMillis();
+        Attachment attached = lease.row().attachment();
+        boolean isOwnAttachment = binding.isAt(attached.gateway());
+        // The lease follows the session once the sessions at the BNG of the latest login have ended or are overdue.
+        // A release of that BNG, which may be dead, then leaves the lease alone.
+        boolean moves = isOwnAttachment
+                && !sessions.has(session -> session.isUser()
+                        && !session.hasLapsed(now)
+                        && session.bng().hasLabel(attached.gateway()));
+        moves |= transaction.rules().followsDevice()
+                && !attached.equals(report.attachment())
+                && LeaseDevice.showsOtherCircuit(lease.row(), sessions.toUsage(binding), report);
+        RequestedLease requestedLease = new RequestedLease(AllocType.SESSION, deadlineMillis - now, false);
+        context.renewHandler.extend(lease, requestedLease, Stage.ACTIVE, moves ? report.attachment() : Attachment.NONE);
+        Binding next = isOwnAttachment ? binding.at(lease.row().attachment().gateway()) : binding;
+        context.writer.write(lease, pool.lostWrites().afterReport(sessions.toUsage(next), verifies));
+    }
+
+    private void resumeSuspect(long commandId, UnitState unit, Reference reference) {
+        FormerRow ended = Objects.requireNonNull(unit.former());
+        Suspicion suspicion = Objects.requireNonNull(ended.suspicion());
+        UnitState lease =
+                allocate(commandId, unit, report.resolved(ended.holder().subscriber(), report.line(), 0, true));
+        if (lease != null) {
+            transaction.suspects().resume(lease, ended);
+            trackReclaimed(lease, ended, true, reference);
+            if (suspicion.isDisprovedBy(input.timer.sentAtMillis(), ended.endedAtMillis())) {
+                if (suspicion.cause() == Suspicion.Cause.RESTART) {
+                    context.restarts.update(pool.entry().instance(), suspicion.bng(), QueuedRestart::disproved);
+                }
+                transaction.suspects().disproved(lease, suspicion);
+            }
+        }
+    }
+
+    /* --------------- an address that is not the line's --------------- */
+
+    /** Allocates the reported address, whose lease ended during the session or never existed. */
+    private void reclaim(long commandId, UnitState unit) {
+        if (input.rules.protectsUnavailableAddresses()
+                && report.is(Flag.STOP)
+                && !input.hasStopped
+                && !input.command.isOutdated()) {
+            context.reclaimer.stopped(unit, report, input.command.leaseSeconds());
+        }
+        FormerRow former = unit.former();
+        boolean isWholeUnit = input.named.contains(pool.plan().prefix(unit.unit()));
+        UnitState lease = isWholeUnit && !report.is(Flag.STOP) ? allocate(commandId, unit, report) : null;
+        if (lease != null) {
+            trackReclaimed(lease, former, false, Reference.NAMED);
+        }
+    }
+
+    /** True if lost writes have given the address to the reporting session. A permanent or reserved one is in conflict. */
+    private boolean supersedes(UnitState lease) {
+        AllocationRow row = lease.row();
+        return pool.lostWrites().isUnverified(row)
+                && ReportCandidates.isLineLease(lease)
+                && row.type() != AllocType.PERMANENT
+                && row.usage().foreignUseUntilMillis() == 0
+                && !pool.reservations().isConfigured(lease.unit())
+                && input.named.contains(pool.plan().prefix(lease.unit()))
+                && !report.is(Flag.STOP)
+                && input.showsUse(lease)
+                && input.timer.sentAtMillis()
+                        >= Math.min(row.renewedAtMillis(), pool.lostWrites().endedMillis());
+    }
+
+    private void supersede(long commandId, UnitState lease) {
+        long now = transaction.clockMillis();
+        // The lease lasted until the loss, even if a slow clock dates the session earlier.
+        long knownUntil = Math.max(
+                lease.row().renewedAtMillis() + 1,
+                pool.lostWrites().row().loss().beganMillis());
+        long endedAt = Math.min(now, Math.max(knownUntil, report.beganAtMillis()));
+        context.deduplicator.rememberEnd(lease, now);
+        transaction.end(lease, null, EndReason.SUPERSEDED, endedAt);
+        reclaim(commandId, lease);
+    }
+
+    /** Returns the new lease, or null if the report shows no use, or the pool leaves the address out or refuses it. */
+    private @Nullable UnitState allocate(long commandId, UnitState unit, SessionReport ofHolder) {
+        if (!input.showsUse(unit)) {
+            return null;
+        }
+        long leaseSeconds = input.timer.reclaimSeconds(unit.unit(), input.command.leaseSeconds());
+        Rejected refused = context.reclaimer.reclaim(commandId, unit, ofHolder, leaseSeconds, input.rules);
+        if (refused != null) {
+            rejection = refused;
+            return null;
+        }
+        return transaction.unit(pool, unit.unit());
+    }
+
+    private void trackReclaimed(UnitState lease, @Nullable FormerRow former, boolean isSameLine, Reference reference) {
+        SessionList sessions = transaction.sessions(lease);
+        sessions.inheritDoubt(former, isSameLine);
+        if (lease.row().usage().binding() == null && !UnboundLeases.mayHaveUnrecordedSession(lease.row())) {
+            sessions.add(SessionStates.inherited(
+                    "", transaction.clockMillis(), lease.row().expiresAtMillis()));
+        }
+        track(lease, lease.row(), sessions, reference, /* isNew= */ true);
+    }
+
+    /** Lists the other line's session, so that the address is given to no third line when its lease ends. */
+    private void trackForeign(UnitState lease) {
+        if (input.isLate() || (input.command.isOutdated() && !report.is(Flag.STOP))) {
+            return;
+        }
+        long now = transaction.clockMillis();
+        LeaseUsage usage = lease.row().usage();
+        SessionList sessions = transaction.sessions(lease);
+        List<AccountingSession> earlier = sessions.take(session -> session.state() == State.FOREIGN
+                && session.id().equals(report.sessionId())
+                && session.isAt(report.bng()));
+        if (!report.is(Flag.STOP)) {
+            long deadline = now + input.leaseMillis();
+            if (!report.sessionId().isEmpty()) { // without the mandatory id, no Stop could end the entry
+                AccountingSession session = SessionStates.foreign(report, now, deadline);
+                // These reports show that the BNG's accounting works, so a holder whose Stop was lost expires.
+                SessionTracker.Result result =
+                        new SessionTracker.Result(session, earlier.isEmpty() ? null : earlier.get(0), earlier);
+                long requestedMillis = input.leaseMillis() / SessionLiveness.REPORTS_PER_LEASE;
+                sessions.add(SessionStates.compact(
+                        input.timer.time(result, true, requestedMillis, spannedBits(lease)), report.subscriber()));
+            }
+            conflicts.add(lease, usage.latestUser());
+            rejection = Rejections.taken(pool, lease.unit());
+        }
+        context.writer.write(lease, sessions.toUsage(usage.binding()));
+    }
+
+    /** Measures the widest reported prefix around the lease; see {@link WidePrefixIndex}. */
+    private int spannedBits(UnitState lease) {
+        return WidePrefixReports.spannedBits(pool.plan().prefix(lease.unit()), input.named);
+    }
+}

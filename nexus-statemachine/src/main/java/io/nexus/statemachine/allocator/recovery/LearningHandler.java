@@ -1,0 +1,388 @@
+package io.nexus.statemachine.allocator.recovery;
+
+import static io.nexus.statemachine.allocator.session.Loops.all;
+import static io.nexus.statemachine.allocator.session.Loops.any;
+import static io.nexus.statemachine.allocator.session.Loops.filter;
+
+import io.nexus.crdt.Internal;
+import io.nexus.statemachine.allocator.session.LoginRules;
+import io.nexus.statemachine.allocator.session.ReportInterval;
+import io.nexus.statemachine.allocator.session.SessionLiveness;
+import io.nexus.statemachine.allocator.state.BatchTransaction;
+import io.nexus.statemachine.allocator.state.LostWrites;
+import io.nexus.statemachine.allocator.state.PoolState;
+import io.nexus.statemachine.allocator.state.Rejections;
+import io.nexus.statemachine.allocator.state.SegmentState;
+import io.nexus.statemachine.allocator.state.UnitState;
+import io.nexus.statemachine.command.ExpiryCommand;
+import io.nexus.statemachine.command.LearningCommand;
+import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.rows.BngRow;
+import io.nexus.statemachine.rows.Doubt;
+import io.nexus.statemachine.rows.LearningRow;
+import io.nexus.statemachine.rows.LearningRow.BngProgress;
+import io.nexus.statemachine.rows.LearningRow.Loss;
+import io.nexus.statemachine.rows.LearningRow.Phase;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes the pools that may have lost writes through their {@linkplain Phase phases}. Lives for one batch.
+ *
+ * <pre>
+ * From       Event                                                     To
+ * any        Begin, and each further step of the restore or recovery   WATCHING
+ * WATCHING   the pool has sessions, gets a RADIUS packet, or must wait LEARNING
+ *            no RADIUS packet comes for a day; if empty, for an hour   AVOIDING
+ * LEARNING   each BNG with sessions has reported for 1.5 intervals     AVOIDING
+ *            no BNG has a session 2.5 intervals after the first packet AVOIDING
+ * AVOIDING   a lease time and silent_bng_max pass                      OVER
+ * any        End                                                       AVOIDING or OVER
+ * </pre>
+ *
+ * <p>A pool of the API without a lease time stays AVOIDING, because its lost allocations never end. A pool with a shared range
+ * stays LEARNING until End, because a lost write may have given further addresses to the other allocator.
+ */
+@Internal
+public final class LearningHandler {
+    private static final long MINUTE_MILLIS = TimeUnit.MINUTES.toMillis(1);
+    private static final long HOUR_MILLIS = TimeUnit.HOURS.toMillis(1);
+    private static final long DAY_MILLIS = TimeUnit.DAYS.toMillis(1);
+
+    /** A BNG with more leases in the pool rarely pauses for half an interval, unless its reports get lost. */
+    private static final int BUSY_LEASES = 64;
+
+    private final SegmentState state;
+    private final BatchTransaction transaction;
+    private final long now;
+
+    public LearningHandler(SegmentState state, BatchTransaction transaction) {
+        this.state = state;
+        this.transaction = transaction;
+        this.now = transaction.clockMillis();
+    }
+
+    public Outcome apply(LearningCommand command, @Nullable PoolState pool) {
+        if (pool == null || pool.isSealed()) {
+            return pool == null ? Rejections.unknownPool(command.instance()) : Outcome.Accepted.UNCHANGED;
+        }
+        LearningRow before = pool.lostWrites().row();
+        if (command instanceof LearningCommand.Begin begin) {
+            if (before.loss().endedMillis() == 0 || before.loss().id() != begin.loss()) {
+                transaction
+                        .notes()
+                        .doubt(pool, Doubt.Kind.LOST_WRITES, Math.min(now, begin.lostSinceMillis()), Doubt.OPEN);
+                begin(
+                        pool,
+                        begin.loss(),
+                        begin.waitMillis(),
+                        Math.max(begin.earlierLosses(), before.avoidedLosses()),
+                        Math.min(now, begin.lostSinceMillis()));
+            } else if (isListening(pool) && begin.waitMillis() > before.loss().waitMillis()) {
+                begin(
+                        pool,
+                        begin.loss(),
+                        begin.waitMillis(),
+                        before.loss().earlier(),
+                        before.loss().beganMillis());
+            }
+        } else {
+            Outcome.Rejected incomplete = state.recovery.rejectionForPool(pool.instance());
+            if (incomplete != null) {
+                return incomplete;
+            } else if (((LearningCommand.End) command).isComplete()) {
+                finish(pool);
+            } else if (isListening(pool)) {
+                resume(pool);
+            }
+        }
+        return before.equals(pool.lostWrites().row()) ? Outcome.Accepted.UNCHANGED : Outcome.Accepted.CHANGED;
+    }
+
+    private void begin(PoolState pool, long id, long waitMillis, int earlier, long beganMillis) {
+        Loss loss = new Loss(id, transaction.incarnation(), transaction.seq(), now, waitMillis, earlier, beganMillis);
+        state.poolsWithLosses.add(pool.instance());
+        // A backup of feature level 0 has no sessions, so any of its leases may be one of RADIUS.
+        long watchMillis = pool.allocated() + pool.holds().count() > 0 ? DAY_MILLIS : HOUR_MILLIS;
+        boolean waits = waitMillis > 0 || !pool.bngs().all().isEmpty() || isShared(pool);
+        set(
+                pool,
+                new LearningRow(
+                        loss,
+                        waits ? Phase.LEARNING : Phase.WATCHING,
+                        now + (waits ? waitMillis : watchMillis),
+                        List.of()));
+        if (waits && state.recovery.rejectionForPool(pool.instance()) == null) {
+            listBngs(pool);
+        }
+    }
+
+    /** Applies a step of a restore or recovery, whose rows are as old as the others of their pools. */
+    public Outcome addingOldRows(Supplier<Outcome> step, IntPredicate concerns) {
+        List<PoolState> incomplete = filter(
+                pools(),
+                pool -> concerns.test(pool.instance())
+                        && isListening(pool)
+                        && state.recovery.rejectionForPool(pool.instance()) != null);
+        Outcome outcome = step.get();
+        for (PoolState pool : incomplete) {
+            Loss loss = pool.lostWrites().row().loss();
+            begin(pool, loss.id(), loss.waitMillis(), loss.earlier(), loss.beganMillis());
+        }
+        return outcome;
+    }
+
+    /** Ends the phases whose time has come. Only the first batch of each second looks, and the leader ticks each minute. */
+    public void advance(long previousMillis) {
+        if (previousMillis / 1_000 != now / 1_000) {
+            for (PoolState pool : pools()) {
+                if (pool.lostWrites().isLearning()) {
+                    adjustWait(pool, previousMillis);
+                }
+                advance(pool);
+            }
+        }
+    }
+
+    /** Adds an outage to the wait for unknown sessions. Once a minute, replaces the intervals that have proved too long. */
+    private void adjustWait(PoolState pool, long previousMillis) {
+        LearningRow row = pool.lostWrites().row();
+        boolean wasInterrupted =
+                outageEndedMillis() == now && row.untilMillis() > Math.max(previousMillis, earliestEnd(row));
+        List<BngProgress> bngs = new ArrayList<>(row.bngs());
+        if (previousMillis / MINUTE_MILLIS != now / MINUTE_MILLIS) {
+            bngs.replaceAll(each -> remeasured(pool, each));
+        }
+        long until = row.untilMillis() + (wasInterrupted ? now - previousMillis : 0);
+        // The wait for unknown BNGs assumed the same interval. It shrinks too, but lasts for one more at least.
+        long excess = SessionLiveness.evidenceMillis(longestInterval(row.bngs()) - longestInterval(bngs));
+        long earliest = Math.max(earliestEnd(row), now + longestInterval(bngs));
+        learn(pool, Math.min(until, Math.max(earliest, until - excess)), bngs);
+    }
+
+    private static long longestInterval(List<BngProgress> bngs) {
+        return bngs.stream().mapToLong(BngProgress::intervalMillis).max().orElse(0);
+    }
+
+    private BngProgress remeasured(PoolState pool, BngProgress progress) {
+        if (progress.isDone() || progress.firstMillis() == 0 || !pool.bngs().hasReports(progress.bng())) {
+            return progress;
+        }
+        long interval = pool.bngs().longestIntervalMillis(progress.bng());
+        return ReportInterval.exceeds(progress.intervalMillis(), interval)
+                ? new BngProgress(progress.bng(), interval, progress.firstMillis(), progress.lastMillis())
+                : progress;
+    }
+
+    private long outageEndedMillis() {
+        return Objects.requireNonNull(transaction.guard().row()).outageEndedMillis();
+    }
+
+    private void advance(PoolState pool) {
+        if (state.recovery.rejectionForPool(pool.instance()) != null) {
+            return;
+        }
+        if (pool.lostWrites().isLearning()) {
+            listBngs(pool);
+        }
+        LearningRow row = pool.lostWrites().row();
+        boolean isDue = row.untilMillis() <= now && all(row.bngs(), this::isHeardEnough);
+        if (pool.isSealed() || (isDue && row.phase() == Phase.AVOIDING)) {
+            finish(pool);
+        } else if (isDue && !(row.phase() == Phase.LEARNING && isShared(pool))) {
+            resume(pool);
+        }
+    }
+
+    /** A BNG with few sessions may send nothing between 1.5 and 2 intervals. A whole interval of reports then has to do. */
+    private boolean isHeardEnough(BngProgress bng) {
+        return bng.isDone()
+                || (bng.lastMillis() - bng.firstMillis() >= bng.intervalMillis()
+                        && now - bng.firstMillis() > 2 * bng.intervalMillis()
+                        && bng.firstMillis() >= outageEndedMillis());
+    }
+
+    /** True if lost writes may have given the lease's address away. A rebuilt segment takes logins before Begin reaches it. */
+    public boolean distrusts(UnitState lease, LoginRules rules) {
+        LostWrites lost = lease.pool().lostWrites();
+        return (lost.isLearning() && lost.isUnverified(lease.row()))
+                || (rules.awaitsRecovery()
+                        && state.recovery.rejectionForPool(lease.pool().instance()) != null);
+    }
+
+    /** Returns the time up to which the pool may have lost reports with its writes; 0 if it has lost none. */
+    public long lostUntilMillis(PoolState pool) {
+        return state.recovery.rejectionForPool(pool.instance()) != null
+                ? now
+                : pool.lostWrites().endedMillis();
+    }
+
+    /** Notes a login or report, which shows that RADIUS uses the pool. */
+    public void onPacket(PoolState pool, long leaseSeconds) {
+        LearningRow row = pool.lostWrites().row();
+        boolean isFirst = row.phase() == Phase.WATCHING
+                || (row.phase() == Phase.LEARNING && row.bngs().isEmpty() && row.untilMillis() == earliestEnd(row));
+        if (isFirst) {
+            long interval = TimeUnit.SECONDS.toMillis(leaseSeconds) / SessionLiveness.REPORTS_PER_LEASE;
+            learn(pool, Math.max(earliestEnd(row) + 1, now + SessionLiveness.evidenceMillis(interval)), List.of());
+        }
+    }
+
+    /**
+     * Notes an Interim-Update of the BNG.
+     *
+     * @param intervalMillis the session's interval if the report was on time; otherwise 0
+     */
+    public void onUpdate(PoolState pool, Bng bng, long sentAtMillis, long intervalMillis) {
+        if (!pool.lostWrites().isLearning()
+                || sentAtMillis < pool.lostWrites().endedMillis()
+                || state.recovery.rejectionForPool(pool.instance()) != null) {
+            return;
+        }
+        List<Bng> identities =
+                pool.bngTable().identitiesOf(bng).stream().map(BngRow::bng).toList();
+        if (!any(pool.lostWrites().row().bngs(), each -> each.bng().equals(bng))) {
+            listBngs(pool);
+        }
+        List<BngProgress> bngs = new ArrayList<>(pool.lostWrites().row().bngs());
+        long until = pool.lostWrites().row().untilMillis();
+        // The time since a restored report is the age of the backup, and no interval.
+        long interval = sentAtMillis - intervalMillis < pool.lostWrites().endedMillis() ? 0 : intervalMillis;
+        for (int i = 0; i < bngs.size(); i++) {
+            BngProgress each = bngs.get(i);
+            if (identities.contains(each.bng()) || each.bng().mayBeSenderOf(bng)) {
+                until = Math.max(until, endAfterPause(pool, each, sentAtMillis));
+                bngs.set(i, heard(each, sentAtMillis, interval));
+            }
+        }
+        learn(pool, until, bngs);
+        if (all(bngs, BngProgress::isDone)) {
+            advance(pool);
+        }
+    }
+
+    /** If this report ends a pause of a busy BNG, returns when the sessions that the pause hid will have reported; otherwise 0. */
+    private static long endAfterPause(PoolState pool, BngProgress progress, long atMillis) {
+        long interval = progress.intervalMillis();
+        boolean endsPause = !progress.isDone()
+                && !progress.isSilent(atMillis)
+                && atMillis - progress.lastMillis() > interval / 2
+                && pool.bngs().unitsOf(progress.bng()).getLongCardinality() > BUSY_LEASES;
+        return endsPause
+                ? Math.min(atMillis + interval, progress.firstMillis() + SessionLiveness.evidenceMillis(interval))
+                : 0;
+    }
+
+    /** A BNG whose few sessions in this pool have all ended is heard through its other pools. */
+    public void onRelay(ExpiryCommand.RelayHeartbeat relay, @Nullable PoolState pool) {
+        BngRow bng = pool == null ? null : pool.bngTable().get(relay.bng());
+        if (pool != null && bng != null && bng.acceptsRelays()) {
+            long sentAt = now - relay.heartbeat().ageMillis();
+            long interval = relay.heartbeat().intervalMillis();
+            onUpdate(
+                    pool,
+                    relay.bng(),
+                    sentAt - interval,
+                    0); // a session's first report after the loss is late, so no node relays it
+            onUpdate(pool, relay.bng(), sentAt, interval);
+        }
+    }
+
+    private BngProgress heard(BngProgress before, long atMillis, long intervalMillis) {
+        long interval = ReportInterval.exceeds(intervalMillis, before.intervalMillis())
+                ? intervalMillis
+                : before.intervalMillis();
+        BngProgress known = new BngProgress(before.bng(), interval, before.firstMillis(), before.lastMillis());
+        if (known.isSilent(atMillis) || (!known.isDone() && known.firstMillis() < outageEndedMillis())) {
+            return new BngProgress(known.bng(), interval, atMillis, atMillis);
+        }
+        BngProgress next = new BngProgress(known.bng(), interval, known.firstMillis(), atMillis);
+        return !known.isDone()
+                        && (next.isDone() || atMillis - known.lastMillis() >= Math.min(interval / 4, MINUTE_MILLIS / 2))
+                ? next
+                : known;
+    }
+
+    /** Adds the BNGs that have got a session in the pool, and removes those that have none left. */
+    private void listBngs(PoolState pool) {
+        LearningRow row = pool.lostWrites().row();
+        Map<Bng, BngProgress> bngs = new TreeMap<>();
+        long until = row.untilMillis();
+        for (BngProgress each : row.bngs()) {
+            if (each.isDone() || pool.bngs().hasReports(each.bng())) {
+                bngs.put(each.bng(), each);
+            } else { // its unknown sessions still need time to report
+                long from = each.isSilent(now) ? now : each.firstMillis();
+                until = Math.max(until, from + each.neededMillis());
+            }
+        }
+        for (Bng bng : pool.bngs().all()) {
+            if (!bngs.containsKey(bng) && bngs.size() < LearningRow.BNGS_MAX) {
+                long interval = pool.bngs().longestIntervalMillis(bng);
+                if (pool.bngs().hasReports(bng)) {
+                    bngs.put(bng, new BngProgress(bng, interval, 0, 0));
+                } else { // only logins, which may have come by another path than reports do
+                    until = Math.max(until, row.loss().endedMillis() + SessionLiveness.evidenceMillis(interval));
+                }
+            }
+        }
+        learn(pool, until, List.copyOf(bngs.values()));
+    }
+
+    private void learn(PoolState pool, long untilMillis, List<BngProgress> bngs) {
+        set(pool, new LearningRow(pool.lostWrites().row().loss(), Phase.LEARNING, untilMillis, bngs));
+    }
+
+    private void resume(PoolState pool) {
+        LearningRow row = pool.lostWrites().row();
+        long leaseMillis = TimeUnit.SECONDS.toMillis(pool.ttlSeconds());
+        long silenceMillis = transaction.guard().silenceMillis();
+        long until = leaseMillis == 0 && row.bngs().isEmpty() ? Long.MAX_VALUE : now + leaseMillis + silenceMillis;
+        set(pool, new LearningRow(row.loss(), Phase.AVOIDING, until, List.of()));
+    }
+
+    public void finishIfSealed(@Nullable PoolState pool) {
+        if (pool != null && pool.isSealed()) {
+            finish(pool);
+        }
+    }
+
+    private void finish(PoolState pool) {
+        if (state.poolsWithLosses.remove(pool.instance())) {
+            set(pool, new LearningRow(pool.lostWrites().row().loss(), Phase.OVER, now, List.of()));
+            transaction.trackHolds(pool, pool.holds().units());
+        }
+    }
+
+    private void set(PoolState pool, LearningRow row) {
+        pool.lostWrites().set(row);
+        if (!isListening(pool)) {
+            transaction.notes().endDoubt(pool, Doubt.Kind.LOST_WRITES, now);
+        }
+        transaction.pools().touch(pool);
+    }
+
+    private List<PoolState> pools() {
+        return state.poolsWithLosses.stream().map(state.pools::get).toList();
+    }
+
+    private static long earliestEnd(LearningRow row) {
+        return row.loss().endedMillis() + row.loss().waitMillis();
+    }
+
+    private static boolean isShared(PoolState pool) {
+        return pool.entry().spec().options().sharedRange() != null;
+    }
+
+    private static boolean isListening(PoolState pool) {
+        return pool.lostWrites().row().phase().compareTo(Phase.LEARNING) <= 0;
+    }
+}

@@ -1,0 +1,237 @@
+package io.nexus.statemachine.allocator.recovery;
+
+import io.nexus.crdt.Internal;
+import io.nexus.statemachine.allocator.lease.AllocateHandler;
+import io.nexus.statemachine.allocator.lease.RenewHandler;
+import io.nexus.statemachine.allocator.lease.RequestedLease;
+import io.nexus.statemachine.allocator.session.UnboundLeases;
+import io.nexus.statemachine.allocator.state.BatchTransaction;
+import io.nexus.statemachine.allocator.state.CommandDeduplicator;
+import io.nexus.statemachine.allocator.state.LostWrites;
+import io.nexus.statemachine.allocator.state.PoolState;
+import io.nexus.statemachine.allocator.state.RecoveryProgress;
+import io.nexus.statemachine.allocator.state.Rejections;
+import io.nexus.statemachine.allocator.state.ReleasePolicy;
+import io.nexus.statemachine.allocator.state.UnitState;
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.command.Outcome.Accepted;
+import io.nexus.statemachine.command.Outcome.Rejected;
+import io.nexus.statemachine.command.Reclaim;
+import io.nexus.statemachine.model.AllocType;
+import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.Claimant;
+import io.nexus.statemachine.model.EndReason;
+import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.model.Stage;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.FormerRow;
+import io.nexus.statemachine.rows.Suspicion;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies {@link Reclaim}. A lease is <em>outdated</em> if it is {@linkplain LostWrites unverified} and not newer than the
+ * caller's allocation. The first rule that applies decides:
+ *
+ * <ol>
+ *   <li>If the pool cannot have lost the allocation, or its history shows a release, the command is an ordinary renewal.
+ *   <li>If the holder has the address, its lease is renewed, although it may have an earlier generation.
+ *   <li>If another holder has the address, or the holder has another address, that lease must be outdated, and ends.
+ *   <li>The holder gets the address as of the end of the loss. No hold, drain or limit refuses an address that is in use.
+ * </ol>
+ *
+ * <p>A command without a renewal time comes from an accounting table, whose row may be stale. Its lease stays unverified, so a
+ * report or a BNG's reclaim can still replace it.
+ */
+@Internal
+public record ReclaimHandler(
+        BatchTransaction transaction,
+        CommandDeduplicator deduplicator,
+        RecoveryProgress recovery,
+        AllocateHandler allocateHandler,
+        RenewHandler renewHandler) {
+    /** The rejections of an allocate that may rest on outdated rows. */
+    private static final Set<Reason> DOUBTFUL =
+            Set.of(Reason.ADDRESS_TAKEN, Reason.ADDRESS_HELD, Reason.ADDRESS_QUARANTINED, Reason.ADDRESS_DECLINED);
+
+    public Outcome apply(long commandId, Reclaim command, @Nullable PoolState pool) {
+        Command.Allocate inUse = command.inUse();
+        if (pool == null) {
+            return Rejections.unknownPool(inUse.instance());
+        }
+        Rejected incomplete = recovery.rejectionForPool(pool.instance());
+        if (incomplete != null) {
+            return incomplete;
+        }
+        if (allocateHandler.dryRun(inUse, pool) instanceof Rejected rejected && !DOUBTFUL.contains(rejected.reason())) {
+            return rejected;
+        }
+        UnitState target = transaction.unit(
+                pool,
+                pool.plan().unit(Objects.requireNonNull(inUse.requested())).orElseThrow());
+        long leaseId = Long.rotateLeft(commandId, Integer.SIZE); // the command id belongs to the receipt
+        boolean mayBeLost = deduplicator.find(leaseId) == null && mayBeLost(command, target);
+        if (target.isAllocated() && target.row().holder().equals(inUse.holder())) {
+            return renew(command, target, mayBeLost);
+        }
+        if (!mayBeLost) {
+            return Rejections.noAllocation(pool, inUse.holder(), inUse.requested());
+        }
+        UnitState own = transaction.subscribers().findIncludingHold(pool, inUse.holder());
+        Rejected conflict = conflict(command, target, own);
+        if (conflict != null) {
+            return conflict;
+        }
+        if (own != null && own.unit() != target.unit()) {
+            leave(own);
+        }
+        return create(leaseId, command, target);
+    }
+
+    private boolean mayBeLost(Reclaim command, UnitState target) {
+        LostWrites lost = target.pool().lostWrites();
+        long renewedAt = TimeUnit.SECONDS.toMillis(command.renewedAtSeconds());
+        return lost.isAvoiding()
+                && renewedAt <= lost.endedMillis()
+                && (renewedAt == 0
+                        || !transaction
+                                .history()
+                                .isReleasedSince(
+                                        target.pool(),
+                                        target.unit(),
+                                        command.inUse().holder(),
+                                        renewedAt));
+    }
+
+    private static boolean isOutdated(UnitState lease, Reclaim command) {
+        AllocationRow row = lease.row();
+        boolean isFromAccountingTable =
+                row.renewedAtMillis() == lease.pool().lostWrites().endedMillis() - 1;
+        return lease.pool().lostWrites().isUnverified(row)
+                && row.usage().foreignUseUntilMillis() == 0
+                && (command.renewedAtSeconds() == 0
+                        ? row.type() != AllocType.PERMANENT && UnboundLeases.isOpenToRadius(row)
+                        : isFromAccountingTable
+                                || TimeUnit.MILLISECONDS.toSeconds(row.renewedAtMillis())
+                                        <= command.renewedAtSeconds());
+    }
+
+    private Outcome renew(Reclaim command, UnitState lease, boolean mayBeLost) {
+        Command.Allocate inUse = command.inUse();
+        if (mayBeLost && command.renewedAtSeconds() == 0) {
+            return Accepted.of(false, lease.allocation());
+        }
+        if (mayBeLost && isOutdated(lease, command)) {
+            renewHandler.extend(lease, requestedLease(inUse, lease.pool()), Stage.ACTIVE, inUse.attachment());
+            if (lease.row().type() == AllocType.PERMANENT) {
+                transaction.replace(lease, verified(lease.row()));
+            }
+            return Accepted.of(true, lease.allocation());
+        }
+        // The caller may have missed the response that told it the new generation.
+        boolean isReclaimed =
+                mayBeLost && lease.row().attachment().mayBeAt(inUse.attachment().gateway());
+        if (!isReclaimed && !lease.matchesGeneration(command.generation())) {
+            return Rejections.generationChanged(lease.pool(), inUse.holder(), command.generation());
+        }
+        RequestedLease renewal = RequestedLease.ofRenewal(
+                lease.row(), inUse.ttlSeconds(), lease.pool().ttlSeconds());
+        return Accepted.of(renewHandler.extend(lease, renewal, Stage.ACTIVE, Attachment.NONE), lease.allocation());
+    }
+
+    /** An ordinary renewal leaves a permanent allocation unchanged, and so unverified. */
+    private AllocationRow verified(AllocationRow permanent) {
+        return new AllocationRow(
+                AllocType.PERMANENT,
+                permanent.generation(),
+                transaction.incarnation(),
+                transaction.seq(),
+                permanent.commandId(),
+                permanent.holder(),
+                permanent.mac(),
+                permanent.allocatedAtMillis(),
+                Math.max(permanent.renewedAtMillis(), transaction.clockMillis()),
+                0,
+                Stage.ACTIVE,
+                permanent.attachment(),
+                permanent.attachedAtMillis(),
+                0,
+                permanent.usage());
+    }
+
+    private @Nullable Rejected conflict(Reclaim command, UnitState target, @Nullable UnitState own) {
+        PoolState pool = target.pool();
+        Claimant claimant = pool.reservations().claimantOf(target.unit());
+        FormerRow former = target.former();
+        if (claimant != null
+                && !claimant.is(command.inUse().holder(), command.inUse().mac())) {
+            return Rejections.reserved(pool, target.unit());
+        } else if (target.isAllocated() && !isOutdated(target, command)) {
+            return Rejections.taken(pool, target.unit());
+        } else if (own != null && own.isAllocated() && !isOutdated(own, command)) {
+            return Rejections.holdsAnother(own);
+        } else if (!target.isAllocated() && pool.widePrefixes().covers(target.unit())) {
+            return Rejections.inWidePrefix(pool, target.unit());
+        } else if (former != null
+                && ReleasePolicy.isStrictQuarantine(former)
+                && former.endedAtMillis() > pool.lostWrites().endedMillis()
+                && former.freeAtMillis() > transaction.clockMillis()) {
+            return Rejections.declined(pool, target.unit());
+        }
+        return pool.hasCausalLengthLeft() ? null : Rejections.exhausted(pool, 0);
+    }
+
+    /** Takes the holder's other address from it. Lost writes may have given a leased one away, so that becomes suspect. */
+    private void leave(UnitState own) {
+        if (own.isAllocated()) {
+            Bng bng = Bng.named(own.row().attachment().gateway());
+            Suspicion suspicion = transaction.suspects().infer(Suspicion.Cause.LOST_WRITES, bng, own.pool(), own.row());
+            deduplicator.rememberEnd(own, transaction.clockMillis());
+            transaction
+                    .suspects()
+                    .end(own, EndReason.SUPERSEDED, suspicion == null ? null : suspicion.withoutStrictHold());
+        }
+        if (own.suspicion() == null) {
+            transaction.dropRightToReturn(own);
+        }
+    }
+
+    private Outcome create(long leaseId, Reclaim command, UnitState target) {
+        PoolState pool = target.pool();
+        long since = Math.max(
+                pool.lostWrites().endedMillis() - 1, transaction.history().lastEnd(pool, target.unit()));
+        if (target.isAllocated()) {
+            since = Math.max(since, target.row().attachedAtMillis());
+            deduplicator.rememberEnd(target, transaction.clockMillis());
+            transaction.end(target, null, EndReason.SUPERSEDED, since);
+        }
+        Command.Allocate inUse = command.inUse();
+        RequestedLease lease = requestedLease(inUse, pool);
+        long now = Math.max(since, transaction.clockMillis());
+        AllocationRow row = new AllocationRow(
+                lease.type(),
+                pool.nextCausalLength(),
+                transaction.incarnation(),
+                transaction.seq(),
+                leaseId,
+                inUse.holder(),
+                inUse.mac(),
+                since,
+                command.renewedAtSeconds() == 0 ? since : now,
+                lease.deadlineMillis(now),
+                Stage.ACTIVE,
+                inUse.attachment(),
+                since,
+                lease.ttlMillis());
+        return Accepted.of(
+                true, transaction.allocate(pool, target.unit(), row, false).allocation());
+    }
+
+    private static RequestedLease requestedLease(Command.Allocate inUse, PoolState pool) {
+        return RequestedLease.of(inUse.type(), inUse.ttlSeconds(), pool.ttlSeconds());
+    }
+}

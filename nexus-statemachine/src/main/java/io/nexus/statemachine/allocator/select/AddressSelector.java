@@ -1,0 +1,370 @@
+package io.nexus.statemachine.allocator.select;
+
+import io.nexus.crdt.Internal;
+import io.nexus.statemachine.allocator.index.ExpiryIndex;
+import io.nexus.statemachine.allocator.index.UnitBitmap;
+import io.nexus.statemachine.allocator.index.WidePrefixIndex;
+import io.nexus.statemachine.allocator.state.BatchTransaction;
+import io.nexus.statemachine.allocator.state.ExpiryGuard;
+import io.nexus.statemachine.allocator.state.LostWrites;
+import io.nexus.statemachine.allocator.state.PoolState;
+import io.nexus.statemachine.allocator.state.Rejections;
+import io.nexus.statemachine.allocator.state.ReleasePolicy;
+import io.nexus.statemachine.allocator.state.StaticReservations;
+import io.nexus.statemachine.allocator.state.UnitState;
+import io.nexus.statemachine.command.Outcome.Rejected;
+import io.nexus.statemachine.model.Claimant;
+import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.Prospect;
+import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.rows.FormerRow;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Selects the unit that a subscriber gets from a pool, or the reason why it gets none. It changes no state and lives
+ * for one batch. A <em>unit</em> is an address or prefix. After a release, a <em>hold</em> keeps it for its last holder, and
+ * a <em>quarantine</em> then keeps it from all others. The first rule that applies decides:
+ *
+ * <ol>
+ *   <li>A subscriber that holds a unit keeps it, so a repeated request never takes a second one.
+ *   <li>A draining pool, or the pool's limit for one subscriber, refuses the request.
+ *   <li>A requested unit is granted or refused, and no other is offered in its place.
+ *   <li>The subscriber's reserved unit, unless it is quarantined or another of the subscriber's clients uses it.
+ *   <li>The suspect unit of a login's line, or the unit that the subscriber had before, so that a redial keeps its address.
+ *   <li>The next free unit by the pool's policy.
+ *   <li>The unit whose soft hold is oldest, once its quarantine is over; then one whose strict hold has ended.
+ *   <li>An expired lease that the {@link ExpiryGuard} does not keep, so that late expiry refuses nobody.
+ *   <li>A {@linkplain StaticReservations#surplus surplus static address}; then a suspect unit, which a session may still use ({@link SuspectSelector}).
+ * </ol>
+ *
+ * <p>In a pool with {@linkplain io.nexus.statemachine.model.BlockLayout blocks}, a request with a gateway id first tries
+ * {@linkplain BlockSelector its BNG's blocks} before rule 5. It falls back to the other rules, so blocks refuse nobody.
+ *
+ * <p>A pool that has {@linkplain LostWrites lost writes} reverses the order within rules 6 and 7. While it learns, it grants
+ * only a verified unit, or one that a report or an API caller names as in use.
+ *
+ * <p>A unit in a {@linkplain WidePrefixIndex wide prefix} of a session is in use, so no rule selects it. Rules 5 to 9
+ * also skip the <em>shared range</em>, whose addresses another allocator hands out, and the addresses that are available only on request.
+ */
+@Internal
+public final class AddressSelector {
+    /** The number of expired leases that are examined when the pool has no other unit. Expire commands end the rest. */
+    public static final int EXPIRED_CANDIDATES_MAX = 8;
+
+    private final BatchTransaction transaction;
+    private final SuspectSelector suspects;
+
+    private final BlockSelector blockSelector;
+    private final boolean isForReports;
+
+    /** @param isForReports the requested units are in use already, so no wide prefix, drain or limit for one subscriber refuses them */
+    public AddressSelector(BatchTransaction transaction, SuspectSelector suspects, boolean isForReports) {
+        this.transaction = transaction;
+        this.suspects = suspects;
+        this.blockSelector = new BlockSelector(transaction, suspects);
+        this.isForReports = isForReports;
+    }
+
+    /** The result of a selection. */
+    public sealed interface Selection {}
+
+    /** @param bindsBlock the unit's block has to be bound to the request's BNG */
+    public record Selected(Prospect prospect, long unit, boolean bindsBlock) implements Selection {
+        Selected(Prospect prospect, long unit) {
+            this(prospect, unit, false);
+        }
+    }
+
+    /**
+     * No unit was selected.
+     *
+     * @param isFull the reason is that the pool has no unit that it may allocate
+     */
+    public record NotSelected(Rejected rejection, boolean isFull) implements Selection {}
+
+    /**
+     * The input of a selection.
+     *
+     * @param current the subscriber's allocation in the pool, or the unit that it may return to; null if neither exists
+     * @param requestedUnit the requested unit, or {@link UnitBitmap#NONE} for any
+     * @param seed the seed for policy RANDOM
+     * @param gateway the gateway id of the BNG; empty if unknown
+     */
+    @SuppressWarnings("ArrayRecordComponent")
+    public record Request(
+            Identity holder,
+            byte[] mac,
+            @Nullable UnitState current,
+            long requestedUnit,
+            long seed,
+            String gateway,
+            boolean isOffer) {}
+
+    public Selection select(PoolState pool, Request request) {
+        Selection selection = selectByRules(pool, request);
+        if (isForReports || !pool.lostWrites().isLearning() || !(selection instanceof Selected selected)) {
+            return selection;
+        }
+        // The LoginHandler has checked the lease that a login finds.
+        // An offer names only a wish, as a DHCPDISCOVER does.
+        boolean isInUse = suspects.isForLogin()
+                ? selected.prospect == Prospect.HELD_ALREADY
+                : request.requestedUnit != UnitBitmap.NONE && !request.isOffer;
+        return isInUse
+                        || !pool.lostWrites()
+                                .isUnverified(
+                                        transaction.unit(pool, selected.unit).currentRow())
+                ? selection
+                : notSelected(Rejections.learning(pool));
+    }
+
+    private Selection selectByRules(PoolState pool, Request request) {
+        UnitState current = request.current;
+        boolean holds = current != null && current.isAllocated();
+        boolean isOwn = holds && current != null && current.unit() == request.requestedUnit;
+        if (request.requestedUnit != UnitBitmap.NONE && !isOwn && isRefusedByPlan(pool, request)) {
+            return notSelected(Rejections.withheld(pool, pool.plan().prefix(request.requestedUnit)));
+        }
+        if (holds && current != null) {
+            return isOwn || request.requestedUnit == UnitBitmap.NONE
+                    ? new Selected(Prospect.HELD_ALREADY, current.unit())
+                    : notSelected(Rejections.holdsAnother(current));
+        }
+        if (pool.terms().draining() && !isForReports) {
+            return notSelected(Rejections.draining(pool));
+        }
+        int limit = pool.terms().subscriberLimit();
+        if (limit > 0 && !isForReports && transaction.subscribers().count(pool, request.holder.subscriber()) >= limit) {
+            return notSelected(Rejections.subscriberLimit(pool, request.holder));
+        }
+        Selection selection = choose(pool, request);
+        return selection instanceof NotSelected || pool.hasCausalLengthLeft() ? selection : poolFull(pool, 0);
+    }
+
+    /** An offer names only a wish. Other requests name an address that is static or in use, which a shared range must record. */
+    private static boolean isRefusedByPlan(PoolState pool, Request request) {
+        boolean isWish = request.isOffer && request.requestedUnit != pool.reservedFor(request.holder, request.mac);
+        return isWish
+                ? pool.plan().isOffLimits(request.requestedUnit)
+                : pool.plan().isWithheld(request.requestedUnit);
+    }
+
+    private Selection choose(PoolState pool, Request request) {
+        long reserved = pool.reservedFor(request.holder, request.mac);
+        long preferred = hasOtherClient(pool, reserved, request.holder) ? UnitBitmap.NONE : reserved;
+        long unit = request.requestedUnit == UnitBitmap.NONE ? preferred : request.requestedUnit;
+        if (unit == UnitBitmap.NONE) {
+            return selectAny(pool, request);
+        }
+        Rejected rejection = rejection(pool, unit, request.holder, request.mac);
+        if (rejection != null) {
+            boolean takesAnother = request.requestedUnit == UnitBitmap.NONE
+                    && (rejection.reason() != Reason.ADDRESS_TAKEN
+                            || pool.widePrefixes().covers(unit));
+            return takesAnother ? selectAny(pool, request) : notSelected(rejection);
+        }
+        boolean isReturn = request.current != null && request.current.unit() == unit;
+        Prospect prospect = isReturn ? Prospect.RETURNED : Prospect.REQUESTED;
+        return new Selected(unit == reserved ? Prospect.RESERVED : prospect, unit);
+    }
+
+    /**
+     * Returns true if the unit is reserved for the subscriber and another of its DHCPv6 clients uses it. The requesting
+     * client then gets an ordinary unit.
+     */
+    private boolean hasOtherClient(PoolState pool, long reserved, Identity holder) {
+        UnitState unitState = reserved == UnitBitmap.NONE ? null : transaction.unit(pool, reserved);
+        return unitState != null
+                && unitState.isAllocated()
+                && !isExpired(unitState)
+                && unitState.row().holder().subscriber().equals(holder.subscriber());
+    }
+
+    private static NotSelected notSelected(Rejected rejection) {
+        return new NotSelected(rejection, false);
+    }
+
+    /**
+     * Rejects a request to a full pool.
+     *
+     * @param waitMillis the time until a held or quarantined unit becomes available; 0 if unknown
+     */
+    private static NotSelected poolFull(PoolState pool, long waitMillis) {
+        return new NotSelected(
+                pool.gatewayIds().hasCutoffs()
+                        ? Rejections.beingReleased(pool)
+                        : Rejections.exhausted(pool, waitMillis),
+                true);
+    }
+
+    /**
+     * Selects a unit for a request that names none. The order of preference is the subscriber's previous unit, the next
+     * free unit by policy, a unit whose hold may be overridden or has ended, and an expired lease.
+     */
+    private Selection selectAny(PoolState pool, Request request) {
+
+        long own = suspects.own(pool, request.holder);
+        if (own != UnitBitmap.NONE) {
+            return new Selected(Prospect.RETURNED, own);
+        }
+        UnitState previous = request.current;
+        if (previous != null
+                && (pool.plan().isOffLimits(previous.unit())
+                        || pool.widePrefixes().covers(previous.unit()))) {
+            previous = null;
+        }
+        FormerRow hold = previous == null ? null : previous.former();
+        if (hold != null
+                && pool.lostWrites().isUnverified(hold)
+                && hold.freeAtMillis() <= pool.lostWrites().endedMillis()) {
+            previous = null; // the hold ran out in the lost period
+        }
+        Selected inBlock = blockSelector.select(pool, request, previous);
+        if (inBlock != null) {
+            return inBlock;
+        }
+        if (previous != null) {
+            return new Selected(Prospect.RETURNED, previous.unit());
+        }
+        long next = pool.nextFree(request.seed);
+        if (next != UnitBitmap.NONE) {
+            return new Selected(Prospect.NEXT_FREE, next);
+        }
+        long yieldingUnit = pool.lostWrites().isAvoiding()
+                ? blockSelector.safestHold(pool)
+                : pool.holds().firstYielding(pool.widePrefixes()::covers);
+        FormerRow yielding = formerRow(pool, yieldingUnit);
+        if (yielding != null && yielding.restedAtMillis() <= transaction.clockMillis()) {
+            return new Selected(Prospect.YIELDED, yieldingUnit);
+        }
+        long keptUnit = pool.holds().firstKept(pool.widePrefixes()::covers);
+        FormerRow kept = formerRow(pool, keptUnit);
+        if (kept != null && freeAtMillis(pool, keptUnit, kept) <= transaction.clockMillis()) {
+            return new Selected(Prospect.YIELDED, keptUnit);
+        }
+        long expiredUnit = firstExpired(pool, request.holder, false);
+        if (expiredUnit != UnitBitmap.NONE) {
+            return new Selected(Prospect.YIELDED, expiredUnit);
+        }
+        long surplus = transaction.statics().surplus(pool);
+        if (surplus != UnitBitmap.NONE) {
+            return suspects.reuse(surplus, 0); // a pool group tries its other pools first
+        }
+        Selection suspect = suspects.last(pool);
+        if (suspect != null) {
+            return suspect;
+        }
+        expiredUnit = firstExpired(pool, request.holder, true);
+        if (expiredUnit != UnitBitmap.NONE) {
+            return suspects.reuse(expiredUnit, transaction.clockMillis());
+        }
+        long availableAtMillis = Math.min(
+                yielding == null ? Long.MAX_VALUE : yielding.restedAtMillis(),
+                kept == null ? Long.MAX_VALUE : freeAtMillis(pool, keptUnit, kept));
+        availableAtMillis = Math.min(availableAtMillis, suspects.reusableAtMillis(pool));
+        return poolFull(pool, availableAtMillis == Long.MAX_VALUE ? 0 : availableAtMillis - transaction.clockMillis());
+    }
+
+    /** Returns one of the earliest expired leases whose unit would be available to the subscriber if it ended now. */
+    private long firstExpired(PoolState pool, Identity holder, boolean acceptsSuspect) {
+        for (UnitState lease : transaction.expiredLeases(pool, EXPIRED_CANDIDATES_MAX)) {
+            long unit = lease.unit();
+            boolean isOnlyExpired = pool.gatewayIds().cutoffOf(lease.row()) == null; // false if a BNG release ended it
+            boolean isUnrestricted =
+                    !pool.plan().isOffLimits(unit) && pool.reservations().claimantOf(unit) == null;
+            FormerRow former = ReleasePolicy.released(lease, transaction.clockMillis(), transaction);
+            if (isOnlyExpired
+                    && isUnrestricted
+                    && !isKept(lease)
+                    && (acceptsSuspect
+                            || (transaction.suspects().inferExpiry(lease) == null
+                                    && transaction.suspects().outlasting(lease) == null))
+                    && rejection(pool, unit, former, holder) == null) {
+                return unit;
+            }
+        }
+        return UnitBitmap.NONE;
+    }
+
+    private @Nullable FormerRow formerRow(PoolState pool, long unit) {
+        return unit == UnitBitmap.NONE ? null : transaction.unit(pool, unit).former();
+    }
+
+    /** Returns why the subscriber may not have this unit, or null. The unit is in the pool and is not withheld. */
+    private @Nullable Rejected rejection(PoolState pool, long unit, Identity holder, byte[] mac) {
+        Claimant claimant = pool.reservations().claimantOf(unit);
+        if (claimant != null && !claimant.is(holder, mac)) {
+            return pool.reservations().originOf(unit) != null && pool.isAllocated(unit)
+                    ? Rejections.taken(pool, unit)
+                    : Rejections.reserved(pool, unit);
+        }
+        if (!isForReports && pool.widePrefixes().covers(unit)) {
+            return Rejections.inWidePrefix(pool, unit);
+        }
+        UnitState unitState = transaction.unit(pool, unit);
+        if (!unitState.isAllocated()) {
+            return rejection(pool, unit, unitState.former(), holder);
+        }
+        return isExpired(unitState)
+                ? rejection(
+                        pool, unit, ReleasePolicy.released(unitState, transaction.clockMillis(), transaction), holder)
+                : Rejections.taken(pool, unit);
+    }
+
+    /**
+     * Returns true if the lease has expired. Its holder was given the deadline rounded up to a whole second, so no
+     * other subscriber may get the address before that second.
+     */
+    private boolean isExpired(UnitState unitState) {
+        long clockMillis = transaction.clockMillis();
+        return unitState.row().endedBy(clockMillis - clockMillis % ExpiryIndex.BUCKET_MILLIS) && !isKept(unitState);
+    }
+
+    /** Returns true if the address of a lease that has passed its deadline may still be in use. */
+    private boolean isKept(UnitState lease) {
+        ExpiryGuard guard = transaction.guard();
+        return guard.keeps(lease.pool(), lease.row())
+                || !guard.foreignSessions(lease.pool(), lease.row()).isEmpty();
+    }
+
+    /**
+     * Checks the hold and quarantine of a unit.
+     *
+     * @param former the row that the last allocation left behind, or null
+     */
+    private @Nullable Rejected rejection(PoolState pool, long unit, @Nullable FormerRow former, Identity holder) {
+        long now = transaction.clockMillis();
+        if (former == null || freeAtMillis(pool, unit, former) <= now) {
+            return null;
+        }
+        if (former.suspicion() != null) {
+            // Another line of the user name may have taken the former identity.
+            return former.holder().subscriber().equals(holder.subscriber())
+                    ? null
+                    : rejection(pool, unit, former.withoutSuspicion(), holder);
+        }
+        return switch (former.kind()) {
+            case DECLINED -> Rejections.declined(pool, unit);
+            case RESTING -> Rejections.quarantined(pool, unit);
+            case YIELDING ->
+                former.holder().equals(holder) || former.restedAtMillis() <= now
+                        ? null
+                        : Rejections.quarantined(pool, unit);
+            case KEPT -> {
+                if (former.holder().equals(holder)) {
+                    yield null;
+                }
+                yield former.heldUntilMillis() <= now
+                        ? Rejections.quarantined(pool, unit)
+                        : Rejections.onHold(pool, unit);
+            }
+        };
+    }
+
+    /** An Expire command renews the quarantine of a collision, but may come late. */
+    private static long freeAtMillis(PoolState pool, long unit, FormerRow former) {
+        return ReleasePolicy.isStrictQuarantine(former) && pool.hasCollision(unit)
+                ? Long.MAX_VALUE
+                : former.freeAtMillis();
+    }
+}

@@ -1,0 +1,186 @@
+package io.nexus.statemachine.allocator.select;
+
+import static io.nexus.statemachine.allocator.session.Loops.filter;
+
+import io.nexus.crdt.Internal;
+import io.nexus.statemachine.allocator.index.UnitBitmap;
+import io.nexus.statemachine.allocator.session.RuleListener;
+import io.nexus.statemachine.allocator.session.SuspectClaim;
+import io.nexus.statemachine.allocator.state.BatchTransaction;
+import io.nexus.statemachine.allocator.state.LostWrites;
+import io.nexus.statemachine.allocator.state.PoolState;
+import io.nexus.statemachine.allocator.state.SuspectAddresses;
+import io.nexus.statemachine.allocator.state.UnitState;
+import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.LeaseUsage;
+import io.nexus.statemachine.model.Prospect;
+import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.FormerRow;
+import io.nexus.statemachine.rows.Suspicion;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Tells the {@link AddressSelector} which {@linkplain SuspectAddresses suspect addresses} the current command may take. */
+@Internal
+public final class SuspectSelector {
+    private final BatchTransaction transaction;
+    private boolean mayReuse = true;
+    private List<UnitState> ofName = List.of();
+    private Function<UnitState, SuspectClaim> claims = unit -> SuspectClaim.OTHER_LINE;
+    private boolean isForLogin;
+    private @Nullable FormerRow taken;
+    private boolean hasTakenOwn;
+
+    public SuspectSelector(BatchTransaction transaction) {
+        this.transaction = transaction;
+    }
+
+    /** @param isLastResort no other pool could serve the command; see {@link LastResort} */
+    public void beginCommand(boolean isLastResort) {
+        mayReuse = isLastResort;
+        ofName = List.of();
+        claims = unit -> SuspectClaim.OTHER_LINE;
+        isForLogin = false;
+        taken = null;
+        hasTakenOwn = false;
+    }
+
+    /** Gives a login its claims on the suspect units, of which its user name has these. */
+    public void forLogin(List<UnitState> units, Function<UnitState, SuspectClaim> claimOn) {
+        ofName = new ArrayList<>(units);
+        ofName.sort(Comparator.comparingLong(unit -> former(unit).endedAtMillis()));
+        claims = claimOn;
+        isForLogin = true;
+    }
+
+    /** Returns the latest suspect unit of the login's line or of the API's holder, or {@link UnitBitmap#NONE}. */
+    long own(PoolState pool, Identity holder) {
+        boolean mayHaveOwn = pool.holds().hasReleasedSuspects()
+                || (pool.lostWrites().isAvoiding() && pool.holds().suspectCount() > 0);
+        if (!isForLogin && mayHaveOwn) {
+            ofName = filter(
+                    transaction.subscribers().rowsOf(pool, holder.subscriber()), unit -> unit.suspicion() != null);
+            claims = unit -> returnsTo(unit, holder) ? SuspectClaim.OWN_LINE : SuspectClaim.OTHER_LINE;
+        }
+        List<UnitState> own = claimed(pool, SuspectClaim.OWN_LINE);
+        return own.isEmpty() ? UnitBitmap.NONE : own.get(own.size() - 1).unit();
+    }
+
+    /** True if an API request of this holder gets the suspect unit back. */
+    private boolean returnsTo(UnitState unit, Identity holder) {
+        Suspicion suspicion = Objects.requireNonNull(unit.suspicion());
+        AllocationRow lease = suspicion.lease();
+        if (!lease.holder().equals(holder)) {
+            return false;
+        }
+        if (suspicion.isFromRelease()) {
+            return former(unit).isHeldOrQuarantined(transaction.clockMillis());
+        }
+        // A lease that ran out in the lost period may have gone to somebody else.
+        LostWrites lost = unit.pool().lostWrites();
+        return lost.isAvoiding() && lease.usage().isNone() && lease.expiresAtMillis() > lost.endedMillis();
+    }
+
+    /** Selects in a pool without another address: one that may be the line's, or else the oldest. Null if there is none. */
+    AddressSelector.@Nullable Selection last(PoolState pool) {
+        List<UnitState> possible = claimed(pool, SuspectClaim.POSSIBLY_OWN);
+        if (!possible.isEmpty()) {
+            return reuse(possible.get(0).unit(), 0);
+        }
+        UnitState first = first(pool);
+        return first != null
+                        && (former(first).reusableAtMillis() <= transaction.clockMillis()
+                                || claims.apply(first) != SuspectClaim.OTHER_LINE)
+                ? reuse(first.unit(), former(first).endedAtMillis())
+                : null;
+    }
+
+    AddressSelector.Selection reuse(long unit, long sinceMillis) {
+        return mayReuse
+                ? new AddressSelector.Selected(Prospect.YIELDED, unit)
+                : new AddressSelector.NotSelected(
+                        new Outcome.Rejected(
+                                Reason.POOL_EXHAUSTED,
+                                Long.toString(sinceMillis),
+                                "The pool has only suspect addresses left."),
+                        true);
+    }
+
+    long reusableAtMillis(PoolState pool) {
+        UnitState first = first(pool);
+        return first == null ? Long.MAX_VALUE : former(first).reusableAtMillis();
+    }
+
+    /** Notes that the command is about to allocate this unit. */
+    public void taking(UnitState unit) {
+        Suspicion suspicion = unit.suspicion();
+        if (suspicion == null) {
+            return;
+        }
+        taken = former(unit);
+        hasTakenOwn = claims.apply(unit) == SuspectClaim.OWN_LINE;
+        if (!hasTakenOwn) {
+            transaction.suspects().announce(RuleListener.SuspectEvent.REUSED, suspicion, unit);
+        }
+    }
+
+    /** Returns the hold to which an API request returns if a release has made the holder's unit suspect; otherwise null. */
+    public @Nullable FormerRow releasedHold(UnitState unit, Identity holder) {
+        Suspicion suspicion = unit.suspicion();
+        return !isForLogin && suspicion != null && suspicion.isFromRelease() && returnsTo(unit, holder)
+                ? former(unit).withoutSuspicion()
+                : null;
+    }
+
+    /** Marks an offer of a suspect unit, which is suspect again unless the offer is confirmed. A login marks its own entry. */
+    public AllocationRow rememberingSuspicion(AllocationRow offer, UnitState unit) {
+        return isForLogin || unit.suspicion() == null
+                ? offer
+                : offer.withUsage(
+                        LeaseUsage.NONE.inDoubtSince(former(unit).endedAtMillis()),
+                        transaction.incarnation(),
+                        transaction.seq());
+    }
+
+    public boolean isForLogin() {
+        return isForLogin;
+    }
+
+    /** Returns the former row of the suspect unit that the command has allocated; null if it has allocated none. */
+    public @Nullable FormerRow taken() {
+        return taken;
+    }
+
+    /** True if the command has proved to come from the line of the {@link #taken} unit. */
+    public boolean hasTakenOwn() {
+        return hasTakenOwn;
+    }
+
+    private List<UnitState> claimed(PoolState pool, SuspectClaim claim) {
+        return filter(
+                ofName,
+                unit -> unit.pool() == pool
+                        && !pool.plan().isOffLimits(unit.unit())
+                        && !isBlocked(pool, unit.unit())
+                        && claims.apply(unit) == claim);
+    }
+
+    private @Nullable UnitState first(PoolState pool) {
+        long unit = pool.holds().firstSuspect(each -> isBlocked(pool, each));
+        return unit == UnitBitmap.NONE ? null : transaction.unit(pool, unit);
+    }
+
+    private static FormerRow former(UnitState unit) {
+        return Objects.requireNonNull(unit.former());
+    }
+
+    private static boolean isBlocked(PoolState pool, long unit) {
+        return pool.widePrefixes().covers(unit) || pool.reservations().claimantOf(unit) != null;
+    }
+}

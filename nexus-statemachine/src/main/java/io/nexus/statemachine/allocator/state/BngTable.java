@@ -1,0 +1,285 @@
+package io.nexus.statemachine.allocator.state;
+
+import io.nexus.crdt.Internal;
+import io.nexus.statemachine.allocator.index.BngIndex;
+import io.nexus.statemachine.allocator.session.ReportInterval;
+import io.nexus.statemachine.allocator.session.SessionLiveness;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.Heartbeat;
+import io.nexus.statemachine.model.Invariant;
+import io.nexus.statemachine.model.ReportTiming;
+import io.nexus.statemachine.model.SessionTiming;
+import io.nexus.statemachine.rows.BngPaths;
+import io.nexus.statemachine.rows.BngRow;
+import io.nexus.statemachine.rows.BngRow.Heard;
+import io.nexus.statemachine.storage.RowUpdate;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@link BngRow}s of one pool, and the rules that update them. A report changes its BNG's row at most once in
+ * {@link BngRow#PRECISION_MILLIS}, and a silent BNG changes nothing. Single-threaded.
+ *
+ * <p>A row's heard period grows with each {@link Heartbeat}. It starts again after a pause of more than 1.5 intervals,
+ * which is an outage, and after a session has missed two reports and then reported, which shows that reports get lost.
+ */
+@Internal
+public final class BngTable {
+    private final Map<Bng, BngRow> rows = new HashMap<>(); // never iterated
+    private final Set<Bng> withAlias = new TreeSet<>();
+
+    /** The stored rows of the BNGs that this batch has touched; empty if there is none. */
+    private final Map<Bng, Optional<BngRow>> touched = new TreeMap<>();
+
+    /** The BNGs that were touched since the last {@link #recount}. */
+    private final Set<Bng> uncounted = new TreeSet<>();
+
+    void load(BngRow row) {
+        rows.put(row.bng(), row);
+        if (row.alias() != null) {
+            withAlias.add(row.bng());
+        }
+    }
+
+    public @Nullable BngRow get(Bng bng) {
+        return rows.get(bng);
+    }
+
+    /** Makes sure that the BNG has a row, whose lease count {@link #recount} then corrects. */
+    public BngRow touch(Bng bng, long requestedMillis, long nowMillis) {
+        BngRow row = rows.get(bng);
+        if (row == null) {
+            row = new BngRow(
+                    bng, null, 0, 0, 0, requestedMillis, 0, new Heard(nowMillis, nowMillis, 0, 0), BngPaths.NONE);
+        }
+        put(row);
+        return row;
+    }
+
+    private void put(BngRow row) {
+        touched.putIfAbsent(row.bng(), Optional.ofNullable(rows.get(row.bng())));
+        uncounted.add(row.bng());
+        load(row);
+    }
+
+    /**
+     * Records a report of any kind.
+     *
+     * @param observedMillis the time since the session's previous report if this one is on time; otherwise 0
+     */
+    public void reported(Bng bng, long requestedMillis, long observedMillis, int conflicts, long nowMillis) {
+        BngRow row = touch(bng, requestedMillis, nowMillis);
+        boolean isFirstObservation = observedMillis > 0 && row.observedMillis() == 0;
+        if (conflicts > 0 || isFirstObservation || nowMillis - row.reportedAtMillis() >= BngRow.PRECISION_MILLIS) {
+            put(new BngRow(
+                    bng,
+                    row.alias(),
+                    row.leases(),
+                    row.conflicts() + conflicts,
+                    nowMillis,
+                    requestedMillis,
+                    observedMillis > 0 ? observedMillis : row.observedMillis(),
+                    row.heard(),
+                    row.paths()));
+        }
+    }
+
+    /**
+     * Records that one session was stored with one identity of a BNG and now reports with another. Both rows record it,
+     * because a row goes with its last session, as does that of a proxy which passes on only logins.
+     */
+    public void alias(Bng earlier, Bng later) {
+        setAlias(earlier, later);
+        setAlias(later, earlier);
+    }
+
+    private void setAlias(Bng bng, Bng alias) {
+        BngRow row = rows.get(bng);
+        if (row != null && !bng.equals(alias) && !alias.equals(row.alias())) {
+            put(new BngRow(
+                    bng,
+                    alias,
+                    row.leases(),
+                    row.conflicts(),
+                    row.reportedAtMillis(),
+                    row.requestedMillis(),
+                    row.observedMillis(),
+                    row.heard(),
+                    row.paths()));
+        }
+    }
+
+    /** Extends the BNG's heard period. Returns the identities whose silent sessions may have lapsed as a result. */
+    List<Bng> heard(Bng bng, Heartbeat heartbeat, @Nullable String path, long nowMillis) {
+        List<Bng> proven = new ArrayList<>();
+        for (BngRow row : identitiesOf(bng)) {
+            long atMillis = nowMillis - heartbeat.ageMillis();
+            BngRow next = withHeard(row, extended(row, heartbeat, atMillis))
+                    .withPaths(extendedPath(row, path, heartbeat, atMillis));
+            if (!next.equals(row)) {
+                put(next);
+                long heardMillis = next.heard().untilMillis() - next.heard().sinceMillis();
+                if (heardMillis >= SessionLiveness.evidenceMillis(next.expectedMillis())) {
+                    proven.add(row.bng());
+                }
+            }
+        }
+        return proven;
+    }
+
+    private static BngPaths extendedPath(BngRow row, @Nullable String name, Heartbeat heartbeat, long atMillis) {
+        BngPaths.Path path = name == null ? null : row.paths().find(SessionTiming.pathId(name));
+        if (path == null || atMillis - path.untilMillis() < BngRow.PRECISION_MILLIS) {
+            return row.paths();
+        }
+        long interval = Math.max(row.expectedMillis(), heartbeat.intervalMillis());
+        long since = ReportInterval.isWithin(atMillis - path.untilMillis(), interval) ? path.sinceMillis() : atMillis;
+        return row.paths().with(new BngPaths.Path(path.name(), path.sessions(), since, atMillis));
+    }
+
+    /** Records how a report of a touched BNG came. A measured session begins the period of a new or interrupted path. */
+    public void arrived(Bng bng, ReportTiming timing, boolean isMeasured, long nowMillis) {
+        BngRow row = Objects.requireNonNull(rows.get(bng));
+        BngPaths paths = row.paths();
+        BngPaths.Path path = paths.find(SessionTiming.pathId(timing.path()));
+        if (isMeasured
+                && (path == null || !ReportInterval.isWithin(nowMillis - path.untilMillis(), row.expectedMillis()))) {
+            paths = paths.with(new BngPaths.Path(timing.path(), 0, nowMillis, nowMillis));
+        }
+        rows.put(
+                bng,
+                row.withPaths(
+                        new BngPaths(paths.all(), paths.unmeasured(), timing.isCopy(), paths.disprovedAtMillis())));
+    }
+
+    /** Records that a session of the BNG has reported after Nexus had taken it for ended. */
+    public void disproved(Bng bng, long nowMillis) {
+        BngRow row = rows.get(bng);
+        if (row != null) {
+            BngPaths paths = row.paths();
+            put(row.withPaths(new BngPaths(
+                    paths.all(),
+                    paths.unmeasured(),
+                    paths.isCopied(),
+                    Math.max(nowMillis, paths.disprovedAtMillis()))));
+        }
+    }
+
+    private static Heard extended(BngRow row, Heartbeat heartbeat, long atMillis) {
+        Heard heard = row.heard();
+        long pause = atMillis - heard.untilMillis();
+        boolean isOutage = !ReportInterval.isWithin(pause, Math.max(row.expectedMillis(), heartbeat.intervalMillis()));
+        long wait = Math.max(heartbeat.isOwnInterval() ? heartbeat.intervalMillis() : 0, isOutage ? 0 : pause);
+        // The sessions of one pool may have different intervals, so a pause counts even if it fits the latest one's.
+        wait = ReportInterval.exceeds(wait, ReportInterval.STANDARD_MILLIS_MIN) ? wait : 0;
+        long longest = heard.longestWaitMillis();
+        long sinceLongest = atMillis - heard.longestWaitAtMillis();
+        // The longest wait counts until it has not recurred for as long as a lease of that interval would last.
+        boolean recurs = wait > 0 && !ReportInterval.exceeds(longest, wait);
+        boolean isOver = longest > 0 && sinceLongest > SessionLiveness.REPORTS_PER_LEASE * longest;
+        boolean isNews = ReportInterval.exceeds(wait, longest) || (recurs && sinceLongest >= BngRow.PRECISION_MILLIS);
+        // A first Interim-Update does not show that the BNG reports regularly, so it cannot complete the evidence.
+        boolean isTooWeak = heartbeat.isFirst()
+                && !isOutage
+                && atMillis - heard.sinceMillis()
+                        >= SessionLiveness.evidenceMillis(Math.min(row.requestedMillis(), heartbeat.intervalMillis()));
+        if (isTooWeak || (pause < BngRow.PRECISION_MILLIS && !isNews)) {
+            return heard;
+        }
+        long until = Math.max(atMillis, heard.untilMillis());
+        return new Heard(
+                isOutage ? until : heard.sinceMillis(),
+                until,
+                isOver ? wait : Math.max(longest, wait),
+                recurs || isOver ? until : heard.longestWaitAtMillis());
+    }
+
+    /** Starts the BNG's heard period again, because a live session has missed two reports. */
+    public void lostReports(Bng bng, long nowMillis) {
+        for (BngRow row : identitiesOf(bng)) {
+            Heard heard = row.heard();
+            if (nowMillis - heard.sinceMillis() >= BngRow.PRECISION_MILLIS) {
+                put(withHeard(
+                        row, new Heard(nowMillis, nowMillis, heard.longestWaitMillis(), heard.longestWaitAtMillis())));
+            }
+        }
+    }
+
+    /** Returns the BNG's row, that of its alias, and the rows of which it is the alias. */
+    public List<BngRow> identitiesOf(Bng bng) {
+        BngRow own = rows.get(bng);
+        if (withAlias.isEmpty()) {
+            return own == null ? List.of() : List.of(own);
+        }
+        return Stream.concat(
+                        Stream.of(bng, own == null ? null : own.alias()),
+                        withAlias.stream()
+                                .filter(other -> bng.equals(
+                                        Objects.requireNonNull(rows.get(other)).alias())))
+                .distinct()
+                .map(rows::get)
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    private static BngRow withHeard(BngRow row, Heard heard) {
+        return new BngRow(
+                row.bng(),
+                row.alias(),
+                row.leases(),
+                row.conflicts(),
+                row.reportedAtMillis(),
+                row.requestedMillis(),
+                row.observedMillis(),
+                heard,
+                row.paths());
+    }
+
+    /** Counts the leases and sessions of the touched BNGs. A BNG without sessions in the pool loses its row. */
+    void recount(int instance, BngIndex index, boolean hasPaths) {
+        for (Bng bng : uncounted) {
+            BngRow row = Invariant.present(rows.remove(bng), "a touched BNG of pool %d has no row", instance);
+            withAlias.remove(bng);
+            long leases = index.unitsOf(bng).getLongCardinality();
+            BngRow next = leases == 0
+                    ? null
+                    : new BngRow(
+                            bng,
+                            row.alias(),
+                            leases,
+                            row.conflicts(),
+                            row.reportedAtMillis(),
+                            row.requestedMillis(),
+                            row.observedMillis(),
+                            row.heard(),
+                            hasPaths ? row.paths().counted(path -> index.sessionsOn(bng, path)) : row.paths());
+            if (next != null) {
+                load(next);
+            }
+        }
+        uncounted.clear();
+    }
+
+    /** Appends the changes of this batch, after a {@link #recount}. */
+    void write(int instance, List<RowUpdate> updates) {
+        touched.forEach((bng, stored) -> {
+            BngRow next = rows.get(bng);
+            if (!Objects.equals(stored.orElse(null), next)) {
+                updates.add(new RowUpdate(
+                        BngRow.key(instance, bng),
+                        stored.map(BngRow::encode).orElse(null),
+                        next == null ? null : next.encode()));
+            }
+        });
+        touched.clear();
+    }
+}

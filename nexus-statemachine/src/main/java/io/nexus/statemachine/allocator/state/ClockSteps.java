@@ -1,0 +1,88 @@
+package io.nexus.statemachine.allocator.state;
+
+import io.nexus.crdt.Internal;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.ClockRow;
+import io.nexus.statemachine.rows.RowKeys;
+import io.nexus.statemachine.storage.RowUpdate;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a step of the log's time from shortening leases. While the log's time differs from the wall time, a gap between
+ * two entries may be a correction and not an outage, so it does not count against a lease.
+ *
+ * <p>For example, the log is a day behind and a lease has ten minutes left. The operator confirms the wall time, and the
+ * next entry is a day later. The lease still has ten minutes left.
+ *
+ * <p>An instance lives as long as the engine and is single-threaded, except for {@link #leadMillis}.
+ */
+@Internal
+public final class ClockSteps {
+    /** The correction of an offset up to this may leave no longer a gap than an idle segment has. */
+    private static final long SMALL_OFFSET_MILLIS = ExpiryGuard.IDLE_MILLIS_MAX + 10_000;
+
+    private byte @Nullable [] stored;
+    private volatile ClockRow row = ClockRow.NONE;
+    private boolean isChanged;
+
+    void load(byte @Nullable [] value) {
+        stored = value == null ? null : value.clone();
+        row = ClockRow.decode(value);
+        isChanged = false;
+    }
+
+    public long offsetMillis() {
+        return row.offsetMillis();
+    }
+
+    long leadMillis() {
+        return row.leadMillis();
+    }
+
+    /** Starts a batch. */
+    void advance(long previousMillis, long nowMillis) {
+        if (offsetMillis() != 0 && nowMillis - previousMillis > ExpiryGuard.IDLE_MILLIS_MAX) {
+            set(row.withStep(previousMillis, nowMillis - previousMillis));
+        }
+    }
+
+    public void setOffset(long offsetMillis, long nowMillis) {
+        long before = row.offsetMillis();
+        if (offsetMillis == 0 && before > 0 && before <= SMALL_OFFSET_MILLIS) {
+            set(row.withStep(Math.max(0, nowMillis - 1), before));
+        }
+        set(new ClockRow(offsetMillis, row.steps()));
+    }
+
+    private void set(ClockRow next) {
+        isChanged |= !next.equals(row);
+        row = next;
+    }
+
+    /** Returns the deadline of an overdue lease plus the steps since its last renewal. */
+    long deadlineMillis(AllocationRow lease) {
+        return lease.expiresAtMillis() + skippedSince(lease.renewedAtMillis());
+    }
+
+    /** Returns the total length of the steps since this time, in milliseconds. */
+    public long skippedSince(long millis) {
+        long skipped = 0;
+        for (ClockRow.Step step : row.steps()) {
+            skipped += millis <= step.fromMillis() ? step.millis() : 0;
+        }
+        return skipped;
+    }
+
+    void write(List<RowUpdate> updates) {
+        if (isChanged) {
+            byte[] value = row.encode();
+            if (!Arrays.equals(stored, value)) {
+                updates.add(new RowUpdate(RowKeys.clock(), stored, value));
+            }
+            stored = value;
+            isChanged = false;
+        }
+    }
+}

@@ -1,0 +1,318 @@
+package io.nexus.statemachine.allocator.state;
+
+import io.nexus.crdt.Internal;
+import io.nexus.statemachine.allocator.index.BngIndex;
+import io.nexus.statemachine.allocator.index.ExpiryIndex;
+import io.nexus.statemachine.allocator.legacy.RulesByLevel;
+import io.nexus.statemachine.allocator.session.SegmentRules;
+import io.nexus.statemachine.allocator.session.SessionLiveness;
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.ExpiryCommand;
+import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.ExpiryLimits;
+import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.Heartbeat;
+import io.nexus.statemachine.model.Invariant;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.BngRow;
+import io.nexus.statemachine.rows.ClockRow;
+import io.nexus.statemachine.rows.ExpiryGuardRow;
+import io.nexus.statemachine.rows.RowKeys;
+import io.nexus.statemachine.rows.UnitRow;
+import io.nexus.statemachine.storage.RowUpdate;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.RoaringBitmap;
+
+/**
+ * Keeps a segment's leases past their deadlines while their holders cannot be heard. It is active once the segment has an
+ * {@link ExpiryGuardRow}; until then, as below feature level 2, the deadline alone ends a lease.
+ *
+ * <ul>
+ *   <li>A lease with RADIUS sessions stays while {@link SessionLiveness} takes one of them for live.
+ *   <li>Any other lease that ran out during an outage of the segment stays for a grace period after the outage.
+ *   <li>A lease without RADIUS sessions gets back the time that {@link ClockSteps} took from it.
+ * </ul>
+ *
+ * <p>The log shows an outage as a gap between two entries in which a leader would have proposed something. A lease that
+ * stays costs no write: the {@link ExpiryIndex} sets it aside until the evidence changes. An instance lives as long as the
+ * engine and is single-threaded, except that any thread may call {@link #row} and {@link #needed}.
+ */
+@Internal
+public final class ExpiryGuard {
+    /** A leader proposes the expiry of a lease well within this time. */
+    private static final long PROPOSAL_MILLIS_MAX = 5_000;
+
+    /** A leader proposes a tick after a minute without entries. */
+    static final long IDLE_MILLIS_MAX = 90_000;
+
+    /** Bounds the change set that activates the guard. The other BNGs get their rows when they report or are overdue. */
+    private static final int INITIAL_BNG_ROWS_MAX = 4_096;
+
+    private final Map<Integer, PoolState> pools;
+    private final ExpiryIndex expiry;
+    private final Map<Integer, PoolState> touched = new TreeMap<>();
+    private final ClockSteps clockSteps = new ClockSteps();
+    private @Nullable ExpiryGuardRow stored;
+    private volatile @Nullable ExpiryGuardRow row;
+    private volatile boolean hasSeenSessions;
+    private long nowMillis;
+
+    ExpiryGuard(Map<Integer, PoolState> pools, ExpiryIndex expiry) {
+        this.pools = pools;
+        this.expiry = expiry;
+    }
+
+    /** @param value null for a segment without the row */
+    void load(byte @Nullable [] value) {
+        touched.clear();
+        stored = value == null ? null : ExpiryGuardRow.decode(value);
+        row = stored;
+    }
+
+    public @Nullable ExpiryGuardRow row() {
+        return row;
+    }
+
+    public ClockSteps clockSteps() {
+        return clockSteps;
+    }
+
+    void onBngRowLoaded() {
+        hasSeenSessions = true;
+    }
+
+    /** Returns the limits that a leader should set. A segment without RADIUS sessions has nothing to suspend. */
+    public ExpiryLimits needed(ExpiryLimits configured) {
+        return configured.at(configured.featureLevel(), configured.isSuspended() && hasSeenSessions);
+    }
+
+    /* --------------- outages --------------- */
+
+    /** Starts a batch. Detects an outage since the previous batch, and the end of a grace period. */
+    public void advance(long previousMillis, long clockMillis) {
+        nowMillis = clockMillis;
+        clockSteps.advance(previousMillis, clockMillis);
+        ExpiryGuardRow current = row;
+        if (current == null) {
+            return;
+        }
+        long graceEnds = current.graceEndsMillis();
+        long overdue = clockMillis - PROPOSAL_MILLIS_MAX;
+        boolean isOutage = previousMillis < overdue
+                && (clockMillis - previousMillis > IDLE_MILLIS_MAX
+                        || (previousMillis < graceEnds && graceEnds < overdue)
+                        || expiry.anyBetween(previousMillis, overdue, this::hasLease));
+        if (isOutage) {
+            row = current.unheardSince(previousMillis);
+            startGrace(previousMillis);
+        } else if (graceEnds != 0 && graceEnds <= clockMillis) {
+            row = current.withOutage(current.outageBeganMillis(), current.outageEndedMillis(), 0);
+            expiry.resumeAll();
+        }
+    }
+
+    /**
+     * Returns how far the leader's time may be ahead of the real time. A start with a fast clock looks like an outage, so the
+     * latest outage counts for seven days. An outage of over seven days does not, because an operator has confirmed it.
+     * Any thread may call this method.
+     */
+    public long possibleLeadMillis(long appliedMillis, long leaderMillis) {
+        ExpiryGuardRow current = row;
+        if (current == null || !rules().distrustsClocks()) {
+            return 0;
+        }
+        long outage = 0;
+        if (leaderMillis - appliedMillis > IDLE_MILLIS_MAX) {
+            outage = leaderMillis - appliedMillis; // no entry has ended it yet
+        } else if (leaderMillis - current.outageEndedMillis() < ClockRow.PLAUSIBLE_MILLIS_MAX) {
+            outage = current.outageEndedMillis() - current.outageBeganMillis();
+        }
+        return Math.max(clockSteps.leadMillis(), outage > ClockRow.PLAUSIBLE_MILLIS_MAX ? 0 : outage);
+    }
+
+    private boolean hasLease(int instance, RoaringBitmap units) {
+        PoolState pool = pools.get(instance);
+        return pool != null && RoaringBitmap.intersects(pool.allocatedUnits(), units);
+    }
+
+    /** Gives a grace period to the leases that ran out since this time, and to those that are still in one. */
+    public void startGrace(long sinceMillis) {
+        ExpiryGuardRow current = row;
+        if (current != null) {
+            long began =
+                    current.graceEndsMillis() == 0 ? sinceMillis : Math.min(sinceMillis, current.outageBeganMillis());
+            row = current.withOutage(
+                    began, nowMillis, nowMillis + current.limits().graceMillis());
+        }
+    }
+
+    /* --------------- commands --------------- */
+
+    /** Activates the guard, or raises it to this feature level. Every command of level 2 or higher does that. */
+    public void activate(BatchTransaction transaction, Command command) {
+        int level = command.requiredFeatureLevel();
+        if (level < FeatureLevel.LEVEL_2) {
+            return;
+        }
+        ExpiryGuardRow current = row;
+        if (current != null) {
+            if (level > current.limits().featureLevel()) {
+                row = current.withLimits(current.limits().at(level, false), nowMillis);
+            }
+            return;
+        }
+        ExpiryLimits limits = command instanceof ExpiryCommand.SetLimits set ? set.limits() : ExpiryLimits.DEFAULT;
+        row = new ExpiryGuardRow(limits.at(level, false));
+        if (expiry.anyBetween(0, nowMillis - PROPOSAL_MILLIS_MAX, this::hasLease)) {
+            startGrace(0); // they come from a backup, or the segment has had an outage that it could not record
+        }
+        pools.values().stream()
+                .flatMap(pool -> pool.bngs().firstUnits().stream().map(unit -> Map.entry(pool, unit)))
+                .limit(INITIAL_BNG_ROWS_MAX)
+                .forEach(first -> touchBngs(
+                        first.getKey(),
+                        transaction.unit(first.getKey(), first.getValue()).row()));
+    }
+
+    public Outcome apply(ExpiryCommand command) {
+        ExpiryGuardRow current = Invariant.present(row, "the expiry guard is not active");
+        if (command instanceof ExpiryCommand.RelayHeartbeat relay) {
+            PoolState pool = pools.get(relay.instance());
+            BngRow bng = pool == null ? null : pool.bngTable().get(relay.bng());
+            if (pool != null && bng != null && bng.acceptsRelays()) {
+                heard(pool, relay.bng(), relay.heartbeat(), relay.path());
+            }
+            return Outcome.Accepted.UNCHANGED;
+        }
+        ExpiryLimits limits = ((ExpiryCommand.SetLimits) command).limits();
+        row = current.withLimits(limits, nowMillis);
+        return limits.equals(current.limits()) ? Outcome.Accepted.UNCHANGED : Outcome.Accepted.CHANGED;
+    }
+
+    /* --------------- leases --------------- */
+
+    public SessionLiveness liveness(PoolState pool) {
+        return RulesByLevel.liveness(nowMillis, row, pool.bngTable()::get);
+    }
+
+    SegmentRules rules() {
+        return RulesByLevel.ofSegment(row);
+    }
+
+    /** Returns {@code silent_bng_max}. */
+    public long silenceMillis() {
+        ExpiryGuardRow current = row;
+        return (current == null ? ExpiryLimits.DEFAULT : current.limits()).silenceMillis();
+    }
+
+    /** True if a lease that has passed its deadline must stay. */
+    public boolean keeps(PoolState pool, AllocationRow lease) {
+        if (isShortenedByStep(lease)) {
+            return true;
+        }
+        ExpiryGuardRow current = row;
+        if (current == null || lease.stage().isOffer()) {
+            return false;
+        }
+        long deadline = lease.expiresAtMillis();
+        boolean isInGrace = nowMillis < current.graceEndsMillis()
+                && current.outageBeganMillis() < deadline
+                && deadline <= current.outageEndedMillis()
+                && !hasDeadlineOfSession(lease);
+        return isInGrace || liveness(pool).isInUse(lease);
+    }
+
+    /** True if only a clock step has made the lease overdue. A RADIUS session takes a step for an outage, which it outlasts. */
+    public boolean isShortenedByStep(AllocationRow lease) {
+        return lease.endedBy(nowMillis) && nowMillis < clockSteps.deadlineMillis(lease) && !hasDeadlineOfSession(lease);
+    }
+
+    /** The step may also have been an outage, so the new deadline includes the grace period. */
+    public long deadlineAfterSteps(AllocationRow lease) {
+        ExpiryGuardRow current = row;
+        return Math.max(clockSteps.deadlineMillis(lease), current == null ? 0 : current.graceEndsMillis());
+    }
+
+    private static boolean hasDeadlineOfSession(AllocationRow lease) {
+        return lease.usage().sessions().stream()
+                .anyMatch(session -> session.state() != AccountingSession.State.INHERITED
+                        && session.expiresAtMillis() >= lease.expiresAtMillis());
+    }
+
+    /** Returns the live sessions of other lines that report the lease's address; none while the guard is inactive. */
+    public List<AccountingSession> foreignSessions(PoolState pool, AllocationRow lease) {
+        return row == null || lease.usage().sessions().isEmpty()
+                ? List.of()
+                : liveness(pool).foreignSessions(lease);
+    }
+
+    /** Stops the proposals to expire a lease that {@link #keeps} has kept. */
+    public void setAside(UnitState lease) {
+        touchBngs(lease.pool(), lease.row());
+        // A heartbeat resumes the leases that the BNG index lists, and it lists no placeholder.
+        if (lease.row().usage().sessions().stream()
+                .noneMatch(session -> session.state() == AccountingSession.State.OVERFLOW)) {
+            expiry.setAside(lease.pool().instance(), lease.unit());
+        }
+    }
+
+    /* --------------- BNG rows --------------- */
+
+    /** Has the rows of the lease's BNGs created, counted again or deleted; see {@link #endCommand}. */
+    void touchBngs(PoolState pool, @Nullable UnitRow unitRow) {
+        if (row != null && unitRow instanceof AllocationRow lease) {
+            for (AccountingSession session : lease.usage().sessions()) {
+                if (BngIndex.isIndexed(session)) {
+                    long leaseMillis = session.expiresAtMillis() - session.seenAtMillis();
+                    bngs(pool).touch(session.bng(), leaseMillis / SessionLiveness.REPORTS_PER_LEASE, nowMillis);
+                }
+            }
+        }
+    }
+
+    /** Returns the pool's BNG rows for a change. */
+    public BngTable bngs(PoolState pool) {
+        hasSeenSessions = true;
+        touched.put(pool.instance(), pool);
+        return pool.bngTable();
+    }
+
+    public void heard(PoolState pool, Bng bng, Heartbeat heartbeat, @Nullable String path) {
+        for (Bng proven : bngs(pool).heard(bng, heartbeat, path, nowMillis)) {
+            expiry.resume(pool.instance(), pool.bngs().unitsOf(proven));
+        }
+    }
+
+    /**
+     * Updates the counts in the BNG rows, so that the next command reads the same rows whether or not it shares the batch.
+     * Below feature level 3, only the end of a batch updates them.
+     */
+    public void endCommand() {
+        if (rules().tracksPaths()) {
+            recountBngs();
+        }
+    }
+
+    private void recountBngs() {
+        touched.forEach((instance, pool) -> pool.bngTable().recount(instance, pool.bngs(), rules().tracksPaths()));
+    }
+
+    /** Appends this batch's changes to the guard's row and the BNG rows. */
+    public void write(List<RowUpdate> updates) {
+        clockSteps.write(updates);
+        recountBngs();
+        touched.forEach((instance, pool) -> pool.bngTable().write(instance, updates));
+        touched.clear();
+        ExpiryGuardRow current = row;
+        if (current != null && !current.equals(stored)) {
+            updates.add(
+                    new RowUpdate(RowKeys.expiryGuard(), stored == null ? null : stored.encode(), current.encode()));
+            stored = current;
+        }
+    }
+}

@@ -1,0 +1,105 @@
+package io.nexus.statemachine.allocator.state;
+
+import io.nexus.crdt.Internal;
+import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.LeaseUsage;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.FormerRow;
+import io.nexus.statemachine.rows.LearningRow;
+import io.nexus.statemachine.rows.LearningRow.Loss;
+import io.nexus.statemachine.rows.LearningRow.Phase;
+import io.nexus.statemachine.rows.RowKeys;
+import io.nexus.statemachine.rows.UnitRow;
+import io.nexus.statemachine.storage.RowUpdate;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells which rows of one pool are trustworthy after a restore or a forced recovery. A row is <em>unverified</em> if a lost
+ * write may have replaced it: ann's restored lease may have ended, and bob may have her address now. A report or a renewal
+ * since the loss verifies a lease. {@code LearningHandler} changes the phases. Single-threaded.
+ */
+@Internal
+public final class LostWrites {
+    private static final LearningRow NONE = new LearningRow(new Loss(0, 0, 0, 0, 0, 0, 0), Phase.OVER, 0, List.of());
+
+    private LearningRow stored = NONE;
+    private LearningRow row = NONE;
+
+    void load(LearningRow loaded) {
+        stored = loaded;
+        row = loaded;
+    }
+
+    public LearningRow row() {
+        return row;
+    }
+
+    public void set(LearningRow next) {
+        row = next;
+    }
+
+    public boolean isLearning() {
+        return row.phase() == Phase.LEARNING;
+    }
+
+    /** True while the pool takes its free addresses in an order that the lost writes did not use. */
+    public boolean isAvoiding() {
+        return row.phase() != Phase.OVER;
+    }
+
+    public long endedMillis() {
+        return row.loss().endedMillis();
+    }
+
+    /** @param unitRow null for a free unit */
+    public boolean isUnverified(@Nullable UnitRow unitRow) {
+        if (!isAvoiding()) {
+            return false;
+        }
+        if (unitRow instanceof AllocationRow lease) {
+            return !isAfterLoss(lease.incarnation(), lease.seq())
+                    || isMarked(lease.usage())
+                    || lastUseMillis(lease) < endedMillis();
+        }
+        return !(unitRow instanceof FormerRow former
+                && former.kind().isForItsOwner()
+                && isAfterLoss(former.incarnation(), former.seq()));
+    }
+
+    /** Returns the sessions of a lease after a report. A buffered report from the lost period verifies nothing. */
+    public LeaseUsage afterReport(LeaseUsage usage, boolean verifies) {
+        return !isAvoiding() || verifies != isMarked(usage)
+                ? usage
+                : verifies ? usage.verified() : usage.markedUnverified(endedMillis());
+    }
+
+    /** True if the lease has taken a report that verifies nothing, so it may list a session that has another address. */
+    public boolean isMarked(LeaseUsage usage) {
+        return usage.isMarkedUnverified(endedMillis());
+    }
+
+    /** True for an unverified hold, which stays beyond its time because its last holder may have returned. */
+    public boolean keepsHold(FormerRow former) {
+        return former.kind().isForItsOwner() && isUnverified(former);
+    }
+
+    private boolean isAfterLoss(int incarnation, long seq) {
+        Loss loss = row.loss();
+        return incarnation == loss.incarnation() ? seq > loss.seq() : incarnation > loss.incarnation();
+    }
+
+    /** A permanent allocation is never renewed, so only its sessions show its use. */
+    private static long lastUseMillis(AllocationRow lease) {
+        AccountingSession latest = lease.usage().latestUser();
+        return latest == null ? lease.renewedAtMillis() : latest.seenAtMillis();
+    }
+
+    void write(int instance, List<RowUpdate> updates) {
+        if (!row.equals(stored)) {
+            updates.add(new RowUpdate(
+                    RowKeys.learning(instance), stored.equals(NONE) ? null : stored.encode(), row.encode()));
+            stored = row;
+        }
+    }
+}

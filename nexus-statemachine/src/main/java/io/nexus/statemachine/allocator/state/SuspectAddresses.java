@@ -1,0 +1,270 @@
+package io.nexus.statemachine.allocator.state;
+
+import io.nexus.crdt.Internal;
+import io.nexus.statemachine.allocator.index.UnitBitmap;
+import io.nexus.statemachine.allocator.session.EndEvidence;
+import io.nexus.statemachine.allocator.session.RuleListener;
+import io.nexus.statemachine.allocator.session.RuleListener.SuspectEvent;
+import io.nexus.statemachine.allocator.session.SessionLiveness;
+import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.AllocType;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.EndReason;
+import io.nexus.statemachine.model.LeaseUsage;
+import io.nexus.statemachine.model.Stage;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.FormerRow;
+import io.nexus.statemachine.rows.Suspicion;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.RoaringBitmap;
+
+/**
+ * Ends leases by inference, and settles those inferences. Such a lease leaves a <em>suspect</em> address, which a session
+ * may still use. Lives for one batch.
+ *
+ * <pre>
+ * Event                               Method        The address is then
+ * a lease ends by inference           end           suspect; below feature level 3, as after a Stop
+ * a lease in use is released          end           the same; see {@link Suspicion#isFromRelease}
+ * its session reports                 resume        leased, without a gap in the history
+ * its session's Stop names it         confirm       as after a Stop
+ * a report disproves the restart      doubtRestart  suspect, and reserved for its line
+ * the operator lifts the suspicion    release       as after a Stop
+ * a login selects it                  see {@code SuspectSelector}
+ * silent_bng_max passes               see {@code ReleaseHandler}
+ * </pre>
+ */
+@Internal
+public final class SuspectAddresses {
+    /** Bounds the size of a batch's change set. */
+    private static final int ROWS_PER_BATCH = 1_024;
+
+    private final BatchTransaction transaction;
+    private final RuleListener listener;
+    private int rows;
+
+    SuspectAddresses(BatchTransaction transaction, RuleListener listener) {
+        this.transaction = transaction;
+        this.listener = listener;
+    }
+
+    /** Describes an inference about the sessions of this row. Returns null if the segment keeps no suspect addresses. */
+    public @Nullable Suspicion infer(Suspicion.Cause cause, Bng bng, PoolState pool, AllocationRow lease) {
+
+        return !transaction.rules().keepsSuspects()
+                ? null
+                : new Suspicion(
+                        cause,
+                        bng,
+                        lease,
+                        transaction.guard().silenceMillis(),
+                        0,
+                        ReleasePolicy.isKept(pool.terms(), lease),
+                        0);
+    }
+
+    /** Returns the suspicion that this evidence leaves; null for proof. */
+    public @Nullable Suspicion infer(EndEvidence evidence, Bng bng, PoolState pool, AllocationRow lease) {
+        Suspicion.Cause cause = evidence.cause();
+        return cause == null ? null : infer(cause, bng, pool, lease);
+    }
+
+    /** Returns the suspicion that an expiry leaves; null for proof. */
+    public @Nullable Suspicion inferExpiry(UnitState lease) {
+        AllocationRow row = lease.row();
+        SessionLiveness liveness = transaction.guard().liveness(lease.pool());
+        List<AccountingSession> own = liveness.withoutInference().ownSessions(row);
+        AccountingSession last = own.isEmpty() || row.usage().hasImportedSession() ? null : own.get(own.size() - 1);
+        return infer(EndEvidence.ofExpiry(row, liveness), bngOf(last, row), lease.pool(), row);
+    }
+
+    /** Returns the suspicion that a release adds; null for proof, or if the address is suspect anyway. */
+    public @Nullable Suspicion inferRelease(UnitState lease) {
+        AllocationRow row = lease.row();
+        EndEvidence evidence = EndEvidence.ofRelease(row, transaction.guard().liveness(lease.pool()));
+        return evidence == EndEvidence.PROOF || outlasting(lease) != null
+                ? null
+                : infer(evidence, bngOf(row.usage().latestUser(), row), lease.pool(), row);
+    }
+
+    private static Bng bngOf(@Nullable AccountingSession session, AllocationRow lease) {
+        return session == null ? Bng.named(lease.attachment().gateway()) : session.bng();
+    }
+
+    /** Returns the suspicion that remains however the lease ends, because it concerns an earlier lease or another holder; usually null. */
+    public @Nullable Suspicion outlasting(UnitState lease) {
+        AllocationRow row = lease.row();
+        boolean wasSuspect = row.stage().isOffer()
+                && transaction.guard().liveness(lease.pool()).isInDoubt(row.usage());
+        // A release shows that the holder still had the lease, unless it clears a restored one away while the pool
+        // learns.
+        LostWrites lost = lease.pool().lostWrites();
+        boolean mayBeOutdated = lost.isUnverified(row) && (lost.isLearning() || row.endedBy(transaction.clockMillis()));
+        if (wasSuspect
+                && !mayBeOutdated
+                && row.stage() != Stage.OFFERED
+                && row.usage().binding() == null) {
+            // Only a released address is both suspect and offered again to its API holder, whose hold now restarts.
+            return infer(Suspicion.Cause.RELEASED, Bng.named(row.attachment().gateway()), lease.pool(), row);
+        }
+        Suspicion.Cause cause = wasSuspect ? Suspicion.Cause.NO_START : Suspicion.Cause.LOST_WRITES;
+        Suspicion suspicion = wasSuspect || mayBeOutdated
+                ? infer(cause, Bng.named(row.attachment().gateway()), lease.pool(), row)
+                : null;
+        return suspicion != null && (wasSuspect || lost.isLearning()) ? suspicion.withoutStrictHold() : suspicion;
+    }
+
+    /** Returns the suspect units that a shrink removes. */
+    public static RoaringBitmap leaving(PoolState pool) {
+        RoaringBitmap units = pool.holds().suspects().clone();
+        pool.plan().stayingUnits().forEach(range -> units.remove(range.first(), range.last() + 1));
+        return units;
+    }
+
+    /** Lifts the next suspicions on the operator's word, and returns their number. Strict holds and quarantines stay. */
+    public int release(PoolState pool, boolean onlyOutside) {
+        RoaringBitmap suspects = onlyOutside ? leaving(pool) : pool.holds().suspects();
+        RoaringBitmap units =
+                pool.isSealed() ? new RoaringBitmap() : suspects.limit(Math.max(1, ROWS_PER_BATCH - rows));
+        for (int bit : units) {
+            UnitState unit = transaction.unit(pool, Integer.toUnsignedLong(bit));
+            FormerRow former = Objects.requireNonNull(unit.former());
+            FormerRow hold = ReleasePolicy.restricted(unit, former.withoutSuspicion(), transaction);
+            // A pool that learns would take the hold for verified, although an unknown session may have the address.
+            boolean endsHold = hold != null
+                    && hold.kind().isForItsOwner()
+                    && pool.lostWrites().isLearning();
+            transaction.setFormer(
+                    unit, former, endsHold ? ReleasePolicy.withoutRightToReturn(former, transaction) : hold);
+            rows++;
+        }
+        return units.getCardinality();
+    }
+
+    /** Ends a lease by this inference, or with null by proof. */
+    public void end(UnitState lease, EndReason reason, @Nullable Suspicion suspicion) {
+        FormerRow former = ReleasePolicy.released(lease, transaction.clockMillis(), transaction);
+        if (suspicion != null && !ReleasePolicy.isStrictQuarantine(former)) {
+            former = ReleasePolicy.suspect(lease, suspicion, transaction);
+            announce(SuspectEvent.INFERRED, suspicion, lease);
+        }
+        transaction.end(lease, former, reason);
+    }
+
+    /** Makes the lease that a report has just created continue the one that had ended. */
+    public void resume(UnitState lease, FormerRow ended) {
+        Suspicion suspicion = Objects.requireNonNull(ended.suspicion());
+        boolean haveStopped = suspicion.cause() == Suspicion.Cause.PARTIAL_STOP;
+        LeaseUsage usage = suspicion.lease().usage();
+        LeaseUsage.Binding binding = usage.binding();
+        usage = haveStopped || binding == null
+                ? LeaseUsage.NONE
+                : new LeaseUsage(
+                        binding.at(lease.row().attachment().gateway()), usage.sessions(), usage.inferredAtMillis());
+        transaction.replace(lease, continuing(lease.row(), lease.row().generation(), ended, usage));
+    }
+
+    /** Records that the session of a resumed lease was up after the inference. */
+    public void disproved(UnitState lease, Suspicion suspicion) {
+        announce(SuspectEvent.DISPROVED, suspicion, lease);
+        if (suspicion.isFromRelease()) {
+            return; // the BNG's accounting was not at fault
+        }
+        for (AccountingSession session : lease.row().usage().sessions()) {
+            transaction.guard().bngs(lease.pool()).disproved(session.bng(), transaction.clockMillis());
+        }
+        if (suspicion.trustsRestart()) {
+            doubtRestart(lease.pool(), suspicion.bng());
+        }
+    }
+
+    /** Reserves the next addresses that a restart of the BNG has made suspect. Returns false if none was left. */
+    public boolean doubtRestart(PoolState pool, Bng bng) {
+        long unit = pool.isSealed() ? UnitBitmap.NONE : pool.holds().firstOfRestart(bng);
+        boolean hasAny = unit != UnitBitmap.NONE;
+        while (unit != UnitBitmap.NONE && rows++ < ROWS_PER_BATCH) {
+            update(transaction.unit(pool, unit), Suspicion::reserved);
+            unit = pool.holds().firstOfRestart(bng);
+        }
+        return hasAny;
+    }
+
+    public void update(UnitState unit, UnaryOperator<Suspicion> change) {
+        FormerRow former = Objects.requireNonNull(unit.former());
+        transaction.setFormer(
+                unit, former, former.withSuspicion(change.apply(Objects.requireNonNull(former.suspicion()))));
+    }
+
+    /** True if less than half of the silence limit remains of the suspicion. A renewal at every report would cost a write each. */
+    public boolean isHalfOver(UnitState unit) {
+        return missingMillis(unit) > transaction.guard().silenceMillis() / 2;
+    }
+
+    /** Lets the suspicion last for the silence limit from now. */
+    public void renew(UnitState unit) {
+        long missingMillis = missingMillis(unit);
+        update(unit, suspicion -> suspicion.lasting(suspicion.millis() + missingMillis));
+    }
+
+    private long missingMillis(UnitState unit) {
+        long elapsedMillis = transaction.clockMillis()
+                - Objects.requireNonNull(unit.former()).endedAtMillis();
+        return transaction.guard().silenceMillis()
+                + elapsedMillis
+                - Objects.requireNonNull(unit.suspicion()).millis();
+    }
+
+    /** Lifts the suspicion, and adds the time until the Stop to the history. */
+    public void confirm(UnitState unit, long stoppedAtMillis) {
+        PoolState pool = unit.pool();
+        FormerRow ended = Objects.requireNonNull(unit.former());
+        if (!pool.hasCausalLengthLeft() || pool.lostWrites().isLearning()) {
+            return;
+        }
+        boolean hasOtherUnit = transaction.subscribers().findIncludingHold(pool, ended.holder()) != null;
+        AllocationRow row = continuing(
+                Objects.requireNonNull(ended.suspicion()).lease(), pool.nextCausalLength(), ended, LeaseUsage.NONE);
+        UnitState lease = transaction.allocate(pool, unit.unit(), row, false);
+        long endedAt = Math.max(stoppedAtMillis, ended.endedAtMillis());
+        FormerRow hold = ReleasePolicy.released(lease, endedAt, transaction);
+        transaction.end(
+                lease,
+                hold != null && hasOtherUnit ? ReleasePolicy.withoutRightToReturn(hold, transaction) : hold,
+                EndReason.RELEASED,
+                endedAt);
+    }
+
+    /** Returns the row as a lease that began when the former one ended. */
+    private AllocationRow continuing(AllocationRow row, int generation, FormerRow ended, LeaseUsage usage) {
+        long began = ended.endedAtMillis();
+        long now = Math.max(began, transaction.clockMillis());
+        AllocType type = Objects.requireNonNull(ended.suspicion()).lease().type();
+        return new AllocationRow(
+                type == AllocType.PERMANENT ? AllocType.SESSION : type, // a report grants only a lease
+                generation,
+                transaction.incarnation(),
+                transaction.seq(),
+                row.commandId(),
+                row.holder(),
+                row.mac(),
+                began,
+                now,
+                Math.max(now, row.expiresAtMillis()),
+                Stage.ACTIVE,
+                row.attachment(),
+                began,
+                row.leaseMillis(),
+                usage);
+    }
+
+    public void announce(SuspectEvent event, Suspicion suspicion, UnitState unit) {
+        listener.onSuspect(
+                event,
+                suspicion,
+                unit.pool().entry().spec().id(),
+                unit.pool().plan().prefix(unit.unit()));
+    }
+}

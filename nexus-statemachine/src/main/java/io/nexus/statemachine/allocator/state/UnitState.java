@@ -1,0 +1,84 @@
+package io.nexus.statemachine.allocator.state;
+
+import io.nexus.crdt.Internal;
+import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.Invariant;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.FormerRow;
+import io.nexus.statemachine.rows.RecentRow;
+import io.nexus.statemachine.rows.Suspicion;
+import io.nexus.statemachine.rows.UnitRow;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of one unit during a batch: its stored row and its current row. Only {@link BatchTransaction} changes it.
+ */
+@Internal
+public final class UnitState {
+    private final PoolState pool;
+    private final long unit;
+    private final byte @Nullable [] storedRow;
+    private @Nullable UnitRow currentRow;
+
+    UnitState(PoolState pool, long unit, byte @Nullable [] storedRow, @Nullable UnitRow currentRow) {
+        this.pool = pool;
+        this.unit = unit;
+        this.storedRow = storedRow;
+        this.currentRow = currentRow;
+    }
+
+    public PoolState pool() {
+        return pool;
+    }
+
+    public long unit() {
+        return unit;
+    }
+
+    /** Returns the stored row, or null if the unit had none before the batch. */
+    byte @Nullable [] storedRow() {
+        return storedRow;
+    }
+
+    /** Returns the current row, or null if the unit is free. */
+    public @Nullable UnitRow currentRow() {
+        return currentRow;
+    }
+
+    public boolean isAllocated() {
+        return currentRow instanceof AllocationRow;
+    }
+
+    /** Returns the current row of a unit that must be allocated. */
+    public AllocationRow row() {
+        Invariant.check(isAllocated(), "unit %d of pool %d is not allocated", unit, pool.instance());
+        return (AllocationRow) Invariant.present(currentRow, "unit %d of pool %d has no row", unit, pool.instance());
+    }
+
+    /** Returns the row that keeps the unit on hold or in quarantine, or null if the unit is free or allocated. */
+    public @Nullable FormerRow former() {
+        return currentRow instanceof FormerRow former ? former : null;
+    }
+
+    /** Returns true if the allocation has this generation, or if the argument is 0. */
+    public boolean matchesGeneration(int generation) {
+        return generation == 0 || row().generation() == generation;
+    }
+
+    void setRow(@Nullable UnitRow row) {
+        currentRow = row;
+    }
+
+    /** Returns the deduplication entry to record when the allocation ends. */
+    public RecentRow.Ended ended() {
+        return new RecentRow.Ended(pool.instance(), unit, row());
+    }
+
+    public Allocation allocation() {
+        return row().toAllocation(pool.entry(), unit);
+    }
+
+    public @Nullable Suspicion suspicion() {
+        return currentRow == null ? null : currentRow.suspicion();
+    }
+}
