@@ -179,7 +179,7 @@ public final class ExpiryIndex {
         return due(nowMillis, limit, 0);
     }
 
-    /** @param asideMillisMax a unit whose deadline is longer ago is reported even if it is set aside */
+    /** Returns the commands that are due, including those for units set aside whose deadline is over {@code asideMillisMax} ago. */
     public List<Command> due(long nowMillis, int limit, long asideMillisMax) {
         List<Command> commands = new ArrayList<>();
         synchronized (lock) {

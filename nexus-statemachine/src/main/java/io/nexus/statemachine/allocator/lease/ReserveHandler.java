@@ -40,7 +40,7 @@ public final class ReserveHandler {
         this.transaction = transaction;
     }
 
-    /** @param origin null unless the address is static */
+    /** Reserves an address. The origin is null unless the address is static. */
     public Outcome reserve(Reserve command, @Nullable StaticOrigin origin, @Nullable PoolState pool) {
         Rejected rejection = validate(command.instance(), command.prefix(), pool);
         if (rejection != null || pool == null) {

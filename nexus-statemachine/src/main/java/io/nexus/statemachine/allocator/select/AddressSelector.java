@@ -68,7 +68,7 @@ public final class AddressSelector {
     /** The result of a selection. */
     public sealed interface Selection {}
 
-    /** @param bindsBlock the unit's block has to be bound to the request's BNG */
+    /** The selected unit. With {@code bindsBlock}, its block has to be bound to the request's BNG. */
     public record Selected(Prospect prospect, long unit, boolean bindsBlock) implements Selection {
         Selected(Prospect prospect, long unit) {
             this(prospect, unit, false);

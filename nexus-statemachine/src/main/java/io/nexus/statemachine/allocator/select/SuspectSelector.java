@@ -41,7 +41,7 @@ public final class SuspectSelector {
         this.transaction = transaction;
     }
 
-    /** @param isLastResort no other pool could serve the command; see {@link LastResort} */
+    /** Forgets the previous command. A {@link LastResort} is a command that no other pool could serve. */
     public void beginCommand(boolean isLastResort) {
         mayReuse = isLastResort;
         ofName = List.of();

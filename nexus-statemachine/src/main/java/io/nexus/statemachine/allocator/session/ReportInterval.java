@@ -32,6 +32,8 @@ public record ReportInterval(Kind kind, long millis) {
     }
 
     /**
+     * Measures the interval that a report ends.
+     *
      * @param previous the session's entry before the report
      * @param expectedMillis the interval that the pool expects of the BNG
      * @param keepsInterval the session's earlier measurement stays valid, and limits the interval that its deadline suggests.

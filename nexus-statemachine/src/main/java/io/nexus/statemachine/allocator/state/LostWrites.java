@@ -52,7 +52,7 @@ public final class LostWrites {
         return row.loss().endedMillis();
     }
 
-    /** @param unitRow null for a free unit */
+    /** True if a lost write may have replaced this row, which is null for a free unit. */
     public boolean isUnverified(@Nullable UnitRow unitRow) {
         if (!isAvoiding()) {
             return false;
