@@ -7,7 +7,6 @@ import static io.nexus.statemachine.allocator.session.Loops.filter;
 
 import io.nexus.api.service.radius.packet.Subscriber;
 import io.nexus.api.service.read.StoredUnit;
-import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.LeaseMatch;
 import io.nexus.statemachine.model.LeaseUsage;
@@ -65,7 +64,7 @@ public final class ReplicaSearch {
             LeaseUsage usage = usageOf(unit);
             for (AccessLine line : usage.lines()) {
                 SessionReport report = reportFor(line);
-                if (report == null && new ReportMatcher(original).hasOnlyNewRemoteId(line, usage.sessions())) {
+                if (report == null && plan.matcher().hasOnlyNewRemoteId(line, usage.sessions())) {
                     report = reportFor(original.line());
                 }
                 if (report != null) {

@@ -10,6 +10,7 @@ import io.nexus.api.service.radius.packet.ReportedAddresses;
 import io.nexus.api.service.radius.packet.Subscriber;
 import io.nexus.api.service.radius.session.RadiusLease;
 import io.nexus.api.service.read.StoredUnit;
+import io.nexus.statemachine.allocator.legacy.RulesByLevel;
 import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.command.SessionCommand.Report;
 import io.nexus.statemachine.model.AccessLine;
@@ -136,7 +137,7 @@ public class ReportPlan {
             return Optional.empty();
         }
         String holder = lease.holder().subscriber();
-        ReportMatcher matcher = new ReportMatcher(packet.report);
+        ReportMatcher matcher = matcher();
         if (holder.equals(packet.report.subscriber())
                 || !matcher.match(lease, ReportMatcher.Reference.NAMED).matches()) {
             return Optional.empty();
@@ -325,7 +326,7 @@ public class ReportPlan {
         if (!found.isEmpty() || packet.report.is(Flag.STOP)) {
             return List.of();
         }
-        ReportMatcher matcher = new ReportMatcher(packet.report);
+        ReportMatcher matcher = matcher();
         return reported.units().stream()
                 .filter(unit -> {
                     AllocationRow lease = unit.lastLease();
@@ -386,6 +387,11 @@ public class ReportPlan {
         return any(
                 Objects.requireNonNull(unit.lastLease()).usage().sessions(),
                 new ReportMatcher(packet.report)::isSameSession);
+    }
+
+    /** Returns the matcher of the report's feature level, which the leader uses too. */
+    ReportMatcher matcher() {
+        return RulesByLevel.of(packet.report).matcher();
     }
 
     private boolean isStart() {
