@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 final class Level1ReportRules extends Level2ReportRules implements SessionTimer {
     Level1ReportRules(SessionReport report) {
         super(new Level2ReportMatcher(report) {
-
             @Override
             protected boolean mayHaveNumberOf(AccountingSession login) {
                 return false;

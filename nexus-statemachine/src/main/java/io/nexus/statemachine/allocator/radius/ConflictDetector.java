@@ -61,7 +61,6 @@ final class ConflictDetector {
 
     /** Two BNGs take turns reporting the address: the device is online at both, or two devices look alike. */
     private boolean detectSecondBng(UnitState lease, SessionList sessions, AccountingSession previous) {
-
         List<AccountingSession> atOtherBngs = sessions.matching(other -> other.state() == State.OPEN
                 && !other.hasLapsed(nowMillis)
                 && !other.isAt(report.bng())
