@@ -128,10 +128,10 @@ public record SessionReport(
         return continued();
     }
 
-    /** False after {@link #withoutProofOfEnd}. Feature levels 1 and 2 do not give the flag that meaning, so there it is true. */
+    /** False after {@link #withoutProofOfEnd}.  */
     @Internal
     public boolean mayProveEnd() {
-        return !is(Flag.CONTINUED) || requiredFeatureLevel() < FeatureLevel.LEVEL_3;
+        return !is(Flag.CONTINUED);
     }
 
     public SessionReport with(Flag flag) {

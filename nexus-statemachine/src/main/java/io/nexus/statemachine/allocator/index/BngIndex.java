@@ -24,7 +24,7 @@ public final class BngIndex {
     private final Map<Bng, Map<Long, Integer>> sessionsByPath = new HashMap<>(); // never iterated
     private final Map<Bng, IntervalHistogram> intervals = new HashMap<>(); // never iterated
 
-    /** Counts the BNG's reporting sessions with this {@link SessionTiming#path}. */
+    /** Counts the BNG's reporting sessions with this {@code SessionTiming.path}. */
     public long sessionsOn(Bng bng, long path) {
         return sessionsByPath.getOrDefault(bng, Map.of()).getOrDefault(path, 0);
     }

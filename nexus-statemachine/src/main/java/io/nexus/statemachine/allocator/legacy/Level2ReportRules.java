@@ -39,4 +39,9 @@ class Level2ReportRules extends ReportRules {
     public boolean recordsUseWithoutLease() {
         return false;
     }
+
+    @Override
+    protected boolean hasNodeSeenOtherSession() {
+        return false;
+    }
 }

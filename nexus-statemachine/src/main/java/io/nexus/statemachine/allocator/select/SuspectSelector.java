@@ -41,7 +41,7 @@ public final class SuspectSelector {
         this.transaction = transaction;
     }
 
-    /** Forgets the previous command. A {@link LastResort} is a command that no other pool could serve. */
+    /** Forgets the previous command. A {@code LastResort} is a command that no other pool could serve. */
     public void beginCommand(boolean isLastResort) {
         mayReuse = isLastResort;
         ofName = List.of();

@@ -1,5 +1,6 @@
 /**
- * Decides which address a request gets, or why it gets none. {@code AddressSelector} states the order. A selector changes no row.
+ * Decides which address a request gets, or why it gets none. {@code AddressSelector} states the order of the kinds
+ * of address, and an index the order within one kind. A selector changes no row.
  *
  * <p>It may use {@code session}, {@code legacy}, {@code index} and {@code state}.
  */

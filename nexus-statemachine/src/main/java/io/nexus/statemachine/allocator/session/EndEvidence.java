@@ -56,18 +56,19 @@ public enum EndEvidence {
      * @param leaseMillis the time within which a live session reports
      */
     public static EndEvidence ofStop(
-            SessionReport stop,
+            ReportRules rules,
             Reference reference,
             AllocationRow before,
             LeaseUsage after,
             SessionLiveness liveness,
             long leaseMillis) {
+        SessionReport stop = rules.report;
         boolean hasParent = !stop.parentId().isEmpty() && !stop.parentId().equals(stop.sessionId());
         if (reference != Reference.NAMED) {
             return ADDRESS_NOT_NAMED;
         } else if (stop.is(Flag.SERVICE) || (hasParent && stop.links() == 0)) {
             return PART_OF_CONNECTION;
-        } else if (!stop.mayProveEnd()) {
+        } else if (rules.hasNodeSeenOtherSession()) {
             return OTHER_SESSION_SEEN;
         } else if (!stop.is(Flag.HAS_TAGGED_LEASE) && liveness.mayHaveMissedStart(before, leaseMillis)) {
             return START_MAY_BE_MISSED;

@@ -92,6 +92,11 @@ public class ReportRules {
         return true;
     }
 
+    /** True if the node has seen a sign of another session of the line, so that this Stop is no proof. */
+    protected boolean hasNodeSeenOtherSession() {
+        return !report.mayProveEnd();
+    }
+
     /** A quiet segment may never evict a remembered Stop, so an Interim-Update disregards one that is due for eviction. */
     public boolean disregardsOldStop() {
         return !report.is(Flag.STOP) && Objects.requireNonNull(report.timing()).isUpdate();
