@@ -22,6 +22,7 @@ import io.nexus.statemachine.allocator.recovery.RecoveryHandler;
 import io.nexus.statemachine.allocator.recovery.RestoreHandler;
 import io.nexus.statemachine.allocator.select.SuspectSelector;
 import io.nexus.statemachine.allocator.session.RuleListener;
+import io.nexus.statemachine.allocator.state.ApiCall;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.BindingTable;
 import io.nexus.statemachine.allocator.state.CollisionUpdates;
@@ -34,6 +35,7 @@ import io.nexus.statemachine.allocator.state.Rejections;
 import io.nexus.statemachine.allocator.state.RestartQueue;
 import io.nexus.statemachine.allocator.state.SegmentState;
 import io.nexus.statemachine.command.BlockCommand;
+import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.DismissCollisions;
@@ -72,7 +74,7 @@ import org.jspecify.annotations.Nullable;
  *       The {@link RestartQueue} is applied likewise, so that a dead session keeps no login out.
  *   <li>During a recovery or a restore, a command that could take the address of a missing allocation is rejected.
  *   <li>A retry gets the outcome of its first attempt ({@link SegmentDeduplicator}), so it has no second effect.
- *   <li>The handler decides.
+ *   <li>The handler decides. A call of a BNG on the API then counts as a report of that BNG.
  *   <li>An address whose lease has ended while another line reports it goes to that line ({@link #handOverDisputed}),
  *       before the next command could allocate it.
  * </ol>
@@ -151,7 +153,8 @@ final class BatchDispatcher {
     Outcome apply(long commandId, Command proposed) {
         Command command = DedupCommand.unwrap(proposed);
         Command step = SessionCommand.Login.unwrap(command);
-        state.guard.activate(transaction, command);
+        ClaimCommand.Call wrapper = ClaimCommand.Call.in(proposed);
+        state.guard.activate(transaction, wrapper == null ? command : wrapper);
         if (state.needsBlockPause && !(command instanceof Command.BeginIncarnation)) { // whose entry has the old clock
             pools.values().forEach(pool -> recovery.pauseBlocks(pool, transaction));
             state.needsBlockPause = false;
@@ -172,7 +175,23 @@ final class BatchDispatcher {
             return recovering;
         }
         suspectSelector.beginCommand(checked instanceof Command.Allocate || LastResort.isIn(proposed));
-        return retryHandler.apply(commandId, proposed, inner -> dispatch(commandId, command));
+        ApiCall call = transaction.rules().tracksClaims() && !(command instanceof SessionCommand)
+                ? new ApiCall(proposed)
+                : ApiCall.NONE;
+        if (!state.poolsWithLosses.isEmpty()
+                && call.tracksClaims()
+                && (wrapper != null || command instanceof Command.Renew)) {
+            CommandScope.allOf(command).forEach(scope -> learning.beforeCall(pools.get(scope.instance())));
+        }
+        transaction.setCall(call);
+        Outcome outcome = retryHandler.apply(commandId, proposed, inner -> dispatch(commandId, command));
+        transaction.setCall(ApiCall.NONE);
+        ApiCall.Sender sender = call.sender();
+        if (sender != null) {
+            state.guard.called(sender.pool(), sender.bng(), 0);
+            learning.onUpdate(sender.pool(), sender.bng(), transaction.clockMillis(), 0);
+        }
+        return outcome;
     }
 
     void handOverDisputed() {
@@ -204,6 +223,10 @@ final class BatchDispatcher {
             return renewHandler.confirm(commandId, confirm, pools.get(confirm.instance()));
         } else if (command instanceof Command.Decline decline) {
             return releaseHandler.decline(commandId, decline, pools.get(decline.instance()));
+        } else if (command instanceof ClaimCommand.Disconnect disconnect) {
+            return renewHandler.grants().disconnect(disconnect, pools.get(disconnect.instance()));
+        } else if (command instanceof ClaimCommand.ReleaseDeclines release) {
+            return releaseHandler.releaseDeclines(release, pools.get(release.instance()));
         } else if (command instanceof Command.Expire expire) {
             return releaseHandler.expire(expire, pools.get(expire.instance()));
         } else if (command instanceof Command.Reserve reserve) {

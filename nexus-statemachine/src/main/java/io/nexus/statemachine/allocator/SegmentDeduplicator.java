@@ -19,10 +19,14 @@ import io.nexus.statemachine.command.SeatCommand.KeepSeat;
 import io.nexus.statemachine.command.SeatCommand.TakeSeat;
 import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.model.Stage;
 import io.nexus.statemachine.rows.Receipt;
 import io.nexus.statemachine.rows.RecentRow;
+import io.nexus.statemachine.rows.UnitRow;
 import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +65,79 @@ final class SegmentDeduplicator {
                 || inner instanceof Command.Offer
                 || inner instanceof TakeSeat
                 || inner instanceof ImportAllocation;
-        return allocates ? allocateUnlessOvertaken(commandId, command, engine) : unwrap(commandId, command, engine);
+        Outcome outcome =
+                allocates ? allocateUnlessOvertaken(commandId, command, engine) : unwrap(commandId, command, engine);
+        return transaction.call().tracksClaims() ? withoutLaterMove(commandId, inner, outcome) : outcome;
+    }
+
+    /** A duplicate gets the lease as it is now. It must not learn the generation of a session that has begun elsewhere since. */
+    private Outcome withoutLaterMove(long commandId, Command command, Outcome outcome) {
+        if (!((outcome instanceof Replayed replayed ? replayed.first() : outcome) instanceof Accepted accepted)
+                || accepted.allocations().size() != 1) {
+            return outcome;
+        }
+        Allocation now = accepted.allocations().get(0);
+        PoolState pool = pools.get(now.instance());
+        if (pool != null
+                && command instanceof Command.Renew renew
+                && transaction.call().stated(renew.generation()) != 0
+                && renew.generation() != now.generation()) {
+            return Rejections.generationChanged(pool, renew.holder(), renew.generation());
+        }
+        Attachment at = sessionOf(command);
+        if (pool == null
+                || at.gateway().isEmpty()
+                || at.gateway().equals(now.attachment().gateway())
+                || (now.commandId() != commandId && deduplicator.find(commandId) == null)) {
+            return outcome;
+        }
+        UnitRow row = transaction.unit(pool, now.unit()).currentRow();
+        Claim claim = row == null
+                ? null
+                : row.claims()
+                        .newest(each -> each.moved(row.holder(), now.holder()).isAt(at.gateway()));
+        if (claim == null) {
+            return outcome;
+        }
+        long deadline = Math.min(now.expiresAtMillis(), claim.expiresAtMillis());
+        long renewedAt = deadline == 0
+                ? now.renewedAtMillis()
+                : Math.max(now.allocatedAtMillis(), deadline - claim.leaseMillis());
+        Outcome first = Accepted.of(
+                accepted.changed(),
+                new Allocation(
+                        now.poolId(),
+                        now.space(),
+                        now.instance(),
+                        now.unit(),
+                        now.prefix(),
+                        now.holder(),
+                        Claim.octetsOf(claim.mac()),
+                        now.type(),
+                        now.allocatedAtMillis(),
+                        renewedAt,
+                        deadline == 0 ? 0 : Math.max(deadline, renewedAt),
+                        claim.grant().generation(),
+                        now.incarnation(),
+                        now.seq(),
+                        now.commandId(),
+                        Stage.ACTIVE,
+                        claim.attachment()));
+        return outcome instanceof Replayed ? new Replayed(first) : first;
+    }
+
+    /** Returns where the session is for which a command asks for a lease. */
+    private static Attachment sessionOf(Command command) {
+        if (command instanceof Command.Allocate allocate) {
+            return allocate.attachment();
+        } else if (command instanceof Command.Renew renew) {
+            return renew.attachment();
+        } else if (command instanceof Command.Confirm confirm) {
+            return confirm.attachment();
+        } else if (command instanceof TakeSeat take && !take.isOffer()) {
+            return take.attachment();
+        }
+        return command instanceof KeepSeat keep && !keep.isOffer() ? keep.attachment() : Attachment.NONE;
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.nexus.statemachine.codec;
 
 import io.nexus.statemachine.command.BlockCommand;
+import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Command.Allocate;
 import io.nexus.statemachine.command.Command.Confirm;
@@ -90,6 +91,8 @@ public final class CommandCodec {
     static void write(ByteWriter writer, Command command) {
         if (command instanceof Allocate allocate) {
             writeAllocate(writer.u8(ALLOCATE), allocate);
+        } else if (command instanceof ClaimCommand claim) {
+            ClaimCommandCodec.write(writer, claim);
         } else if (command instanceof ImportAllocation imported) {
             writeAllocate(writer.u8(IMPORT_ALLOCATION), imported.step());
             writer.bool(imported.isSession());
@@ -221,6 +224,8 @@ public final class CommandCodec {
             case StaticCommandCodec.ADD, StaticCommandCodec.MOVE, StaticCommandCodec.END ->
                 StaticCommandCodec.read(type, reader);
             case LearningCommandCodec.BEGIN, LearningCommandCodec.END -> LearningCommandCodec.read(type, reader);
+            case ClaimCommandCodec.CALL, ClaimCommandCodec.DISCONNECT, ClaimCommandCodec.RELEASE_DECLINES ->
+                ClaimCommandCodec.read(type, reader);
             case DedupCodec.LAST_RESORT -> DedupCodec.readLastResort(reader);
             case RECORD_BACKUP -> new RecordBackup(reader.u64(), reader.u64());
             case DISMISS_COLLISIONS -> new DismissCollisions(reader.vint31(), reader.vint());
@@ -238,6 +243,7 @@ public final class CommandCodec {
             case ExpiryCommandCodec.SET_LIMITS,
                     ExpiryCommandCodec.RELAY_HEARTBEAT,
                     ExpiryCommandCodec.SET_LIMITS_3,
+                    ExpiryCommandCodec.SET_LIMITS_4,
                     ExpiryCommandCodec.RELAY_HEARTBEAT_3,
                     ExpiryCommandCodec.RELEASE_SUSPECTS,
                     ExpiryCommandCodec.SET_CLOCK_OFFSET,

@@ -47,6 +47,10 @@ final class DedupCodec {
         return type == ONCE ? new Once(command, (int) field) : new Retry(command, field, callerAgeMillis);
     }
 
+    static boolean isWrapper(int type) {
+        return isRetry(type) || type == ONCE || type == LAST_RESORT;
+    }
+
     static boolean isRetry(int type) {
         return type == RETRY || type == CALLER_RETRY;
     }
@@ -61,7 +65,7 @@ final class DedupCodec {
 
     static Command readLastResort(ByteReader reader) {
         int inner = reader.u8();
-        if (isRetry(inner) || inner == ONCE || inner == LAST_RESORT) { // bounds the recursion
+        if (isWrapper(inner)) { // bounds the recursion
             throw reader.malformed("LastResort cannot wrap type " + inner);
         }
         return new LastResort(CommandCodec.read(inner, reader));

@@ -19,13 +19,17 @@ final class ExpiryCommandCodec {
     static final int SET_CLOCK_OFFSET = 130;
     static final int QUEUE_RESTART = 144;
     static final int CONTINUE_RESTARTS = 145;
+    static final int SET_LIMITS_4 = 150;
 
     private ExpiryCommandCodec() {}
 
     static void write(ByteWriter writer, ExpiryCommand command) {
         if (command instanceof SetLimits set) {
             boolean isLevel2 = set.requiredFeatureLevel() == FeatureLevel.LEVEL_2;
-            writer.u8(isLevel2 ? SET_LIMITS : SET_LIMITS_3)
+            writer.u8(
+                            isLevel2
+                                    ? SET_LIMITS
+                                    : set.requiredFeatureLevel() == FeatureLevel.LEVEL_3 ? SET_LIMITS_3 : SET_LIMITS_4)
                     .vint(set.limits().silenceMillis())
                     .vint(set.limits().graceMillis());
             if (!isLevel2) {
@@ -60,6 +64,8 @@ final class ExpiryCommandCodec {
             case SET_LIMITS -> new SetLimits(new ExpiryLimits(reader.vint(), reader.vint()));
             case SET_LIMITS_3 ->
                 new SetLimits(new ExpiryLimits(reader.vint(), reader.vint(), FeatureLevel.LEVEL_3, reader.bool()));
+            case SET_LIMITS_4 ->
+                new SetLimits(new ExpiryLimits(reader.vint(), reader.vint(), FeatureLevel.LEVEL_4, reader.bool()));
             case RELEASE_SUSPECTS -> new ExpiryCommand.ReleaseSuspects(reader.vint31(), reader.bool());
             case SET_CLOCK_OFFSET -> new ExpiryCommand.SetClockOffset(reader.svint(), reader.vint());
             case DOUBT_RESTART -> new ExpiryCommand.DoubtRestart(reader.vint31(), LeaseUsageCodec.readBng(reader));

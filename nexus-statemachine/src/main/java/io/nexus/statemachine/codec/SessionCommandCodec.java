@@ -214,4 +214,8 @@ final class SessionCommandCodec {
         return timing.via(path, (flags & IS_COPY) != 0)
                 .withNames((flags & HAS_NAMES) != 0 ? LeaseUsageCodec.readNames(reader) : SentNames.NONE);
     }
+
+    static boolean isLogin(int type) {
+        return type == LOGIN || type == LOGIN_2 || type == LOGIN_3;
+    }
 }

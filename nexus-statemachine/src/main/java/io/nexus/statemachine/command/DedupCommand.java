@@ -20,7 +20,8 @@ public sealed interface DedupCommand extends Command.Further {
     static Command unwrap(Command command) {
         Command inner = command instanceof Retry retry ? retry.command() : command;
         inner = inner instanceof Once once ? once.command() : inner;
-        return inner instanceof LastResort last ? last.command() : inner;
+        inner = inner instanceof LastResort last ? last.command() : inner;
+        return inner instanceof ClaimCommand.Call call ? call.step() : inner;
     }
 
     /**
@@ -76,6 +77,7 @@ public sealed interface DedupCommand extends Command.Further {
             return command instanceof Once
                     || command instanceof Retry
                     || command instanceof LastResort
+                    || (command instanceof ClaimCommand.Call call && dependsOnWindow(call.step()))
                     || command instanceof ImportAllocation
                     || command instanceof ReleaseUnused
                     || command instanceof SessionCommand

@@ -24,6 +24,6 @@ public record LastResort(Command command) implements Command.Further {
 
     @Override
     public int requiredFeatureLevel() {
-        return FeatureLevel.LEVEL_3;
+        return Math.max(FeatureLevel.LEVEL_3, command.requiredFeatureLevel());
     }
 }

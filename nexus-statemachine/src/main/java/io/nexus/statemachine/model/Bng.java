@@ -18,6 +18,9 @@ public record Bng(String name, String ipv4, String ipv6, String source) implemen
     /** The limit of each component, in bytes of UTF-8. */
     public static final int COMPONENT_BYTES_MAX = 64;
 
+    /** The source of a BNG on the API. No IP address looks like it. */
+    private static final String API_SOURCE = "API";
+
     private static final Comparator<Bng> ORDER = Comparator.comparing(Bng::name)
             .thenComparing(Bng::ipv4)
             .thenComparing(Bng::ipv6)
@@ -32,6 +35,17 @@ public record Bng(String name, String ipv4, String ipv6, String source) implemen
 
     public static Bng named(String name) {
         return new Bng(name, "", "", "");
+    }
+
+    /** Returns the BNG that calls the API with this gateway id. */
+    @Internal
+    public static Bng ofApi(String gateway) {
+        return new Bng(gateway, "", "", API_SOURCE);
+    }
+
+    @Internal
+    public boolean isOnApi() {
+        return source.equals(API_SOURCE);
     }
 
     public boolean hasAddress() {

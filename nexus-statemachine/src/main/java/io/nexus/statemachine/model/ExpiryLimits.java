@@ -8,7 +8,7 @@ import java.time.Duration;
  *
  * @param silenceMillis how long after its deadline a RADIUS session is kept while its BNG is silent
  * @param graceMillis how long after an outage a lease is kept that ran out during the outage
- * @param featureLevel selects the rules of expiry: 2 or 3
+ * @param featureLevel selects the rules of expiry: 2 to 4
  * @param isSuspended silence ends no session, because a node that is out of touch may be acknowledging its reports
  */
 @Internal
@@ -22,7 +22,8 @@ public record ExpiryLimits(long silenceMillis, long graceMillis, int featureLeve
     }
 
     public ExpiryLimits {
-        if (featureLevel != FeatureLevel.LEVEL_3 && (featureLevel != FeatureLevel.LEVEL_2 || isSuspended)) {
+        if (featureLevel > FeatureLevel.LEVEL_4
+                || featureLevel < (isSuspended ? FeatureLevel.LEVEL_3 : FeatureLevel.LEVEL_2)) {
             throw new IllegalArgumentException("The feature level does not fit the limits: " + featureLevel);
         }
         if (silenceMillis < 0 || silenceMillis > MILLIS_MAX || graceMillis < 0 || graceMillis > MILLIS_MAX) {
@@ -30,10 +31,8 @@ public record ExpiryLimits(long silenceMillis, long graceMillis, int featureLeve
         }
     }
 
-    /** Returns these limits for a cluster or segment at this feature level. Level 2 suspends nothing, and level 4 has the rules of level 3. */
+    /** Returns these limits for a cluster or segment at this feature level. Level 2 suspends nothing. */
     public ExpiryLimits at(int level, boolean suspends) {
-        return level < FeatureLevel.LEVEL_3
-                ? this
-                : new ExpiryLimits(silenceMillis, graceMillis, FeatureLevel.LEVEL_3, suspends);
+        return level < FeatureLevel.LEVEL_3 ? this : new ExpiryLimits(silenceMillis, graceMillis, level, suspends);
     }
 }

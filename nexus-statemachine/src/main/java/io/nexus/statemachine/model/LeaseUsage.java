@@ -15,12 +15,14 @@ import org.jspecify.annotations.Nullable;
  * @param sessions in the order of their last packets
  * @param inferredAtMillis the stored form of {@link #doubtSinceMillis}, {@link #markedUnverified} and {@link #IMPORTED_SESSION};
  *     0 for none. Needs feature level 3.
+ * @param claims the BNGs on the API that may use the address
  */
 public record LeaseUsage(
         @Nullable Binding binding,
         List<AccountingSession> sessions,
         @Internal long inferredAtMillis,
-        @Internal ImportState importState) {
+        @Internal ImportState importState,
+        @Internal Claims claims) {
     public static final int SESSIONS_MAX = 16;
     public static final LeaseUsage NONE = new LeaseUsage(null, List.of());
 
@@ -75,6 +77,15 @@ public record LeaseUsage(
         this(binding, sessions, inferredAtMillis, ImportState.UNTRACKED);
     }
 
+    @Internal
+    public LeaseUsage(
+            @Nullable Binding binding,
+            List<AccountingSession> sessions,
+            long inferredAtMillis,
+            ImportState importState) {
+        this(binding, sessions, inferredAtMillis, importState, Claims.NONE);
+    }
+
     public LeaseUsage(@Nullable Binding binding, List<AccountingSession> sessions) {
         this(binding, sessions, 0);
     }
@@ -95,7 +106,12 @@ public record LeaseUsage(
 
     @Internal
     public LeaseUsage withImportState(ImportState state) {
-        return new LeaseUsage(binding, sessions, inferredAtMillis, state);
+        return new LeaseUsage(binding, sessions, inferredAtMillis, state, claims);
+    }
+
+    @Internal
+    public LeaseUsage withClaims(Claims next) {
+        return next.equals(claims) ? this : new LeaseUsage(binding, sessions, inferredAtMillis, importState, next);
     }
 
     /** Returns when the lease last dropped a session that may be up, or when an offered address became suspect; 0 if never. */
@@ -106,7 +122,7 @@ public record LeaseUsage(
 
     @Internal
     public LeaseUsage inDoubtSince(long millis) {
-        return new LeaseUsage(binding, sessions, millis, importState);
+        return new LeaseUsage(binding, sessions, millis, importState, claims);
     }
 
     /** Records that a change of the row does not verify it after lost writes. The mark is a doubt since the very end of the loss. */
@@ -126,7 +142,7 @@ public record LeaseUsage(
         return inDoubtSince(inferredAtMillis - 1);
     }
 
-    /** True if nothing is known of a line or a session, whatever the import state. */
+    /** True if nothing is known of a line or a RADIUS session, whatever the import state and the claims. */
     public boolean isNone() {
         return binding == null && sessions.isEmpty() && inferredAtMillis == 0;
     }
@@ -158,6 +174,9 @@ public record LeaseUsage(
 
     /** The lowest feature level at which a row may store this. */
     public int requiredFeatureLevel() {
+        if (!claims.isNone()) {
+            return FeatureLevel.LEVEL_4;
+        }
         if (inferredAtMillis != 0 || importState != ImportState.UNTRACKED) {
             return FeatureLevel.LEVEL_3;
         }

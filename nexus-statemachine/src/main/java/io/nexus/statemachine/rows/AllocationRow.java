@@ -1,5 +1,6 @@
 package io.nexus.statemachine.rows;
 
+import io.nexus.crdt.Internal;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.codec.LeaseUsageCodec;
@@ -7,6 +8,7 @@ import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.Claims;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.LeaseUsage;
@@ -35,6 +37,7 @@ import io.nexus.statemachine.model.Stage;
  * Times in ms. Version 3 is used after a move, version 4 if the last renewal left the deadline
  * unchanged. Version 5 has RADIUS sessions and needs feature level 1;
  * version 6 has the same layout, with the parts of the sessions that need level 2.
+ * Version 9 appends the {@link ClaimsCodec claims}.
  * </pre>
  *
  * @param causalLength always odd, because the allocation exists
@@ -168,11 +171,27 @@ public record AllocationRow(
                 LeaseUsage.NONE);
     }
 
-    /** Returns this allocation with new usage, marked as last changed by the given change set. */
+    /** Returns this allocation with new usage and its own claims, marked as last changed by the given change set. */
     public AllocationRow withUsage(LeaseUsage next, int changeIncarnation, long changeSeq) {
+        return with(causalLength, next.withClaims(claims()), changeIncarnation, changeSeq);
+    }
+
+    @Override
+    @Internal
+    public Claims claims() {
+        return usage.claims();
+    }
+
+    @Internal
+    public AllocationRow withClaims(Claims next) {
+        return with(causalLength, usage.withClaims(next), incarnation, seq);
+    }
+
+    @Internal
+    public AllocationRow with(int generation, LeaseUsage next, int changeIncarnation, long changeSeq) {
         return new AllocationRow(
                 type,
-                causalLength,
+                generation,
                 changeIncarnation,
                 changeSeq,
                 commandId,
@@ -276,7 +295,7 @@ public record AllocationRow(
                 | (mac.length > 0 ? HAS_MAC : 0)
                 | (owner.duid().length > 0 ? HAS_DUID : 0)
                 | (owner.iaid() != 0 ? HAS_IAID : 0);
-        ByteWriter out = new ByteWriter(usage.isNone() ? 64 : 320);
+        ByteWriter out = new ByteWriter(usage.isNone() ? (claims().isNone() ? 64 : 128) : 320);
         int version = version();
         out.u8(version).u8(flags).string(owner.subscriber()).raw(mac);
         if ((flags & HAS_DUID) != 0) {
@@ -302,11 +321,17 @@ public record AllocationRow(
         if (version >= VERSION_SESSIONS) {
             LeaseUsageCodec.write(out, usage);
         }
+        if (version == VERSION_CLAIMS) {
+            ClaimsCodec.write(out, this);
+        }
         return out.toByteArray();
     }
 
     /** Returns the lowest format version that can represent this row. */
     private int version() {
+        if (!claims().isNone()) {
+            return VERSION_CLAIMS;
+        }
         if (!usage.isNone() || usage.importState() != LeaseUsage.ImportState.UNTRACKED) {
             return switch (usage.requiredFeatureLevel()) {
                 case FeatureLevel.LEVEL_1 -> VERSION_SESSIONS;
@@ -345,8 +370,7 @@ public record AllocationRow(
         long attachedAt = allocatedAt + (version == VERSION ? 0 : in.vint());
         long lease = version >= VERSION_KEPT ? in.vint() : remainingMillis(renewedAt, expiresAt);
         LeaseUsage usage = version >= VERSION_SESSIONS ? LeaseUsageCodec.read(in) : LeaseUsage.NONE;
-        in.end();
-        return new AllocationRow(
+        AllocationRow row = new AllocationRow(
                 type,
                 causalLength,
                 incarnation,
@@ -362,11 +386,14 @@ public record AllocationRow(
                 attachedAt,
                 lease,
                 usage);
+        row = version == VERSION_CLAIMS ? row.withClaims(ClaimsCodec.read(in, row)) : row;
+        in.end();
+        return row;
     }
 
     private static int version(ByteReader in) {
         int version = in.u8();
-        if (version < VERSION || version > VERSION_DISPLACED) {
+        if (version < VERSION || (version > VERSION_DISPLACED && version != VERSION_CLAIMS)) {
             throw in.malformed("allocation row has unknown version " + version);
         }
         return version;

@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * session or a login at that BNG, and needs feature level 2. While reports arrive, its times lag by up to
  * {@link #PRECISION_MILLIS}.
  *
+ * <p>From level 4, a BNG on the API has a row while a lease or a suspect address has its claim. Each of its calls counts as a
+ * report, and its requested interval is half its longest lease time, or 0 if it has nothing to renew.
+ *
  * <pre>
  * | version | bng | has alias: bool | [alias] | leases | conflicts | reported at | requested interval | observed interval |
  * | heard since | heard until | longest wait | longest wait at |          numbers are vints, times in ms
@@ -71,9 +74,10 @@ public record BngRow(
         return leases <= RELAY_LEASES_MAX;
     }
 
-    /** True if the BNG has sent no report for two intervals. */
+    /** True if the BNG has sent no report for two intervals. No call is due from a BNG on the API that has nothing to renew. */
     public boolean isSilent(long nowMillis) {
-        return nowMillis - Math.max(reportedAtMillis, heard.untilMillis) > 2 * expectedMillis();
+        return (requestedMillis > 0 || !bng.isOnApi())
+                && nowMillis - Math.max(reportedAtMillis, heard.untilMillis) > 2 * expectedMillis();
     }
 
     /** The row's key: the kind, the pool instance, and a digest of the BNG. */

@@ -12,7 +12,7 @@ import io.nexus.statemachine.model.FeatureLevel;
  *
  * <pre>
  * | version | silence limit | grace | outage began | outage ended | grace ends |          vints, in ms
- * version 2, of feature level 3, adds | is suspended: bool | resumed at | unheard since |
+ * the version is the feature level minus 1; from version 2 on, it adds | is suspended: bool | resumed at | unheard since |
  * </pre>
  *
  * @param outageBeganMillis the last log entry before the segment's latest outage
@@ -31,7 +31,7 @@ public record ExpiryGuardRow(
         long resumedMillis,
         long unheardSinceMillis) {
     private static final int VERSION = 1;
-    private static final int VERSION_LEVEL_3 = 2;
+    private static final int VERSION_LEVEL_4 = 3;
 
     public ExpiryGuardRow(ExpiryLimits limits) {
         this(limits, 0, 0, 0, 0, 0);
@@ -71,7 +71,7 @@ public record ExpiryGuardRow(
     public byte[] encode() {
         boolean isLevel2 = limits.featureLevel() == FeatureLevel.LEVEL_2;
         ByteWriter out = new ByteWriter()
-                .u8(isLevel2 ? VERSION : VERSION_LEVEL_3)
+                .u8(limits.featureLevel() - 1)
                 .vint(limits.silenceMillis())
                 .vint(limits.graceMillis())
                 .vint(outageBeganMillis)
@@ -87,7 +87,7 @@ public record ExpiryGuardRow(
     public static ExpiryGuardRow decode(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = in.u8();
-        if (version != VERSION && version != VERSION_LEVEL_3) {
+        if (version < VERSION || version > VERSION_LEVEL_4) {
             throw in.malformed("expiry guard row has unknown version " + version);
         }
         ExpiryLimits limits = new ExpiryLimits(in.vint(), in.vint());
@@ -96,8 +96,7 @@ public record ExpiryGuardRow(
         long graceEnds = in.vint();
         ExpiryGuardRow row = version == VERSION
                 ? new ExpiryGuardRow(limits, began, ended, graceEnds, 0, 0)
-                : new ExpiryGuardRow(
-                        limits.at(FeatureLevel.LEVEL_3, in.bool()), began, ended, graceEnds, in.vint(), in.vint());
+                : new ExpiryGuardRow(limits.at(version + 1, in.bool()), began, ended, graceEnds, in.vint(), in.vint());
         in.end();
         return row;
     }

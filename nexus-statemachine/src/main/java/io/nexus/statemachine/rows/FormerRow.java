@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * +----------------+-------+---------+---------+-----------+
  * | ended at: vint | held ms: vint   | rest ms: vint       |
  * +----------------+-----------------+---------------------+
- * flags: bits 0-1 are 0, bit 3 has duid, bit 4 has iaid, bits 5-6 {@link Kind}; the rest 0. Times in ms.
+ * flags: bits 0-1 are 0, bit 2 is a decline, bit 3 has duid, bit 4 has iaid, bits 5-6 {@link Kind}; the rest 0. Times in ms.
  * Version 8 appends a {@link Suspicion}. Its kind bits are 0, so the subscriber index lists it.
  * </pre>
  *
@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param restMillis the quarantine time after the hold, during which no new holder gets the unit
  * @param suspicion null unless a session may still use the address. Such a row has the kind RESTING, because the right to
  *     return belongs to a line and not to an identity.
+ * @param isDecline the quarantine has no other cause than the holder's decline; needs feature level 4
  */
 public record FormerRow(
         Kind kind,
@@ -41,12 +42,14 @@ public record FormerRow(
         long endedAtMillis,
         long heldMillis,
         long restMillis,
-        @Internal @Nullable Suspicion suspicion)
+        @Internal @Nullable Suspicion suspicion,
+        @Internal boolean isDecline)
         implements UnitRow {
+    private static final int IS_DECLINE = 0x04;
     private static final int HAS_DUID = 0x08;
     private static final int HAS_IAID = 0x10;
     private static final int KIND_SHIFT = 5;
-    private static final int FLAGS_KNOWN = 0x78;
+    private static final int FLAGS_KNOWN = 0x7c;
     private static final byte[] NO_BYTES = new byte[0];
 
     /** The reason why the unit is not free. The order of the constants is part of the durable format. */
@@ -86,7 +89,24 @@ public record FormerRow(
     }
 
     @Internal
+    public FormerRow(
+            Kind kind,
+            Identity owner,
+            int causalLength,
+            int incarnation,
+            long seq,
+            long endedAtMillis,
+            long heldMillis,
+            long restMillis,
+            @Nullable Suspicion suspicion) {
+        this(kind, owner, causalLength, incarnation, seq, endedAtMillis, heldMillis, restMillis, suspicion, false);
+    }
+
+    @Internal
     public FormerRow {
+        if (isDecline && kind != Kind.DECLINED) {
+            throw new IllegalArgumentException("a former allocation has a decline that contradicts its kind");
+        }
         if (suspicion != null && kind != Kind.RESTING) {
             throw new IllegalArgumentException("a former allocation has a suspicion that contradicts its kind");
         }
@@ -105,6 +125,13 @@ public record FormerRow(
             return suspicion.isFromRelease() && holder().subscriber().equals(subscriber);
         }
         return kind.isForItsOwner() && (restMillis == 0 || holder().subscriber().equals(subscriber));
+    }
+
+    /** Returns this quarantine with another length, or as that of a decline. */
+    @Internal
+    public FormerRow withQuarantine(long millis, boolean isOfDecline) {
+        return new FormerRow(
+                kind, owner, causalLength, incarnation, seq, endedAtMillis, heldMillis, millis, suspicion, isOfDecline);
     }
 
     /** Returns the end of the hold. */
@@ -159,7 +186,8 @@ public record FormerRow(
     public byte[] encode() {
         int flags = (suspicion == null ? kind.ordinal() << KIND_SHIFT : 0)
                 | (owner.duid().length > 0 ? HAS_DUID : 0)
-                | (owner.iaid() != 0 ? HAS_IAID : 0);
+                | (owner.iaid() != 0 ? HAS_IAID : 0)
+                | (isDecline ? IS_DECLINE : 0);
         ByteWriter out = new ByteWriter(suspicion == null ? 48 : 448);
         out.u8(suspicion == null ? VERSION : VERSION_SUSPECT).u8(flags).string(owner.subscriber());
         if ((flags & HAS_DUID) != 0) {
@@ -187,7 +215,9 @@ public record FormerRow(
             throw in.malformed("former allocation row has unknown version " + version);
         }
         int flags = in.u8();
-        if ((flags & ~FLAGS_KNOWN) != 0 || (version == VERSION_SUSPECT && flags >>> KIND_SHIFT != 0)) {
+        if ((flags & ~FLAGS_KNOWN) != 0
+                || ((flags & IS_DECLINE) != 0 && flags >>> KIND_SHIFT != Kind.DECLINED.ordinal())
+                || (version == VERSION_SUSPECT && flags >>> KIND_SHIFT != 0)) {
             throw in.malformed("former allocation row has unknown flags " + flags);
         }
         String subscriber = in.string(AllocationRow.SUBSCRIBER_BYTES_MAX);
@@ -201,7 +231,9 @@ public record FormerRow(
                 in.vint(),
                 in.vint(),
                 in.vint(),
-                in.vint());
+                in.vint(),
+                null,
+                (flags & IS_DECLINE) != 0);
         row = version == VERSION_SUSPECT ? row.withSuspicion(Suspicion.read(in)) : row;
         in.end();
         return row;

@@ -6,6 +6,7 @@ import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.codec.LeaseUsageCodec;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.Claims;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.SessionTiming;
 
@@ -44,7 +45,43 @@ public record Suspicion(
         /** The lease was restored or recovered, and lost writes may have renewed it or given its address away. */
         LOST_WRITES,
         /** An operator or API caller released the lease, which does not end its sessions. */
-        RELEASED
+        RELEASED,
+        /** Another BNG's claim has not lapsed. This cause and the following need feature level 4. */
+        CLAIM_REMAINS,
+        /** A BNG on the API let the lease expire while it kept calling. */
+        NOT_RENEWED,
+        /** A release without a token followed a repeated grant, so it may have been that of the earlier session. */
+        UNPROVEN_RELEASE,
+        /** All leases of a BNG on the API were released. */
+        GATEWAY_RELEASED,
+        /** The lease expired while its BNG on the API was silent. */
+        SILENT_BNG;
+
+        /** True if the use has probably ended. Such an address goes before one whose end is only inferred, and its history has no warning. */
+        public boolean isProbable() {
+            return this == CLAIM_REMAINS || this == NOT_RENEWED || this == UNPROVEN_RELEASE;
+        }
+    }
+
+    /** True if the deletion or shrink of the pool has to wait. */
+    public boolean isAwaited() {
+        return reservedMillis > 0 || !(isFromRelease() || cause == Cause.GATEWAY_RELEASED || cause.isProbable());
+    }
+
+    /** True if nothing but claims makes the address suspect. */
+    public boolean isOfClaims() {
+        return bng.isOnApi();
+    }
+
+    public Suspicion withClaims(Claims claims, long millisMin, long reservedMillisMin) {
+        return new Suspicion(
+                cause,
+                bng,
+                lease.withClaims(claims),
+                Math.max(millis, millisMin),
+                Math.max(reservedMillis, reservedMillisMin),
+                hasStrictHold,
+                queuedMillis);
     }
 
     /**
@@ -80,7 +117,13 @@ public record Suspicion(
             interval = Math.max(interval, Math.min(longest, hasInterval ? timing.intervalMillis() : grantedMillis / 3));
         }
         return new Suspicion(
-                cause, bng, lease, millis, Math.max(1, interval + interval / 2), hasStrictHold, queuedMillis);
+                cause,
+                bng,
+                lease,
+                millis,
+                Math.max(lease.claims().isNone() ? 1 : Math.max(1, reservedMillis), interval + interval / 2),
+                hasStrictHold,
+                queuedMillis);
     }
 
     public Suspicion lasting(long totalMillis) {

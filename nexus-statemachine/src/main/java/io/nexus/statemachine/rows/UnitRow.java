@@ -2,6 +2,7 @@ package io.nexus.statemachine.rows;
 
 import io.nexus.crdt.Internal;
 import io.nexus.statemachine.codec.ByteReader;
+import io.nexus.statemachine.model.Claims;
 import io.nexus.statemachine.model.Identity;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,8 @@ public sealed interface UnitRow permits AllocationRow, FormerRow {
     int VERSION_DISPLACED = 7;
     /** A former row with a {@link Suspicion}. Needs feature level 3. */
     int VERSION_SUSPECT = 8;
+    /** An allocation with claims. Needs feature level 4. */
+    int VERSION_CLAIMS = 9;
 
     int TYPE_MASK = 0x03;
     int HAS_ATTACHMENT = 0x80;
@@ -61,6 +64,13 @@ public sealed interface UnitRow permits AllocationRow, FormerRow {
         return null;
     }
 
+    /** Returns the claims of the lease, or of the one that has left the address suspect. */
+    @Internal
+    default Claims claims() {
+        Suspicion suspicion = suspicion();
+        return suspicion == null ? Claims.NONE : suspicion.lease().claims();
+    }
+
     byte[] encode();
 
     /**
@@ -75,7 +85,7 @@ public sealed interface UnitRow permits AllocationRow, FormerRow {
     static byte[] subscriberBytes(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = in.u8();
-        if (version < VERSION || version > VERSION_SUSPECT) {
+        if (version < VERSION || version > VERSION_CLAIMS) {
             throw in.malformed("unit row has unknown version " + version);
         }
         in.u8();

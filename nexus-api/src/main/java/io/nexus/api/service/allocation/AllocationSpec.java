@@ -5,6 +5,7 @@ import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.pool.SplitFence;
 import io.nexus.api.v1.AllocateRequest;
+import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.ImportAllocation;
 import io.nexus.statemachine.command.SeatCommand.GroupView;
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param login the RADIUS login that each command is checked against and recorded for; null for an API call
  * @param isImport the command is an {@link ImportAllocation}
  * @param importsSession a running session uses the imported address
+ * @param makesClaim the request comes from a BNG on the API, at feature level 4
  */
 @SuppressWarnings("ArrayRecordComponent")
 record AllocationSpec(
@@ -50,7 +52,8 @@ record AllocationSpec(
         Idempotency idempotency,
         @Nullable LoginAttempt login,
         boolean isImport,
-        boolean importsSession) {
+        boolean importsSession,
+        boolean makesClaim) {
     /** Lifetime of a provisional offer, within which the home segment must record the claim and the pool confirm it. */
     private static final long PROVISIONAL_OFFER_SECONDS = 30;
 
@@ -74,7 +77,8 @@ record AllocationSpec(
                 (request.getImported() || request.getRunningSession())
                         && !request.getIp().isEmpty()
                         && featureLevel >= FeatureLevel.LEVEL_3,
-                request.getRunningSession());
+                request.getRunningSession(),
+                !request.getGatewayId().isEmpty() && featureLevel >= FeatureLevel.LEVEL_4);
     }
 
     /** Returns the same request for the stored spelling of the subscriber id. */
@@ -92,7 +96,8 @@ record AllocationSpec(
                 idempotency,
                 login,
                 isImport,
-                importsSession);
+                importsSession,
+                makesClaim);
     }
 
     /** The kind of request. It is hashed into the command id, so it must never change. */
@@ -107,14 +112,14 @@ record AllocationSpec(
     /** Builds the command for a request that names a pool and not a pool group. */
     Command command(PoolEntry pool, CallContext context) {
         if (isOffer) {
-            return forLogin(new Command.Offer(pool.instance(), holder, mac, requested(pool), ttlSeconds, attachment));
+            return wrapped(new Command.Offer(pool.instance(), holder, mac, requested(pool), ttlSeconds, attachment));
         }
         if (isImport) {
             SplitFence.requireOpen(pool, idempotency, context); // The segment cannot tell one import from another.
         }
         Command.Allocate allocate =
                 new Command.Allocate(pool.instance(), holder, mac, requested(pool), type, ttlSeconds, attachment);
-        return isImport ? new ImportAllocation(allocate, importsSession) : forLogin(allocate);
+        return isImport ? new ImportAllocation(allocate, importsSession) : wrapped(allocate);
     }
 
     /** Builds the command that returns the holder's binding, or else allocates in a pool of the home segment. */
@@ -133,18 +138,18 @@ record AllocationSpec(
 
     /** Builds a short-lived offer in a pool outside the home segment. The caller then claims it in the home segment. */
     Command provisionalOffer(PoolEntry pool) {
-        return forLogin(new Command.Offer(
+        return wrapped(new Command.Offer(
                 pool.instance(), holder, mac, requested(pool), PROVISIONAL_OFFER_SECONDS, attachment));
     }
 
     /** Builds the command that confirms and extends a claimed allocation; see {@link KeepSeat}. */
     Command confirmClaim(PoolEntry pool, int generation, boolean mayReturn, long returnId) {
-        return forLogin(new KeepSeat(
+        return wrapped(new KeepSeat(
                 pool.instance(), generation, mayReturn, returnId, isOffer, holder, mac, type, ttlSeconds, attachment));
     }
 
     private Command homeCommand(GroupView group, int target, PoolEntry pool) {
-        return forLogin(
+        return wrapped(
                 new TakeSeat(group, target, isOffer, holder, mac, requested(pool), type, ttlSeconds, attachment));
     }
 
@@ -153,8 +158,10 @@ record AllocationSpec(
         return RequestValidator.requested(ip, pool.spec());
     }
 
-    private Command forLogin(Command command) {
-        return login == null ? command : new SessionCommand.Login(command, login);
+    private Command wrapped(Command command) {
+        return makesClaim
+                ? new ClaimCommand.Call(command)
+                : login == null ? command : new SessionCommand.Login(command, login);
     }
 
     /** Returns the claimants whose reservations apply to this request. */

@@ -230,9 +230,12 @@ public final class BngReleaseService {
             long commandId = context.ids().of("release gateway in " + poolId, bngId, idempotency.requestId());
             return commands.submit(
                             poolId, commandId, idempotency, pool -> new ReleaseGateway(pool.instance(), bngId), context)
-                    .thenCompose(result -> endSilentSessions(
-                            result.pool(),
-                            new PoolRelease(poolId, result.accepted().count(), result.token())));
+                    .thenCompose(result -> result.rawOutcome() instanceof ReleasedPart part
+                            ? releaseInPool(poolId)
+                                    .thenApply(rest -> rest.plus(new PoolRelease(poolId, part.count(), result.token())))
+                            : endSilentSessions(
+                                    result.pool(),
+                                    new PoolRelease(poolId, result.accepted().count(), result.token())));
         }
 
         /**
@@ -243,7 +246,7 @@ public final class BngReleaseService {
             long now = clock.millis();
             CompletableFuture<PoolRelease> total = CompletableFuture.completedFuture(released);
             for (BngRow row : context.directory().bngsIn(pool.instance())) {
-                if (silent.contains(row.bng())) {
+                if (silent.contains(row.bng()) && !row.bng().isOnApi()) {
                     total = total.thenCompose(earlier -> releaseInParts(
                                     pool.spec().id(),
                                     0,

@@ -192,6 +192,7 @@ public final class LineLeaseService {
                 Idempotency.NONE,
                 request.attempt,
                 false,
+                false,
                 false);
         long commandId = context.ids().next();
         CompletableFuture<Granted> granted = group.isPresent()

@@ -1,14 +1,18 @@
 package io.nexus.api.service.allocation;
 
+import io.nexus.api.error.Problem;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.v1.ReleaseRequest;
+import io.nexus.crdt.Token;
+import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.ReleaseUnused;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A validated release or decline request.
@@ -19,6 +23,8 @@ import io.nexus.statemachine.model.Prefix;
  * @param generation the allocation generation that the caller expects; 0 for any
  * @param bng the caller's BNG, whose request must not end an allocation that has moved to another BNG; empty for any
  * @param unusedSince the time for a {@link ReleaseUnused}; 0 for an ordinary release
+ * @param token the token of the grant that the caller releases; null for none
+ * @param hasClaims the cluster is at feature level 4
  */
 record ReleaseSpec(
         Identity identity,
@@ -28,7 +34,9 @@ record ReleaseSpec(
         int generation,
         String bng,
         long unusedSince,
-        Idempotency idempotency) {
+        Idempotency idempotency,
+        @Nullable Token token,
+        boolean hasClaims) {
     /** Throws a {@code ProblemException} for the first invalid field. */
     static ReleaseSpec of(ReleaseRequest request, boolean isDecline, int featureLevel) {
         return new ReleaseSpec(
@@ -40,7 +48,13 @@ record ReleaseSpec(
                 RequestValidator.generation(request.getGeneration()),
                 RequestValidator.bngId(request.getGatewayId()),
                 featureLevel >= FeatureLevel.LEVEL_3 ? request.getUnusedSince() : 0,
-                Idempotency.of(request.getRequestId(), request.getRetryAgeMs()));
+                Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
+                request.getToken().isEmpty()
+                        ? null
+                        : Token.decode(request.getToken())
+                                .orElseThrow(() -> Problem.field("token", "The value is not the token of a response.")
+                                        .exception()),
+                featureLevel >= FeatureLevel.LEVEL_4);
     }
 
     /** The kind of request. It is hashed into the command id, so it must never change. */
@@ -57,10 +71,15 @@ record ReleaseSpec(
     Command command(PoolEntry pool, Identity holder, int defaultGeneration) {
         Prefix prefix = RequestValidator.requested(ip, pool.spec());
         int expected = generation == 0 ? defaultGeneration : generation;
-        if (isDecline) {
-            return new Command.Decline(pool.instance(), holder, prefix, expected, bng);
-        }
         Command.Release release = new Command.Release(pool.instance(), holder, prefix, expected, bng);
-        return unusedSince == 0 ? release : new ReleaseUnused(release, unusedSince);
+        if (!isDecline && unusedSince != 0) {
+            return new ReleaseUnused(release, unusedSince);
+        }
+        Command step = isDecline ? new Command.Decline(pool.instance(), holder, prefix, expected, bng) : release;
+        // A token of another segment, as from before a pool was split, tells nothing.
+        return hasClaims && (isDecline || !bng.isEmpty() || expected != generation)
+                ? new ClaimCommand.Call(
+                        step, expected != generation, token != null && token.stream() == pool.segment() ? token : null)
+                : step;
     }
 }

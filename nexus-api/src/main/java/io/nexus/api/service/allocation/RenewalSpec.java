@@ -6,6 +6,7 @@ import io.nexus.api.service.RequestValidator;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.ConfirmRequest;
 import io.nexus.api.v1.RenewRequest;
+import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Reclaim;
 import io.nexus.statemachine.model.AllocType;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param ttlSeconds 0 for the pool's default
  * @param generation the allocation generation that a renewal expects; 0 for any
  * @param inUse the allocation to create again if the pool has lost it; null for none
+ * @param hasClaims the cluster is at feature level 4
  */
 record RenewalSpec(
         Identity identity,
@@ -38,7 +40,8 @@ record RenewalSpec(
         int generation,
         Attachment attachment,
         Idempotency idempotency,
-        @Nullable Allocation inUse) {
+        @Nullable Allocation inUse,
+        boolean hasClaims) {
     static RenewalSpec of(ConfirmRequest request, int featureLevel) {
         AllocType type = RequestValidator.type(request.getAllocType());
         return new RenewalSpec(
@@ -52,7 +55,8 @@ record RenewalSpec(
                 0,
                 RequestValidator.attachment(request.getGatewayId(), request.getCircuitId()),
                 Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
-                null);
+                null,
+                featureLevel >= FeatureLevel.LEVEL_4);
     }
 
     static RenewalSpec of(RenewRequest request, int featureLevel) {
@@ -67,7 +71,8 @@ record RenewalSpec(
                 RequestValidator.generation(request.getGeneration()),
                 RequestValidator.attachment(request.getGatewayId(), request.getCircuitId()),
                 Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
-                request.hasInUse() && featureLevel >= FeatureLevel.LEVEL_3 ? request.getInUse() : null);
+                request.hasInUse() && featureLevel >= FeatureLevel.LEVEL_3 ? request.getInUse() : null,
+                featureLevel >= FeatureLevel.LEVEL_4);
     }
 
     /** The kind of request. It is hashed into the command id, so it must never change. */
@@ -82,6 +87,17 @@ record RenewalSpec(
      * @param defaultGeneration applies if the request names no generation; 0 for any
      */
     Command command(PoolEntry pool, Identity holder, int defaultGeneration) {
+        Command step = step(pool, holder, defaultGeneration);
+        boolean hasBindingGeneration = generation == 0 && defaultGeneration != 0;
+        return hasClaims
+                        && (inUse != null
+                                || hasBindingGeneration
+                                || !attachment.gateway().isEmpty())
+                ? new ClaimCommand.Call(step, hasBindingGeneration, null)
+                : step;
+    }
+
+    private Command step(PoolEntry pool, Identity holder, int defaultGeneration) {
         if (inUse != null) {
             return reclaim(pool, holder, inUse);
         }

@@ -331,6 +331,11 @@ public final class UnitReader {
             case LOST_WRITES -> "nobody confirmed it after a restore or recovery";
             case RELEASED -> "an operator or API caller released it before a Stop came";
             case RESTART -> "the BNG sent Accounting-On or Accounting-Off";
+            case CLAIM_REMAINS -> "the subscriber's newest session ended, and this BNG has not released its own";
+            case NOT_RENEWED -> "the BNG neither renewed nor released it";
+            case UNPROVEN_RELEASE -> "a release without a token came, which may have been that of an earlier session";
+            case GATEWAY_RELEASED -> "all leases of the BNG were released";
+            case SILENT_BNG -> "it expired while the BNG was silent";
         };
         String explanation = "possibly still used by " + former.holder().subscriber()
                 + (bng.isEmpty() ? "" : " at " + bng)

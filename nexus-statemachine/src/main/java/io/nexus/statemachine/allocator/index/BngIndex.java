@@ -11,11 +11,12 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.PeekableIntIterator;
 import org.roaringbitmap.RoaringBitmap;
 
-/** The units of one pool that have a session at each BNG. Derived from the rows; single-threaded. */
+/** The units of one pool that have a session or a claim at each BNG. Derived from the rows; single-threaded. */
 @Internal
 public final class BngIndex {
     private static final long UNIT_MAX = 0xffff_ffffL;
@@ -24,23 +25,33 @@ public final class BngIndex {
     private final Map<Bng, Map<Long, Integer>> sessionsByPath = new HashMap<>(); // never iterated
     private final Map<Bng, IntervalHistogram> intervals = new HashMap<>(); // never iterated
 
+    private final ClaimIndex claims = new ClaimIndex();
+
+    public ClaimIndex claims() {
+        return claims;
+    }
+
     /** Counts the BNG's reporting sessions with this {@code SessionTiming.path}. */
     public long sessionsOn(Bng bng, long path) {
         return sessionsByPath.getOrDefault(bng, Map.of()).getOrDefault(path, 0);
     }
 
-    /** True if a session at the BNG has reported, so that it has more than logins. */
+    /** True if a session at the BNG has reported, so that it has more than logins, or if it has a claim to renew. */
     public boolean hasReports(Bng bng) {
-        return sessionsByPath.containsKey(bng);
+        return bng.isOnApi() ? claims.renewalMillis(bng.name()) > 0 : sessionsByPath.containsKey(bng);
     }
 
     public List<Bng> all() {
-        return units.keySet().stream().sorted().toList();
+        return Stream.concat(units.keySet().stream(), claims.gateways().stream().map(Bng::ofApi))
+                .sorted()
+                .toList();
     }
 
     /** Returns the longest report interval among the BNG's leases. */
     public long longestIntervalMillis(Bng bng) {
-        return intervals.getOrDefault(bng, new IntervalHistogram()).longestMillis();
+        return bng.isOnApi() && hasReports(bng)
+                ? claims.renewalMillis(bng.name())
+                : intervals.getOrDefault(bng, new IntervalHistogram()).longestMillis();
     }
 
     private void count(@Nullable UnitRow row, List<Bng> bngs, int by) {
@@ -90,7 +101,7 @@ public final class BngIndex {
 
     /** Returns the units with a session at the BNG. The caller must not modify them. */
     public RoaringBitmap unitsOf(Bng bng) {
-        RoaringBitmap ofBng = units.get(bng);
+        RoaringBitmap ofBng = bng.isOnApi() ? claims.leasesOf(bng.name()) : units.get(bng);
         return ofBng == null ? new RoaringBitmap() : ofBng;
     }
 

@@ -60,6 +60,15 @@ public final class GatewayIdIndex {
         }
     }
 
+    public boolean isEmpty() {
+        return units.isEmpty();
+    }
+
+    /** Returns the units whose row has this gateway id. The caller must not modify them. */
+    public RoaringBitmap unitsOf(String gateway) {
+        return units.getOrDefault(gateway, new RoaringBitmap());
+    }
+
     /** Counts the units whose row has this gateway id, including those that a cutoff has ended. */
     public long count(String gateway) {
         RoaringBitmap ofGateway = units.get(gateway);

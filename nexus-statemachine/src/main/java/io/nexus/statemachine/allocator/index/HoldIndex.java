@@ -7,7 +7,9 @@ import io.nexus.statemachine.model.Invariant;
 import io.nexus.statemachine.model.UnitRange;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.Suspicion;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -25,10 +27,13 @@ public final class HoldIndex {
     private final ReuseQueue yielding = new ReuseQueue();
     private final ReuseQueue kept = new ReuseQueue();
     private final ReuseQueue suspect = new ReuseQueue();
+    private final ReuseQueue probable = new ReuseQueue();
+    private final RoaringBitmap declined = new RoaringBitmap();
+    private final Map<String, List<Long>> declineTimes = new HashMap<>(); // by subscriber; never iterated
     private final Map<Bng, RoaringBitmap> trustedRestarts = new HashMap<>(); // never iterated
     private long count;
     private final RoaringBitmap suspects = new RoaringBitmap();
-    private final RoaringBitmap releasedSuspects = new RoaringBitmap();
+    private final RoaringBitmap notAwaited = new RoaringBitmap();
     private @Nullable BlockHoldIndex byBlock;
 
     /**
@@ -51,19 +56,28 @@ public final class HoldIndex {
         return suspects;
     }
 
-    /** True if a unit is suspect {@linkplain Suspicion#isFromRelease because of a release}. */
-    public boolean hasReleasedSuspects() {
-        return !releasedSuspects.isEmpty();
-    }
-
     /** Counts those of the suspect units for which a deletion or shrink must wait. */
     public long countAwaited(RoaringBitmap suspectUnits) {
-        return RoaringBitmap.andNot(suspectUnits, releasedSuspects).getLongCardinality();
+        return RoaringBitmap.andNot(suspectUnits, notAwaited).getLongCardinality();
     }
 
-    /** Returns the suspect unit that another line may get first. */
-    public long firstSuspect(LongPredicate isInUse) {
-        return suspect.first(isInUse);
+    /** Of the suspect units with a probable or else an inferred end, returns the one that another line may get first. */
+    public long firstSuspect(boolean isProbable, LongPredicate isInUse) {
+        return (isProbable ? probable : suspect).first(isInUse);
+    }
+
+    private ReuseQueue queueOf(Suspicion suspicion) {
+        return suspicion.cause().isProbable() ? probable : suspect;
+    }
+
+    /** Returns the units that a decline has quarantined. The caller must not modify them. */
+    public RoaringBitmap declined() {
+        return declined;
+    }
+
+    /** Returns when the subscriber declined those of its addresses, in no particular order. */
+    public List<Long> declineTimes(String subscriber) {
+        return declineTimes.getOrDefault(subscriber, List.of());
     }
 
     /** Returns a unit that a restart of the BNG has made suspect without reserving it, or {@link UnitBitmap#NONE}. */
@@ -111,6 +125,7 @@ public final class HoldIndex {
         yielding.stopSkipping(range);
         kept.stopSkipping(range);
         suspect.stopSkipping(range);
+        probable.stopSkipping(range);
         if (byBlock != null) {
             byBlock.stopSkipping(range);
         }
@@ -125,16 +140,23 @@ public final class HoldIndex {
         yielding.withhold(withheld);
         kept.withhold(withheld);
         suspect.withhold(withheld);
+        probable.withhold(withheld);
     }
 
     public void add(long unit, FormerRow former) {
         Invariant.check(units.checkedAdd((int) unit), "unit %d is already in the hold index", unit);
         count++;
+        if (former.isDecline()) {
+            declined.add((int) unit);
+            declineTimes
+                    .computeIfAbsent(former.holder().subscriber(), key -> new ArrayList<>())
+                    .add(former.endedAtMillis());
+        }
         if (former.suspicion() != null) {
-            suspect.add(unit, former.reusableAtMillis());
+            queueOf(former.suspicion()).add(unit, former.reusableAtMillis());
             suspects.add((int) unit);
-            if (former.suspicion().isFromRelease()) {
-                releasedSuspects.add((int) unit);
+            if (!former.suspicion().isAwaited()) {
+                notAwaited.add((int) unit);
             }
             flipRestart(unit, former);
             return;
@@ -154,10 +176,17 @@ public final class HoldIndex {
     public void remove(long unit, FormerRow former) {
         Invariant.check(units.checkedRemove((int) unit), "unit %d is not in the hold index", unit);
         count--;
+        if (former.isDecline()) {
+            declined.remove((int) unit);
+            declineTimes.computeIfPresent(former.holder().subscriber(), (key, times) -> {
+                times.remove(Long.valueOf(former.endedAtMillis()));
+                return times.isEmpty() ? null : times;
+            });
+        }
         if (former.suspicion() != null) {
-            suspect.remove(unit, former.reusableAtMillis());
+            queueOf(former.suspicion()).remove(unit, former.reusableAtMillis());
             suspects.remove((int) unit);
-            releasedSuspects.remove((int) unit);
+            notAwaited.remove((int) unit);
             flipRestart(unit, former);
             return;
         }

@@ -6,6 +6,7 @@ import io.nexus.statemachine.allocator.select.AddressSelector;
 import io.nexus.statemachine.allocator.select.SuspectSelector;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.CommandDeduplicator;
+import io.nexus.statemachine.allocator.state.LeaseClaims;
 import io.nexus.statemachine.allocator.state.PoolState;
 import io.nexus.statemachine.allocator.state.Rejections;
 import io.nexus.statemachine.allocator.state.UnitState;
@@ -29,6 +30,7 @@ import io.nexus.statemachine.model.StaticOrigin;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.RecentRow;
+import io.nexus.statemachine.rows.UnitRow;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -215,6 +217,7 @@ public final class AllocateHandler {
                 && SplitMarks.isClosed(pool.entry().spec())) {
             return Rejections.beingSplit();
         }
+        boolean makesClaim = !request.isImport && transaction.call().heardFrom(pool, request.attachment.gateway());
         AddressSelector.Request selectorRequest = toSelectorRequest(request, unitState, pool, commandId);
         if (request.lease.type() == AllocType.PERMANENT
                 && pool.reservations().originOf(selectorRequest.requestedUnit()) == StaticOrigin.FILE_ALLOCATION
@@ -234,6 +237,14 @@ public final class AllocateHandler {
         AddressSelector.Selected selected = (AddressSelector.Selected) selection;
         if (unitState != null && unitState.isAllocated()) {
             return extendExisting(commandId, unitState, request);
+        }
+        UnitRow last = transaction.unit(pool, selected.unit()).currentRow();
+        Rejected overtaken =
+                makesClaim && !request.isOffer && last != null && last.holder().equals(request.holder)
+                        ? renewHandler.grants().overtaken(pool, last, request.attachment)
+                        : null;
+        if (overtaken != null) {
+            return overtaken;
         }
         FormerRow former = unitState == null || unitState.unit() != selected.unit() ? null : unitState.former();
         if (unitState != null && former == null) {
@@ -258,6 +269,9 @@ public final class AllocateHandler {
         if (request.isImport) {
             row = row.withUsage(
                     row.usage().withImportState(LeaseUsage.ImportState.UNUSED), row.incarnation(), row.seq());
+        }
+        if (makesClaim) {
+            row = LeaseClaims.claimed(row, transaction.clockMillis());
         }
         if (selected.bindsBlock()) {
             pool.blocks().bind(selected.unit(), request.attachment.gateway());
@@ -349,12 +363,13 @@ public final class AllocateHandler {
     private Outcome extendExisting(long commandId, UnitState unitState, Request request) {
         if (request.isImport) {
             renewHandler.extendWithoutUse(unitState, request.lease, Stage.ACTIVE, request.attachment);
-        } else if (!request.isOffer) {
-            renewHandler.extend(unitState, request.lease, Stage.ACTIVE, request.attachment);
-        } else if (unitState.row().stage().isOffer()) {
-            renewHandler.extend(unitState, request.lease, unitState.row().stage(), request.attachment);
+            renewHandler.keepIfPermanent(unitState, request.lease);
         } else {
-            renewHandler.noteUse(unitState);
+            Rejected refused =
+                    renewHandler.repeat(unitState, request.lease, request.isOffer, request.attachment, request.mac);
+            if (refused != null) {
+                return refused;
+            }
         }
         deduplicator.remember(new RecentRow.Repeated(commandId, unitState.row().commandId()));
         return Accepted.of(false, unitState.allocation());

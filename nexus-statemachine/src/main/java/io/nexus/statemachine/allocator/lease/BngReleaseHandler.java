@@ -7,6 +7,7 @@ import io.nexus.statemachine.allocator.index.UnitBitmap;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.CommandDeduplicator;
 import io.nexus.statemachine.allocator.state.CommandScope;
+import io.nexus.statemachine.allocator.state.LeaseClaims;
 import io.nexus.statemachine.allocator.state.PoolState;
 import io.nexus.statemachine.allocator.state.Rejections;
 import io.nexus.statemachine.allocator.state.ReleasePolicy;
@@ -24,12 +25,15 @@ import io.nexus.statemachine.model.Invariant;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.CutoffsRow.Cutoff;
+import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.RecentRow;
+import io.nexus.statemachine.rows.Suspicion;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.RoaringBitmap;
 
 /**
  * Applies ReleaseGateway and FinishRelease, which release the allocations of one BNG (one gateway id) in a pool.
@@ -102,6 +106,10 @@ public final class BngReleaseHandler {
             deduplicator.remember(new RecentRow.Counted(commandId, fingerprint(command), idle));
             return Accepted.counted(idle);
         }
+        long irregular = transaction.call().tracksClaims() ? endIrregular(pool, gateway) : 0;
+        if (transaction.call().tracksClaims() && !irregularUnits(pool, gateway).isEmpty()) {
+            return new Outcome.ReleasedPart(irregular, 1);
+        }
         GatewayIdIndex index = pool.gatewayIds();
         long count = index.count(gateway) - index.pendingUnits(gateway);
         boolean exceedsBatch = index.count(gateway) > rowsMax - ended;
@@ -116,8 +124,47 @@ public final class BngReleaseHandler {
         } else {
             index.unitsFrom(gateway, 0, rowsMax).forEach(unit -> end(pool, unit));
         }
-        deduplicator.remember(new RecentRow.Counted(commandId, fingerprint(command), count));
-        return Accepted.counted(count);
+        deduplicator.remember(new RecentRow.Counted(commandId, fingerprint(command), count + irregular));
+        return Accepted.counted(count + irregular);
+    }
+
+    /**
+     * Ends the BNG's claims on the units that a cutoff cannot cover: suspect addresses, other BNGs' leases, and leases that may
+     * stay. Returns the number of leases that have ended. If units remain, the caller sends the command again.
+     */
+    private long endIrregular(PoolState pool, String gateway) {
+        long count = 0;
+        LeaseClaims claims = transaction.claims();
+        for (int bit : irregularUnits(pool, gateway).limit(Math.max(1, rowsMax - ended))) {
+            UnitState unit = transaction.unit(pool, Integer.toUnsignedLong(bit));
+            applyCutoff(unit);
+            FormerRow former = unit.former();
+            if (former != null && former.suspicion() != null) {
+                claims.rejudge(unit, claims.afterGatewayRelease(former.claims(), gateway));
+            } else if (unit.isAllocated()
+                    && !new ClaimReleases(transaction)
+                            .stays(unit, claims.afterGatewayRelease(claims.of(unit), gateway), gateway)) {
+                end(pool, unit.unit());
+                count++;
+                continue;
+            }
+            ended++;
+        }
+        return count;
+    }
+
+    private static RoaringBitmap irregularUnits(PoolState pool, String gateway) {
+        return pool.bngs().claims().irregularOf(gateway, pool.gatewayIds().unitsOf(gateway));
+    }
+
+    /** The release does not end RADIUS sessions either. */
+    private @Nullable FormerRow released(UnitState lease, long atMillis) {
+        FormerRow former = ReleasePolicy.released(lease, atMillis, transaction);
+        Suspicion suspicion =
+                transaction.rules().tracksClaims() ? transaction.suspects().inferRelease(lease) : null;
+        return suspicion == null || ReleasePolicy.isStrictQuarantine(former)
+                ? former
+                : ReleasePolicy.suspect(lease, suspicion, transaction);
     }
 
     /**
@@ -184,10 +231,7 @@ public final class BngReleaseHandler {
         if (!applyCutoff(unitState)) {
             ended++;
             deduplicator.rememberEnd(unitState, transaction.clockMillis());
-            transaction.end(
-                    unitState,
-                    ReleasePolicy.released(unitState, transaction.clockMillis(), transaction),
-                    EndReason.GATEWAY_RELEASED);
+            transaction.end(unitState, released(unitState, transaction.clockMillis()), EndReason.GATEWAY_RELEASED);
         }
     }
 
@@ -248,11 +292,7 @@ public final class BngReleaseHandler {
         deduplicator.rememberEnd(unitState, transaction.clockMillis());
         unitState.pool().gatewayIds().onRowUpdated(cutoff);
         long cutoffMillis = cutoff.clockMillis();
-        transaction.end(
-                unitState,
-                ReleasePolicy.released(unitState, cutoffMillis, transaction),
-                EndReason.GATEWAY_RELEASED,
-                cutoffMillis);
+        transaction.end(unitState, released(unitState, cutoffMillis), EndReason.GATEWAY_RELEASED, cutoffMillis);
         return true;
     }
 

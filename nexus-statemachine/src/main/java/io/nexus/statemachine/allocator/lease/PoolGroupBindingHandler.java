@@ -24,7 +24,6 @@ import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Invariant;
 import io.nexus.statemachine.model.Reason;
-import io.nexus.statemachine.model.Stage;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.RecentRow;
 import io.nexus.statemachine.rows.UnitRow;
@@ -326,7 +325,7 @@ public final class PoolGroupBindingHandler {
         }
         UnitState unitState = transaction.subscribers().findIncludingHold(pool, keep.holder());
         if (unitState != null && unitState.isAllocated()) {
-            if (unitState.row().generation() == keep.generation()) {
+            if (unitState.hasHadGeneration(keep.generation())) {
                 return extend(commandId, keep, unitState);
             }
             return keep.mayReturn() // the caller claims it: it may be an offer that was not claimed in time
@@ -356,15 +355,19 @@ public final class PoolGroupBindingHandler {
         if (problem != null) {
             return Rejections.invalid("ttl_seconds", problem);
         }
-        if (!keep.isOffer()) {
-            RequestedLease requestedLease = RequestedLease.of(keep.type(), keep.ttlSeconds(), poolTtl);
-            renewHandler.extend(unitState, requestedLease, Stage.ACTIVE, keep.attachment());
-        } else if (isOffer) {
-            RequestedLease requestedLease =
-                    RequestedLease.ofOffer(keep.ttlSeconds(), unitState.pool().terms());
-            renewHandler.extend(unitState, requestedLease, unitState.row().stage(), keep.attachment());
-        } else {
-            renewHandler.noteUse(unitState);
+        RequestedLease terms = keep.isOffer()
+                ? RequestedLease.ofOffer(keep.ttlSeconds(), unitState.pool().terms())
+                : RequestedLease.of(keep.type(), keep.ttlSeconds(), poolTtl);
+        boolean concernsClaims = renewHandler.concernsClaims(unitState, keep.attachment());
+        if (concernsClaims && RenewHandler.isUnverified(unitState)) {
+            return Rejections.learning(unitState.pool());
+        }
+        boolean isConfirm = !keep.isOffer() && keep.returnId() == 0; // only an Allocate or Offer may return to a hold
+        Rejected refused = concernsClaims && isConfirm
+                ? renewHandler.grants().confirm(unitState, terms, keep.attachment())
+                : renewHandler.repeat(unitState, terms, keep.isOffer(), keep.attachment(), keep.mac());
+        if (refused != null) {
+            return refused;
         }
         if (recorded == null) {
             deduplicator.remember(

@@ -2,6 +2,8 @@ package io.nexus.statemachine.allocator.lease;
 
 import io.nexus.crdt.Digest;
 import io.nexus.crdt.Internal;
+import io.nexus.statemachine.allocator.session.ClaimLiveness;
+import io.nexus.statemachine.allocator.session.EndEvidence;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.CommandDeduplicator;
 import io.nexus.statemachine.allocator.state.LostWrites;
@@ -10,6 +12,7 @@ import io.nexus.statemachine.allocator.state.Rejections;
 import io.nexus.statemachine.allocator.state.ReleasePolicy;
 import io.nexus.statemachine.allocator.state.UnitState;
 import io.nexus.statemachine.codec.ByteWriter;
+import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Command.Decline;
 import io.nexus.statemachine.command.Command.Expire;
 import io.nexus.statemachine.command.Command.Release;
@@ -26,13 +29,16 @@ import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
+import io.nexus.statemachine.rows.Receipt;
 import io.nexus.statemachine.rows.RecentRow;
 import io.nexus.statemachine.rows.Suspicion;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.RoaringBitmap;
 
 /**
  * Applies Release, Decline and Expire. The id of every release is recorded, even if it found no allocation, so that a
@@ -50,16 +56,29 @@ public final class ReleaseHandler {
 
     private final BatchTransaction transaction;
     private final CommandDeduplicator deduplicator;
+    private final ClaimReleases claims;
+    private int liftedDeclines;
 
     public ReleaseHandler(BatchTransaction transaction, CommandDeduplicator deduplicator) {
         this.transaction = transaction;
         this.deduplicator = deduplicator;
+        this.claims = new ClaimReleases(transaction);
     }
 
     /* --------------- release and decline --------------- */
 
     public Outcome release(long commandId, Release command, @Nullable PoolState pool) {
-        return end(commandId, toRequest(command), pool, transaction.suspects()::inferRelease, row -> true);
+        return end(
+                commandId,
+                toRequest(command),
+                pool,
+                lease -> {
+                    if (transaction.call().tracksClaims() && command.gateway().isEmpty()) {
+                        claims.releaseByOrder(lease);
+                    }
+                    return transaction.suspects().inferRelease(lease);
+                },
+                row -> true);
     }
 
     public Outcome releaseUnused(long commandId, ReleaseUnused command, @Nullable PoolState pool) {
@@ -91,9 +110,8 @@ public final class ReleaseHandler {
     /** The common fields of a Release or Decline command. */
     private record Request(
             int instance, Identity holder, @Nullable Prefix prefix, int generation, String gateway, boolean declines) {
-        boolean matches(Allocation allocation) {
-            boolean isSamePrefix = prefix == null || prefix.equals(allocation.prefix());
-            return isSamePrefix && allocation.attachment().mayBeAt(gateway);
+        boolean names(Allocation allocation) {
+            return prefix == null || prefix.equals(allocation.prefix());
         }
 
         Outcome noAllocation(PoolState pool) {
@@ -154,29 +172,78 @@ public final class ReleaseHandler {
             return Rejections.notInPool(pool, request.prefix);
         }
         UnitState unitState = transaction.subscribers().find(pool, request.holder);
-        if (unitState == null || !request.matches(unitState.allocation())) {
-            deduplicator.remember(new RecentRow.Refused(commandId, request.fingerprint()));
-            return request.noAllocation(pool);
+        boolean isFromBng = transaction.call().heardFrom(pool, request.gateway);
+        int stated = transaction.call().stated(request.generation);
+        if (transaction.call().tracksClaims() && !request.declines) {
+            claims.releaseSuspects(pool, request.holder, request.prefix, request.gateway, stated);
+        }
+        Allocation allocation = unitState == null ? null : unitState.allocation();
+        if (unitState == null
+                || allocation == null
+                || !request.names(allocation)
+                || !(isFromBng || allocation.attachment().mayBeAt(request.gateway))) {
+            return refuse(commandId, request.fingerprint(), request.noAllocation(pool));
         }
         if (unitState.row().commandId() == commandId) {
             return Rejections.idReused("the allocation");
         }
-        if (!unitState.matchesGeneration(request.generation) || !isExpected.test(unitState.row())) {
-            deduplicator.remember(new RecentRow.Refused(commandId, request.generationChangedFingerprint()));
-            return Rejections.generationChanged(pool, request.holder, request.generation);
-        }
-        Allocation allocation = unitState.allocation();
-        deduplicator.remember(new RecentRow.Released(commandId, request.fingerprint(), unitState.ended()));
-        if (request.declines) {
-            transaction.end(unitState, ReleasePolicy.declined(unitState, transaction), EndReason.DECLINED);
-        } else {
-            transaction.statics().onRelease(unitState);
-            transaction.suspects().end(unitState, EndReason.RELEASED, suspicionOf.apply(unitState));
-        }
-        return Accepted.of(true, allocation);
+        boolean isOtherLease =
+                !(isFromBng && stated != 0) && !transaction.call().matches(unitState, request.generation);
+        ClaimReleases.Result result = isOtherLease || !isExpected.test(unitState.row())
+                ? ClaimReleases.Result.OUTDATED
+                : isFromBng
+                        ? claims.release(unitState, request.gateway, stated, request.declines)
+                        : ClaimReleases.Result.LEASE_ENDS;
+        return switch (result) {
+            case NOT_OWNER -> refuse(commandId, request.fingerprint(), request.noAllocation(pool));
+            case OUTDATED ->
+                refuse(
+                        commandId,
+                        request.generationChangedFingerprint(),
+                        Rejections.generationChanged(pool, request.holder, request.generation));
+            case LEASE_STAYS -> {
+                Outcome outcome = Accepted.of(true, allocation);
+                deduplicator.remember(new RecentRow.Answered(commandId, new Receipt(request.fingerprint(), outcome)));
+                yield outcome;
+            }
+            case LEASE_ENDS -> {
+                endLease(commandId, request, unitState, isFromBng, suspicionOf);
+                yield Accepted.of(true, allocation);
+            }
+        };
     }
 
-    private static Outcome replay(long commandId, RecentRow.Entry recorded, Request request, PoolState pool) {
+    private Outcome refuse(long commandId, int fingerprint, Outcome rejection) {
+        deduplicator.remember(new RecentRow.Refused(commandId, fingerprint));
+        return rejection;
+    }
+
+    private void endLease(
+            long commandId,
+            Request request,
+            UnitState unitState,
+            boolean isFromBng,
+            Function<UnitState, @Nullable Suspicion> suspicionOf) {
+        deduplicator.remember(new RecentRow.Released(commandId, request.fingerprint(), unitState.ended()));
+        if (request.declines) {
+            if (!isFromBng) {
+                claims.dropOwner(unitState);
+            }
+            transaction.end(unitState, ReleasePolicy.declined(unitState, transaction), EndReason.DECLINED);
+        } else {
+            if (!isFromBng) {
+                transaction.statics().onRelease(unitState);
+            }
+            transaction.suspects().end(unitState, EndReason.RELEASED, suspicionOf.apply(unitState));
+        }
+    }
+
+    private Outcome replay(long commandId, RecentRow.Entry recorded, Request request, PoolState pool) {
+        if (recorded instanceof RecentRow.Answered answered
+                && answered.receipt().fingerprint() == request.fingerprint()
+                && transaction.call().tracksClaims()) {
+            return answered.receipt().outcome();
+        }
         if (recorded instanceof RecentRow.Released released
                 && released.commandId() == commandId
                 && released.body() == request.fingerprint()
@@ -196,6 +263,22 @@ public final class ReleaseHandler {
     /** Returns the fingerprint of a release. It is part of the stored format, so its test vectors must never change. */
     static int fingerprint(Release command) {
         return toRequest(command).fingerprint();
+    }
+
+    /** Lifts the next declines on the operator's word. */
+    public Outcome releaseDeclines(ClaimCommand.ReleaseDeclines command, @Nullable PoolState pool) {
+        if (pool == null) {
+            return Rejections.unknownPool(command.instance());
+        }
+        RoaringBitmap units =
+                pool.holds().declined().limit(Math.max(1, BngReleaseHandler.ROWS_PER_BATCH - liftedDeclines));
+        for (int bit : units) {
+            UnitState unit = transaction.unit(pool, Integer.toUnsignedLong(bit));
+            FormerRow former = Objects.requireNonNull(unit.former());
+            transaction.setFormer(unit, former, ReleasePolicy.collided(unit, former, transaction));
+            liftedDeclines++;
+        }
+        return Accepted.counted(units.getCardinality());
     }
 
     /** Ends an offer early, with the same effect as its expiry. Any other allocation stays. */
@@ -283,6 +366,12 @@ public final class ReleaseHandler {
         PoolState pool = unitState.pool();
         if (!pool.isSealed() && former.freeAtMillis() > transaction.clockMillis()) {
             return false;
+        }
+        ClaimLiveness liveness = transaction.claims().liveness(pool);
+        if (!pool.isSealed()
+                && former.claims().has(claim -> EndEvidence.ofClaim(claim, liveness) != EndEvidence.PROOF)) {
+            transaction.claims().rejudge(unitState, former.claims());
+            return true;
         }
         FormerRow collided = ReleasePolicy.collided(unitState, former, transaction);
         if (collided != null) {

@@ -11,13 +11,16 @@ import io.nexus.statemachine.command.Command.Renew;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.Outcome.Accepted;
 import io.nexus.statemachine.command.Outcome.Rejected;
+import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.LeaseUsage.ImportState;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Stage;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.RecentRow;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,12 +53,21 @@ public final class RenewHandler {
         if (unitState.row().commandId() == commandId) {
             return Rejections.idReused("the allocation");
         }
-        if (!unitState.matchesGeneration(command.generation())) {
+        if (!transaction.call().matches(unitState, command.generation())) {
             return Rejections.generationChanged(pool, command.holder(), command.generation());
         }
         RequestedLease requestedLease =
                 RequestedLease.ofRenewal(unitState.row(), command.ttlSeconds(), pool.ttlSeconds());
-        return apply(commandId, unitState, requestedLease, command.attachment());
+        return apply(
+                commandId,
+                unitState,
+                requestedLease,
+                command.attachment(),
+                at -> grants().renew(
+                                unitState,
+                                requestedLease,
+                                at,
+                                transaction.call().stated(command.generation())));
     }
 
     public Outcome confirm(long commandId, Confirm command, @Nullable PoolState pool) {
@@ -78,7 +90,14 @@ public final class RenewHandler {
             return Rejections.invalid("ttl_seconds", invalid);
         }
         RequestedLease requestedLease = RequestedLease.of(command.type(), command.ttlSeconds(), poolTtl);
-        return apply(commandId, unitState, requestedLease, command.attachment());
+        return apply(
+                commandId,
+                unitState,
+                requestedLease,
+                command.attachment(),
+                at -> isUnverified(unitState) && prefix == null
+                        ? Rejections.learning(pool)
+                        : grants().confirm(unitState, requestedLease, at));
     }
 
     private @Nullable Rejected validate(
@@ -89,6 +108,7 @@ public final class RenewHandler {
         if (pool.isSealed()) {
             return Rejections.sealed(pool);
         }
+        transaction.call().heardFrom(pool, attachment.gateway());
         RecentRow.Entry recorded = deduplicator.find(commandId);
         if (recorded != null && !(recorded instanceof RecentRow.Repeated)) {
             return Rejections.idReused("an allocation or a release");
@@ -99,15 +119,76 @@ public final class RenewHandler {
     /**
      * Records the command id only if the command has an attachment. Most renewals have none and write only their row.
      */
-    private Outcome apply(long commandId, UnitState unitState, RequestedLease requestedLease, Attachment attachment) {
+    private Outcome apply(
+            long commandId,
+            UnitState unitState,
+            RequestedLease requestedLease,
+            Attachment attachment,
+            Function<Attachment, @Nullable Rejected> grant) {
         boolean hasNewAttachment = !attachment.isNone() && deduplicator.find(commandId) == null;
-        boolean changed =
-                extend(unitState, requestedLease, Stage.ACTIVE, hasNewAttachment ? attachment : Attachment.NONE);
+        Attachment at = hasNewAttachment ? attachment : Attachment.NONE;
+        boolean changed;
+        if (concernsClaims(unitState, at)) {
+            AllocationRow before = unitState.row();
+            Rejected refused = grant.apply(at);
+            if (refused != null) {
+                return refused;
+            }
+            changed = !before.equals(unitState.row());
+        } else {
+            changed = extend(unitState, requestedLease, Stage.ACTIVE, at);
+        }
         if (hasNewAttachment) {
             deduplicator.remember(
                     new RecentRow.Repeated(commandId, unitState.row().commandId()));
         }
         return Accepted.of(changed, unitState.allocation());
+    }
+
+    public ClaimGrants grants() {
+        return new ClaimGrants(transaction, this);
+    }
+
+    /** True if the request or the lease names a BNG, and the command makes claims. */
+    boolean concernsClaims(UnitState lease, Attachment at) {
+        return transaction.call().tracksClaims()
+                && !(at.gateway().isEmpty()
+                        && lease.row().attachment().gateway().isEmpty()
+                        && lease.row().claims().isNone());
+    }
+
+    /** True if the pool learns, and lost writes may have given the address to another subscriber. */
+    static boolean isUnverified(UnitState lease) {
+        return lease.pool().lostWrites().isLearning()
+                && lease.pool().lostWrites().isUnverified(lease.row());
+    }
+
+    /** Serves an Allocate or Offer of a subscriber that has the lease already. Returns the rejection, or null. */
+    @Nullable
+    Rejected repeat(UnitState lease, RequestedLease terms, boolean isOffer, Attachment at, byte[] mac) {
+        if (transaction.call().heardFrom(lease.pool(), at.gateway())) {
+            if (!isOffer) {
+                return grants().allocate(lease, terms, at, Claim.macOf(mac));
+            }
+            grants().offer(lease, terms, at, Claim.macOf(mac));
+        } else if (!isOffer && lease.row().stage().isOffer() && concernsClaims(lease, at)) {
+            return grants().confirm(lease, terms, at);
+        } else if (!isOffer) {
+            extend(lease, terms, Stage.ACTIVE, at);
+            keepIfPermanent(lease, terms);
+        } else if (lease.row().stage().isOffer()) {
+            extend(lease, terms, lease.row().stage(), at);
+        } else {
+            noteUse(lease);
+        }
+        return null;
+    }
+
+    /** An address that billing or an import makes permanent outlasts the session that got it first. */
+    void keepIfPermanent(UnitState lease, RequestedLease terms) {
+        if (terms.type() == AllocType.PERMANENT && !terms.isByDefault() && concernsClaims(lease, Attachment.NONE)) {
+            transaction.claims().write(lease, transaction.claims().of(lease).provisioned(true));
+        }
     }
 
     /**

@@ -134,7 +134,7 @@ public record RequestedLease(AllocType type, long ttlMillis, boolean isByDefault
                 newAttachment.equals(row.attachment()) ? row.attachedAtMillis() : clockMillis,
                 deadline == row.expiresAtMillis() ? row.leaseMillis() : leaseMillis,
                 row.stage().isOffer() && !stage.isOffer() && row.usage().binding() == null
-                        ? new LeaseUsage(null, row.usage().sessions())
+                        ? new LeaseUsage(null, row.usage().sessions()).withClaims(row.claims())
                         : row.usage());
     }
 }

@@ -1,9 +1,7 @@
 package io.nexus.statemachine.allocator.legacy;
 
-import io.nexus.statemachine.allocator.session.SegmentRules;
-
-/** What a segment at feature level 2 does differently. */
-class Level2SegmentRules extends SegmentRules {
+/** What a segment at feature level 2 does differently from level 3. */
+class Level2SegmentRules extends Level3SegmentRules {
     @Override
     public boolean keepsSuspects() {
         return false;

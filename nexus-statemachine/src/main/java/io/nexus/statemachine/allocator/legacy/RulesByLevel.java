@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class RulesByLevel {
     private static final SegmentRules LEVEL_1 = new Level1SegmentRules();
     private static final SegmentRules LEVEL_2 = new Level2SegmentRules();
+    private static final SegmentRules LEVEL_3 = new Level3SegmentRules();
     private static final SegmentRules NEWEST = new SegmentRules();
 
     private RulesByLevel() {}
@@ -32,6 +33,7 @@ public final class RulesByLevel {
         return switch (guard == null ? FeatureLevel.LEVEL_1 : guard.limits().featureLevel()) {
             case FeatureLevel.LEVEL_1 -> LEVEL_1;
             case FeatureLevel.LEVEL_2 -> LEVEL_2;
+            case FeatureLevel.LEVEL_3 -> LEVEL_3;
             default -> NEWEST;
         };
     }

@@ -104,18 +104,31 @@ public record AddressReclaimer(BatchTransaction transaction, AllocateHandler all
                 leaseSeconds,
                 report.attachment());
         transaction.statics().onReport(unit, allocate.holder().subscriber());
+        FormerRow overridden = null;
         FormerRow former = unit.former();
         if (former != null
                 && handler.dryRun(allocate, pool) instanceof Rejected rejected
                 && OVERRIDDEN.contains(rejected.reason())) {
             transaction.setFormer(unit, former, null);
+            overridden = former;
         }
         // One report may name several units, and each lease needs a command id of its own.
         Outcome outcome = handler.allocate(Long.rotateLeft(commandId, Integer.SIZE) + unit.unit(), allocate, pool);
         if (outcome instanceof Rejected rejected) {
             return rejected;
         }
-        return transaction.unit(pool, unit.unit()).isAllocated()
+        UnitState lease = transaction.unit(pool, unit.unit());
+        if (overridden != null && lease.isAllocated()) {
+            transaction
+                    .claims()
+                    .write(
+                            lease,
+                            transaction
+                                    .claims()
+                                    .inheriting(pool, lease.row(), overridden)
+                                    .claims());
+        }
+        return lease.isAllocated()
                 ? null
                 : Rejected.because(Reason.NO_SUCH_ALLOCATION, "The lease that this report created earlier has ended.");
     }

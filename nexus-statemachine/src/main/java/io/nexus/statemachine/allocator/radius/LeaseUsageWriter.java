@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public record LeaseUsageWriter(BatchTransaction transaction, CommandDeduplicator deduplicator) {
     /** If another device now has the lease, the former device's time becomes a history entry. */
     void write(UnitState lease, LeaseUsage usage) {
-        if (usage.equals(lease.row().usage())) {
+        if (usage.withClaims(lease.row().claims()).equals(lease.row().usage())) {
             return;
         }
         AllocationRow row = lease.row().withUsage(usage, transaction.incarnation(), transaction.seq());
@@ -31,6 +31,7 @@ public record LeaseUsageWriter(BatchTransaction transaction, CommandDeduplicator
             row = row.withDevice(mac, transaction.clockMillis());
         }
         transaction.replace(lease, row);
+        transaction.claims().yieldToRadius(lease);
     }
 
     /** Ends the lease by this inference, or with null by proof. Returns true if it ended. */

@@ -16,6 +16,7 @@ import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.EndReason;
 import io.nexus.statemachine.model.Identity;
@@ -117,6 +118,9 @@ public record StaticHandler(BatchTransaction transaction, ReserveHandler reserve
     }
 
     private static boolean isOfApi(AllocationRow lease, ReservationRow row) {
+        if (lease.claims().has(claim -> claim.end() == Claim.End.NONE && claim.is(Claim.State.ACTIVE))) {
+            return true;
+        }
         return lease.type() == AllocType.PERMANENT
                 ? row.origin() != StaticOrigin.FILE_ALLOCATION
                 : lease.stage().isOffer()

@@ -1,6 +1,7 @@
 package io.nexus.statemachine.allocator.recovery;
 
 import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.SessionTiming;
 import io.nexus.statemachine.rows.AllocationRow;
@@ -44,7 +45,8 @@ final class FutureRows {
                                 suspicion.millis(),
                                 suspicion.reservedMillis(),
                                 suspicion.hasStrictHold(),
-                                suspicion.queuedMillis()));
+                                suspicion.queuedMillis()),
+                former.isDecline());
     }
 
     private static AllocationRow redateLease(AllocationRow lease, long now) {
@@ -72,7 +74,14 @@ final class FutureRows {
                 Math.min(lease.attachedAtMillis(), now),
                 lease.leaseMillis(),
                 new LeaseUsage(
-                        usage.binding(), sessions, Math.min(usage.inferredAtMillis(), now), usage.importState()));
+                        usage.binding(),
+                        sessions,
+                        Math.min(usage.inferredAtMillis(), now),
+                        usage.importState(),
+                        usage.claims()
+                                .changing(
+                                        claim -> claim.expiresAtMillis() != Claim.NEVER,
+                                        claim -> claim.ended(Claim.End.NONE, now + claim.leaseMillis()))));
     }
 
     /** The session loses what the wrong clock has measured: its login time, its interval and the BNG's clock offset. */

@@ -48,6 +48,8 @@ import org.jspecify.annotations.Nullable;
  * any        End                                                       AVOIDING or OVER
  * </pre>
  *
+ * <p>For a BNG on the API, a claim counts as a session, any call as a report, and half a lease time as the interval.
+ *
  * <p>A pool of the API without a lease time stays AVOIDING, because its lost allocations never end. A pool with a shared range
  * stays LEARNING until End, because a lost write may have given further addresses to the other allocator.
  */
@@ -225,6 +227,17 @@ public final class LearningHandler {
                 : pool.lostWrites().endedMillis();
     }
 
+    /** Notes a call of a BNG on the API. Leases from before feature level 4 name BNGs without claims, so a time has to do. */
+    public void beforeCall(@Nullable PoolState pool) {
+        if (pool != null
+                && pool.lostWrites().row().phase() == Phase.WATCHING
+                && pool.ttlSeconds() > 0
+                && !pool.gatewayIds().isEmpty()
+                && pool.bngs().all().isEmpty()) {
+            learn(pool, now + TimeUnit.SECONDS.toMillis(pool.ttlSeconds()) * 3 / 4, List.of());
+        }
+    }
+
     /** Notes a login or report, which shows that RADIUS uses the pool. */
     public void onPacket(PoolState pool, long leaseSeconds) {
         LearningRow row = pool.lostWrites().row();
@@ -329,7 +342,8 @@ public final class LearningHandler {
                 long interval = pool.bngs().longestIntervalMillis(bng);
                 if (pool.bngs().hasReports(bng)) {
                     bngs.put(bng, new BngProgress(bng, interval, 0, 0));
-                } else { // only logins, which may have come by another path than reports do
+                } else if (!bng.isOnApi()
+                        || pool.ttlSeconds() == 0) { // only logins, which may have come by another path than reports do
                     until = Math.max(until, row.loss().endedMillis() + SessionLiveness.evidenceMillis(interval));
                 }
             }

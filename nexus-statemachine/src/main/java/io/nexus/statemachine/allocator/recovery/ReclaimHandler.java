@@ -7,6 +7,7 @@ import io.nexus.statemachine.allocator.lease.RequestedLease;
 import io.nexus.statemachine.allocator.session.UnboundLeases;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.CommandDeduplicator;
+import io.nexus.statemachine.allocator.state.LeaseClaims;
 import io.nexus.statemachine.allocator.state.LostWrites;
 import io.nexus.statemachine.allocator.state.PoolState;
 import io.nexus.statemachine.allocator.state.RecoveryProgress;
@@ -39,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>If the pool cannot have lost the allocation, or its history shows a release, the command is an ordinary renewal.
+ *       For a BNG, {@link ClaimReclaims} then decides.
  *   <li>If the holder has the address, its lease is renewed, although it may have an earlier generation.
  *   <li>If another holder has the address, or the holder has another address, that lease must be outdated, and ends.
  *   <li>The holder gets the address as of the end of the loss. No hold, drain or limit refuses an address that is in use.
@@ -75,21 +77,36 @@ public record ReclaimHandler(
                 pool.plan().unit(Objects.requireNonNull(inUse.requested())).orElseThrow());
         long leaseId = Long.rotateLeft(commandId, Integer.SIZE); // the command id belongs to the receipt
         boolean mayBeLost = deduplicator.find(leaseId) == null && mayBeLost(command, target);
-        if (target.isAllocated() && target.row().holder().equals(inUse.holder())) {
+        boolean isOwn = target.isAllocated() && target.row().holder().equals(inUse.holder());
+        boolean isFromBng = !(mayBeLost && command.renewedAtSeconds() == 0)
+                && transaction.call().heardFrom(pool, inUse.attachment().gateway());
+        ClaimReclaims claims = new ClaimReclaims(transaction, deduplicator, renewHandler, command, target);
+        if (isOwn && isFromBng) {
+            Outcome renewed = claims.renew(mayBeLost);
+            if (renewed instanceof Accepted
+                    && target.row().type() == AllocType.PERMANENT
+                    && pool.lostWrites().isUnverified(target.row())) {
+                transaction.replace(target, verified(target.row()));
+                return Accepted.of(true, target.allocation());
+            }
+            return renewed;
+        } else if (isOwn) {
             return renew(command, target, mayBeLost);
         }
         if (!mayBeLost) {
-            return Rejections.noAllocation(pool, inUse.holder(), inUse.requested());
+            return isFromBng && deduplicator.find(leaseId) == null
+                    ? claims.resume(leaseId)
+                    : Rejections.noAllocation(pool, inUse.holder(), inUse.requested());
         }
         UnitState own = transaction.subscribers().findIncludingHold(pool, inUse.holder());
         Rejected conflict = conflict(command, target, own);
         if (conflict != null) {
-            return conflict;
+            return isFromBng && target.isAllocated() && !isOutdated(target, command) ? claims.conflict() : conflict;
         }
         if (own != null && own.unit() != target.unit()) {
             leave(own);
         }
-        return create(leaseId, command, target);
+        return create(leaseId, command, target, isFromBng);
     }
 
     private boolean mayBeLost(Reclaim command, UnitState target) {
@@ -200,7 +217,7 @@ public record ReclaimHandler(
         }
     }
 
-    private Outcome create(long leaseId, Reclaim command, UnitState target) {
+    private Outcome create(long leaseId, Reclaim command, UnitState target, boolean isFromBng) {
         PoolState pool = target.pool();
         long since = Math.max(
                 pool.lostWrites().endedMillis() - 1, transaction.history().lastEnd(pool, target.unit()));
@@ -227,6 +244,12 @@ public record ReclaimHandler(
                 inUse.attachment(),
                 since,
                 lease.ttlMillis());
+        if (isFromBng) {
+            row = LeaseClaims.claimed(row, TimeUnit.SECONDS.toMillis(command.renewedAtSeconds()));
+            // Unless the pool makes every allocation permanent, this one is probably billing's.
+            row = row.withClaims(
+                    row.claims().provisioned(lease.type() == AllocType.PERMANENT && pool.ttlSeconds() > 0));
+        }
         return Accepted.of(
                 true, transaction.allocate(pool, target.unit(), row, false).allocation());
     }

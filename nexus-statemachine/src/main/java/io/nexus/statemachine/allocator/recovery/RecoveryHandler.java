@@ -245,7 +245,7 @@ public record RecoveryHandler(RecoveryProgress progress) {
                 imported.attachment(),
                 attachedAtMillis,
                 imported.leaseMillis(),
-                imported.usage());
+                imported.usage().withClaims(imported.claims().restored(transaction.clockMillis())));
     }
 
     /**

@@ -15,6 +15,7 @@ import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.HistoryRow;
 import io.nexus.statemachine.rows.RowKeys;
+import io.nexus.statemachine.rows.Suspicion;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -170,6 +171,7 @@ final class UnitRestorer {
     }
 
     private FormerRow withLocalVersion(FormerRow imported) {
+        Suspicion suspicion = imported.suspicion();
         return new FormerRow(
                 imported.kind(),
                 imported.holder(),
@@ -179,6 +181,9 @@ final class UnitRestorer {
                 imported.endedAtMillis(),
                 imported.heldMillis(),
                 imported.restMillis(),
-                imported.suspicion());
+                suspicion == null
+                        ? null
+                        : suspicion.withClaims(imported.claims().restored(transaction.clockMillis()), 0, 0),
+                imported.isDecline());
     }
 }

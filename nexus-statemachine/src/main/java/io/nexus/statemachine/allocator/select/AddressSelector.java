@@ -14,10 +14,14 @@ import io.nexus.statemachine.allocator.state.StaticReservations;
 import io.nexus.statemachine.allocator.state.UnitState;
 import io.nexus.statemachine.command.Outcome.Rejected;
 import io.nexus.statemachine.model.Claimant;
+import io.nexus.statemachine.model.EndReason;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Prospect;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.FormerRow;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>A subscriber that holds a unit keeps it, so a repeated request never takes a second one.
- *   <li>A draining pool, or the pool's limit for one subscriber, refuses the request.
+ *   <li>A draining pool, or the pool's limits for one subscriber's allocations and declines, refuses the request.
  *   <li>A requested unit is granted or refused, and no other is offered in its place.
  *   <li>The subscriber's reserved unit, unless it is quarantined or another of the subscriber's clients uses it.
  *   <li>The suspect unit of a login's line, or the unit that the subscriber had before, so that a redial keeps its address.
@@ -50,6 +54,9 @@ import org.jspecify.annotations.Nullable;
 public final class AddressSelector {
     /** The number of expired leases that are examined when the pool has no other unit. Expire commands end the rest. */
     public static final int EXPIRED_CANDIDATES_MAX = 8;
+
+    /** The most addresses of a pool that one subscriber can block by declining them in turn. */
+    private static final int DECLINES_MAX = 8;
 
     private final BatchTransaction transaction;
     private final SuspectSelector suspects;
@@ -137,8 +144,24 @@ public final class AddressSelector {
         if (limit > 0 && !isForReports && transaction.subscribers().count(pool, request.holder.subscriber()) >= limit) {
             return notSelected(Rejections.subscriberLimit(pool, request.holder));
         }
+        if (!isForReports && !suspects.isForLogin() && hasDeclinedTooOften(pool, request.holder)) {
+            return notSelected(Rejections.declineLimit(pool, request.holder));
+        }
         Selection selection = choose(pool, request);
         return selection instanceof NotSelected || pool.hasCausalLengthLeft() ? selection : poolFull(pool, 0);
+    }
+
+    /**
+     * True while a subscriber has to wait because it blocks several addresses. The wait grows fourfold with each, and reaches the
+     * pool's decline time at the last. With a day, the fifth address comes after 6 minutes and the eighth after 6 hours.
+     */
+    private boolean hasDeclinedTooOften(PoolState pool, Identity holder) {
+        List<Long> times = pool.holds().declineTimes(holder.subscriber());
+        return times.size() >= DECLINES_MAX
+                || (times.size() >= DECLINES_MAX / 2
+                        && transaction.clockMillis() - Collections.max(times)
+                                < TimeUnit.SECONDS.toMillis(pool.terms().declineSeconds())
+                                        >> (2 * (DECLINES_MAX - times.size())));
     }
 
     /** An offer names only a wish. Other requests name an address that is static or in use, which a shared range must record. */
@@ -156,7 +179,7 @@ public final class AddressSelector {
         if (unit == UnitBitmap.NONE) {
             return selectAny(pool, request);
         }
-        Rejected rejection = rejection(pool, unit, request.holder, request.mac);
+        Rejected rejection = rejection(pool, unit, request);
         if (rejection != null) {
             boolean takesAnother = request.requestedUnit == UnitBitmap.NONE
                     && (rejection.reason() != Reason.ADDRESS_TAKEN
@@ -272,10 +295,11 @@ public final class AddressSelector {
             boolean isOnlyExpired = pool.gatewayIds().cutoffOf(lease.row()) == null; // false if a BNG release ended it
             boolean isUnrestricted =
                     !pool.plan().isOffLimits(unit) && pool.reservations().claimantOf(unit) == null;
-            FormerRow former = ReleasePolicy.released(lease, transaction.clockMillis(), transaction);
+            FormerRow former = afterExpiry(lease);
             if (isOnlyExpired
                     && isUnrestricted
                     && !isKept(lease)
+                    && !isClaimedForOther(pool, former, holder, !acceptsSuspect)
                     && (acceptsSuspect
                             || (transaction.suspects().inferExpiry(lease) == null
                                     && transaction.suspects().outlasting(lease) == null))
@@ -291,9 +315,10 @@ public final class AddressSelector {
     }
 
     /** Returns why the subscriber may not have this unit, or null. The unit is in the pool and is not withheld. */
-    private @Nullable Rejected rejection(PoolState pool, long unit, Identity holder, byte[] mac) {
+    private @Nullable Rejected rejection(PoolState pool, long unit, Request request) {
+        Identity holder = request.holder;
         Claimant claimant = pool.reservations().claimantOf(unit);
-        if (claimant != null && !claimant.is(holder, mac)) {
+        if (claimant != null && !claimant.is(holder, request.mac)) {
             return pool.reservations().originOf(unit) != null && pool.isAllocated(unit)
                     ? Rejections.taken(pool, unit)
                     : Rejections.reserved(pool, unit);
@@ -302,13 +327,34 @@ public final class AddressSelector {
             return Rejections.inWidePrefix(pool, unit);
         }
         UnitState unitState = transaction.unit(pool, unit);
-        if (!unitState.isAllocated()) {
-            return rejection(pool, unit, unitState.former(), holder);
+        if (unitState.isAllocated() && !isExpired(unitState)) {
+            return Rejections.taken(pool, unit);
         }
-        return isExpired(unitState)
-                ? rejection(
-                        pool, unit, ReleasePolicy.released(unitState, transaction.clockMillis(), transaction), holder)
-                : Rejections.taken(pool, unit);
+        FormerRow former = unitState.isAllocated() ? afterExpiry(unitState) : unitState.former();
+        // A BNG passes on what its client wishes for. Any other caller names an address on an operator's order.
+        boolean isWish =
+                claimant == null && (request.isOffer || (!request.gateway.isEmpty() && !suspects.isForLogin()));
+        Rejected held = rejection(pool, unit, former, holder);
+        return held == null && !isForReports && isClaimedForOther(pool, former, holder, isWish)
+                ? Rejections.claimed(pool, unit)
+                : held;
+    }
+
+    private @Nullable FormerRow afterExpiry(UnitState lease) {
+        long now = transaction.clockMillis();
+        return transaction
+                .claims()
+                .protect(lease, ReleasePolicy.released(lease, now, transaction), EndReason.EXPIRED, now);
+    }
+
+    /** True if a BNG has a live claim on the address for another holder or, if lapsed ones count, any claim. */
+    private boolean isClaimedForOther(
+            PoolState pool, @Nullable FormerRow former, Identity holder, boolean countsLapsed) {
+        return former != null
+                && former.claims()
+                        .has(claim -> claim.moved(former.holder(), holder).otherHolder() != null
+                                && (countsLapsed
+                                        || transaction.claims().liveness(pool).isLive(claim)));
     }
 
     /**

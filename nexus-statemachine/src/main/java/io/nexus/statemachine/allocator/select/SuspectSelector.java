@@ -4,6 +4,7 @@ import static io.nexus.statemachine.allocator.session.Loops.filter;
 
 import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.index.UnitBitmap;
+import io.nexus.statemachine.allocator.session.ClaimLiveness;
 import io.nexus.statemachine.allocator.session.RuleListener;
 import io.nexus.statemachine.allocator.session.SuspectClaim;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
@@ -12,6 +13,7 @@ import io.nexus.statemachine.allocator.state.PoolState;
 import io.nexus.statemachine.allocator.state.SuspectAddresses;
 import io.nexus.statemachine.allocator.state.UnitState;
 import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.Prospect;
@@ -24,6 +26,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Tells the {@link AddressSelector} which {@linkplain SuspectAddresses suspect addresses} the current command may take. */
@@ -61,9 +64,8 @@ public final class SuspectSelector {
 
     /** Returns the latest suspect unit of the login's line or of the API's holder, or {@link UnitBitmap#NONE}. */
     long own(PoolState pool, Identity holder) {
-        boolean mayHaveOwn = pool.holds().hasReleasedSuspects()
-                || (pool.lostWrites().isAvoiding() && pool.holds().suspectCount() > 0);
-        if (!isForLogin && mayHaveOwn) {
+
+        if (!isForLogin && pool.holds().suspectCount() > 0) {
             ofName = filter(
                     transaction.subscribers().rowsOf(pool, holder.subscriber()), unit -> unit.suspicion() != null);
             claims = unit -> returnsTo(unit, holder) ? SuspectClaim.OWN_LINE : SuspectClaim.OTHER_LINE;
@@ -73,27 +75,39 @@ public final class SuspectSelector {
     }
 
     /** True if an API request of this holder gets the suspect unit back. */
-    private boolean returnsTo(UnitState unit, Identity holder) {
+    public boolean returnsTo(UnitState unit, Identity holder) {
         Suspicion suspicion = Objects.requireNonNull(unit.suspicion());
         AllocationRow lease = suspicion.lease();
         if (!lease.holder().equals(holder)) {
             return false;
         }
-        if (suspicion.isFromRelease()) {
+        ClaimLiveness liveness = transaction.claims().liveness(unit.pool());
+        if (lease.claims().has(claim -> claim.otherHolder() != null && liveness.isLive(claim))) {
+            return false;
+        }
+        if (suspicion.isFromRelease() || lease.claims().has(claim -> claim.otherHolder() != null)) {
             return former(unit).isHeldOrQuarantined(transaction.clockMillis());
         }
         // A lease that ran out in the lost period may have gone to somebody else.
         LostWrites lost = unit.pool().lostWrites();
+        if (!lease.claims().all().isEmpty() && !lost.isUnverified(lease)) {
+            return true;
+        }
         return lost.isAvoiding() && lease.usage().isNone() && lease.expiresAtMillis() > lost.endedMillis();
     }
 
-    /** Selects in a pool without another address: one that may be the line's, or else the oldest. Null if there is none. */
+    /** Selects in a pool without another address: one that may be the line's, or else the oldest, and a
+     * probable end before any inferred one. Null if there is none. */
     AddressSelector.@Nullable Selection last(PoolState pool) {
         List<UnitState> possible = claimed(pool, SuspectClaim.POSSIBLY_OWN);
         if (!possible.isEmpty()) {
             return reuse(possible.get(0).unit(), 0);
         }
-        UnitState first = first(pool);
+        UnitState probable = first(pool, true);
+        if (probable != null && former(probable).reusableAtMillis() <= transaction.clockMillis()) {
+            return reuse(probable.unit(), Math.max(1, former(probable).endedAtMillis() - ExpiryLimits.MILLIS_MAX));
+        }
+        UnitState first = first(pool, false);
         return first != null
                         && (former(first).reusableAtMillis() <= transaction.clockMillis()
                                 || claims.apply(first) != SuspectClaim.OTHER_LINE)
@@ -113,8 +127,11 @@ public final class SuspectSelector {
     }
 
     long reusableAtMillis(PoolState pool) {
-        UnitState first = first(pool);
-        return first == null ? Long.MAX_VALUE : former(first).reusableAtMillis();
+        return Stream.of(first(pool, true), first(pool, false))
+                .filter(Objects::nonNull)
+                .mapToLong(unit -> former(unit).reusableAtMillis())
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 
     /** Notes that the command is about to allocate this unit. */
@@ -130,17 +147,21 @@ public final class SuspectSelector {
         }
     }
 
-    /** Returns the hold to which an API request returns if a release has made the holder's unit suspect; otherwise null. */
+    /** Returns the hold to which an API request returns if a release or a claim has made the holder's unit suspect; otherwise null. */
     public @Nullable FormerRow releasedHold(UnitState unit, Identity holder) {
         Suspicion suspicion = unit.suspicion();
-        return !isForLogin && suspicion != null && suspicion.isFromRelease() && returnsTo(unit, holder)
+        return !isForLogin
+                        && suspicion != null
+                        && (suspicion.isFromRelease() || suspicion.isOfClaims())
+                        && returnsTo(unit, holder)
                 ? former(unit).withoutSuspicion()
                 : null;
     }
 
     /** Marks an offer of a suspect unit, which is suspect again unless the offer is confirmed. A login marks its own entry. */
     public AllocationRow rememberingSuspicion(AllocationRow offer, UnitState unit) {
-        return isForLogin || unit.suspicion() == null
+        Suspicion suspicion = unit.suspicion();
+        return isForLogin || suspicion == null || suspicion.isOfClaims()
                 ? offer
                 : offer.withUsage(
                         LeaseUsage.NONE.inDoubtSince(former(unit).endedAtMillis()),
@@ -171,8 +192,8 @@ public final class SuspectSelector {
                         && claims.apply(unit) == claim);
     }
 
-    private @Nullable UnitState first(PoolState pool) {
-        long unit = pool.holds().firstSuspect(each -> isBlocked(pool, each));
+    private @Nullable UnitState first(PoolState pool, boolean isProbable) {
+        long unit = pool.holds().firstSuspect(isProbable, each -> isBlocked(pool, each));
         return unit == UnitBitmap.NONE ? null : transaction.unit(pool, unit);
     }
 

@@ -3,6 +3,7 @@ package io.nexus.statemachine.allocator.session;
 import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.session.ReportMatcher.Reference;
 import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionReport.Flag;
@@ -13,12 +14,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Why the end of a lease is, or is not, proved. Only PROOF lets the address be held or free. Any other result leaves it
- * <em>suspect</em>: a session may still use it, so it is given out last. Pure.
+ * <em>suspect</em>: a session may still use it, so it is given out last. Among those, a <em>probable</em> end goes
+ * before an <em>inferred</em> one. If several claims remain, the last constant that applies decides. Pure.
  */
 @Internal
 public enum EndEvidence {
     /** No session can still use the address. */
     PROOF(null),
+    /** A BNG on the API has let the lease expire while it kept calling. */
+    NOT_RENEWED(Cause.NOT_RENEWED),
+    /** The BNG's release may have been that of an earlier session. */
+    UNPROVEN_RELEASE(Cause.UNPROVEN_RELEASE),
+    /** Another BNG has a live claim. */
+    CLAIM_REMAINS(Cause.CLAIM_REMAINS),
     /** The Stop does not name the address, so it may end only the session of another address family. */
     ADDRESS_NOT_NAMED(Cause.PARTIAL_STOP),
     /** The Stop ends a service, or a link of a bundle whose size is unknown. */
@@ -36,7 +44,11 @@ public enum EndEvidence {
     /** The lease has expired after {@code silent_bng_max}. */
     SILENCE_LIMIT(Cause.SILENCE_LIMIT),
     /** An operator or API caller has released a lease that a session may use. */
-    RELEASED_IN_USE(Cause.RELEASED);
+    RELEASED_IN_USE(Cause.RELEASED),
+    /** All leases of a BNG on the API were released, although a standby may have its sessions. */
+    GATEWAY_RELEASED(Cause.GATEWAY_RELEASED),
+    /** The lease has expired while its BNG on the API was silent. */
+    SILENT_BNG(Cause.SILENT_BNG);
 
     private final @Nullable Cause cause;
 
@@ -76,7 +88,24 @@ public enum EndEvidence {
         return liveness.isInDoubt(after) ? EARLIER_DOUBT : PROOF;
     }
 
-    /** Judges an expiry. It is proof for a lease of the API, and for a new offer that no BNG was given. */
+    public boolean isProbable() {
+        return cause != null && cause.isProbable();
+    }
+
+    /** Judges a claim that its BNG has not released when the lease ends. */
+    public static EndEvidence ofClaim(Claim claim, ClaimLiveness liveness) {
+        if (claim.state() == Claim.State.OFFERED || liveness.isSettled(claim)) {
+            return PROOF;
+        }
+        return switch (claim.end()) {
+            case NONE -> liveness.isLive(claim) ? CLAIM_REMAINS : liveness.isCalling(claim) ? NOT_RENEWED : SILENT_BNG;
+            case UNPROVEN_RELEASE -> UNPROVEN_RELEASE;
+            case GATEWAY_RELEASED -> GATEWAY_RELEASED;
+            case RELEASED -> RELEASED_IN_USE;
+        };
+    }
+
+    /** Judges an expiry by its RADIUS sessions. It is proof for a lease without any, and for a new offer that no BNG was given. */
     public static EndEvidence ofExpiry(AllocationRow lease, SessionLiveness liveness) {
         if (lease.usage().hasImportedSession()) {
             return NO_START;

@@ -9,6 +9,11 @@ import io.nexus.statemachine.rows.AllocationRow;
  */
 @Internal
 public class SegmentRules {
+    /** A lease records which BNGs on the API may use it, and a pool counts each subscriber's declines. */
+    public boolean tracksClaims() {
+        return true;
+    }
+
     /** A lease that ends without proof leaves a suspect address. */
     public boolean keepsSuspects() {
         return true;

@@ -12,6 +12,7 @@ import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.ReservationRow;
 import io.nexus.statemachine.rows.RowKeys;
+import io.nexus.statemachine.rows.Suspicion;
 import io.nexus.statemachine.rows.UnitRow;
 import io.nexus.statemachine.storage.RowUpdate;
 import io.nexus.statemachine.storage.Rows;
@@ -61,6 +62,7 @@ public final class BatchTransaction implements AutoCloseable {
     private final HistoryNotes notes;
     private final SuspectAddresses suspects;
     private final List<DisputedUnit> disputed = new ArrayList<>();
+    private ApiCall call = ApiCall.NONE;
     /** A command asks for its unit several times, and the stored rows do not change during a batch. */
     private @Nullable StoredRow lastRead;
 
@@ -201,7 +203,7 @@ public final class BatchTransaction implements AutoCloseable {
             unschedule(unitState, former);
         }
         pool.allocate(unit, former, advancesCursor);
-        change(unitState, row);
+        change(unitState, claims().inheriting(pool, row, former));
         schedule(unitState, row);
         pools.touch(pool);
         return unitState;
@@ -236,10 +238,15 @@ public final class BatchTransaction implements AutoCloseable {
         if (!foreign.isEmpty()) {
             disputed.add(new DisputedUnit(unitState.pool(), unitState.unit(), unitState.row(), foreign));
         }
+        FormerRow left = claims().protect(unitState, former, reason, endedAtMillis);
+        Suspicion suspicion = left == null ? null : left.suspicion();
+        if (suspicion != null && suspicion.isOfClaims()) {
+            suspects.announce(RuleListener.SuspectEvent.INFERRED, suspicion, unitState);
+        }
         history.add(unitState, reason, endedAtMillis);
         unschedule(unitState);
-        unitState.pool().end(unitState.unit(), unitState.row().generation(), former);
-        setFormer(unitState, former);
+        unitState.pool().end(unitState.unit(), unitState.row().generation(), left);
+        setFormer(unitState, left);
     }
 
     /** Returns the disputed units that have lost their lease since the last call. */
@@ -291,6 +298,18 @@ public final class BatchTransaction implements AutoCloseable {
         pools.put(pool, unit, row);
     }
 
+    public ApiCall call() {
+        return call;
+    }
+
+    public void setCall(ApiCall current) {
+        call = current;
+    }
+
+    public LeaseClaims claims() {
+        return new LeaseClaims(this);
+    }
+
     public StaticReservations statics() {
         return new StaticReservations(this);
     }
@@ -330,6 +349,10 @@ public final class BatchTransaction implements AutoCloseable {
         if (unitState.pool().bngs().changed(unitState.unit(), unitState.currentRow(), row)) {
             guard.touchBngs(unitState.pool(), unitState.currentRow());
             guard.touchBngs(unitState.pool(), row);
+        }
+        if (unitState.pool().bngs().claims().changed(unitState.unit(), unitState.currentRow(), row)) {
+            guard.touchClaimants(unitState.pool(), unitState.currentRow());
+            guard.touchClaimants(unitState.pool(), row);
         }
         if (unitState.pool().blocks().leaseChanged(unitState.unit())) {
             pools.touch(unitState.pool());

@@ -2,6 +2,7 @@ package io.nexus.statemachine.allocator.state;
 
 import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.index.BngIndex;
+import io.nexus.statemachine.allocator.session.ClaimLiveness;
 import io.nexus.statemachine.allocator.session.ReportInterval;
 import io.nexus.statemachine.allocator.session.SessionLiveness;
 import io.nexus.statemachine.model.Bng;
@@ -91,6 +92,35 @@ public final class BngTable {
                     row.heard(),
                     row.paths()));
         }
+    }
+
+    /** Records a call of a BNG on the API. A pause of over 1.5 renewal intervals starts its heard period again. */
+    void called(Bng bng, int conflicts, long nowMillis) {
+        BngRow row = touch(bng, 0, nowMillis);
+        long since = ReportInterval.isWithin(nowMillis - row.heard().untilMillis(), callMillis(row))
+                ? row.heard().sinceMillis()
+                : nowMillis;
+        put(new BngRow(
+                bng,
+                null,
+                row.leases(),
+                row.conflicts() + conflicts,
+                nowMillis,
+                row.requestedMillis(),
+                0,
+                new Heard(since, nowMillis, 0, 0),
+                row.paths()));
+    }
+
+    /** True if the row shows a call that is recent enough to stand for this one. */
+    boolean hasJustCalled(Bng bng, long nowMillis) {
+        BngRow row = rows.get(bng);
+        return row != null
+                && nowMillis - row.reportedAtMillis() < Math.min(BngRow.PRECISION_MILLIS, callMillis(row) / 8);
+    }
+
+    private static long callMillis(BngRow row) {
+        return row.requestedMillis() == 0 ? ClaimLiveness.DEFAULT_LEASE_MILLIS / 2 : row.requestedMillis();
     }
 
     /**
@@ -244,13 +274,13 @@ public final class BngTable {
                 row.paths());
     }
 
-    /** Counts the leases and sessions of the touched BNGs. A BNG without sessions in the pool loses its row. */
+    /** Counts the leases and sessions of the touched BNGs. A BNG without sessions or claims in the pool loses its row. */
     void recount(int instance, BngIndex index, boolean hasPaths) {
         for (Bng bng : uncounted) {
             BngRow row = Invariant.present(rows.remove(bng), "a touched BNG of pool %d has no row", instance);
             withAlias.remove(bng);
             long leases = index.unitsOf(bng).getLongCardinality();
-            BngRow next = leases == 0
+            BngRow next = leases == 0 && !(bng.isOnApi() && index.claims().contains(bng.name()))
                     ? null
                     : new BngRow(
                             bng,
@@ -258,7 +288,7 @@ public final class BngTable {
                             leases,
                             row.conflicts(),
                             row.reportedAtMillis(),
-                            row.requestedMillis(),
+                            bng.isOnApi() ? index.claims().renewalMillis(bng.name()) : row.requestedMillis(),
                             row.observedMillis(),
                             row.heard(),
                             hasPaths ? row.paths().counted(path -> index.sessionsOn(bng, path)) : row.paths());

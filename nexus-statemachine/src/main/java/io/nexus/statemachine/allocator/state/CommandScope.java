@@ -2,6 +2,7 @@ package io.nexus.statemachine.allocator.state;
 
 import io.nexus.crdt.Internal;
 import io.nexus.statemachine.codec.MalformedBytes;
+import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Command.AdoptOrphans;
 import io.nexus.statemachine.command.Command.Allocate;
@@ -85,6 +86,8 @@ public record CommandScope(
             return of(offer.instance(), offer.holder(), offer.mac(), offer.requested());
         } else if (command instanceof Confirm confirm) {
             return of(confirm.instance(), confirm.holder(), NO_MAC, confirm.prefix());
+        } else if (command instanceof ClaimCommand.Disconnect disconnect) {
+            return of(disconnect.instance(), disconnect.holder(), NO_MAC, null);
         } else if (command instanceof Renew renew) {
             return of(renew.instance(), renew.holder(), NO_MAC, null);
         } else if (command instanceof Release release) {

@@ -2,6 +2,7 @@ package io.nexus.statemachine.allocator.state;
 
 import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.index.BngIndex;
+import io.nexus.statemachine.allocator.index.ClaimIndex;
 import io.nexus.statemachine.allocator.index.ExpiryIndex;
 import io.nexus.statemachine.allocator.legacy.RulesByLevel;
 import io.nexus.statemachine.allocator.session.SegmentRules;
@@ -11,6 +12,7 @@ import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Heartbeat;
@@ -82,8 +84,11 @@ public final class ExpiryGuard {
         return clockSteps;
     }
 
-    void onBngRowLoaded() {
-        hasSeenSessions = true;
+    void load(PoolState pool, BngRow bng) {
+        pool.bngTable().load(bng);
+        if (!bng.bng().isOnApi()) {
+            hasSeenSessions = true;
+        }
     }
 
     /** Returns the limits that a leader should set. A segment without RADIUS sessions has nothing to suspend. */
@@ -162,7 +167,8 @@ public final class ExpiryGuard {
         ExpiryGuardRow current = row;
         if (current != null) {
             if (level > current.limits().featureLevel()) {
-                row = current.withLimits(current.limits().at(level, false), nowMillis);
+                row = current.withLimits(
+                        current.limits().at(level, current.limits().isSuspended()), nowMillis);
             }
             return;
         }
@@ -272,6 +278,27 @@ public final class ExpiryGuard {
                     bngs(pool).touch(session.bng(), leaseMillis / SessionLiveness.REPORTS_PER_LEASE, nowMillis);
                 }
             }
+        }
+    }
+
+    /** Does the same for the BNGs of the row's claims. */
+    void touchClaimants(PoolState pool, @Nullable UnitRow unitRow) {
+        if (unitRow != null) {
+            for (Claim claim : unitRow.claims().all()) {
+                if (ClaimIndex.isIndexed(claim)) {
+                    touched.put(pool.instance(), pool);
+                    pool.bngTable().touch(Bng.ofApi(claim.gateway()), 0, nowMillis);
+                }
+            }
+        }
+    }
+
+    /** Records a call of a BNG on the API, and the address conflicts that it has shown. */
+    public void called(PoolState pool, Bng bng, int conflicts) {
+        if (pool.bngs().claims().contains(bng.name())
+                && (conflicts > 0 || !pool.bngTable().hasJustCalled(bng, nowMillis))) {
+            touched.put(pool.instance(), pool);
+            pool.bngTable().called(bng, conflicts, nowMillis);
         }
     }
 

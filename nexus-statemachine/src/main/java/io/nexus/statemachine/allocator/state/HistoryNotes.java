@@ -13,6 +13,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -67,7 +68,9 @@ public final class HistoryNotes {
 
     /** Records the time for which an address was suspect, when the row that shows it goes away. */
     public void suspicionEnded(PoolState pool, long unit, FormerRow suspect) {
-        addSuspect(pool, unit, suspect.endedAtMillis(), Math.min(nowMillis, suspect.freeAtMillis()));
+        if (!Objects.requireNonNull(suspect.suspicion()).cause().isProbable()) {
+            addSuspect(pool, unit, suspect.endedAtMillis(), Math.min(nowMillis, suspect.freeAtMillis()));
+        }
     }
 
     /** Records that a subscriber without the lease may have used the address until now. */

@@ -395,6 +395,7 @@ public final class PoolState {
         allocated++;
         gatewayIds.changed(unit, null, row);
         bngs.changed(unit, null, row);
+        bngs.claims().changed(unit, null, row);
         widePrefixes.changed(unit, null, row);
     }
 

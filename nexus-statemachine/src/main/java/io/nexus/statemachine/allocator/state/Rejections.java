@@ -289,4 +289,44 @@ public final class Rejections {
                 id,
                 id);
     }
+
+    public static Rejected claimed(PoolState pool, long unit) {
+        return Rejected.because(
+                Reason.ADDRESS_HELD,
+                "%s may still be in use at a BNG that has not released it.",
+                pool.plan().prefix(unit));
+    }
+
+    /** Refuses the reclaim of an address that another subscriber has. Only this ADDRESS_TAKEN names a field. */
+    public static Rejected conflict(PoolState pool, long unit) {
+        return new Rejected(
+                Reason.ADDRESS_TAKEN,
+                "in_use",
+                pool.plan().prefix(unit) + " is allocated to another subscriber. End this session.");
+    }
+
+    public static Rejected newerSession(Reason reason, PoolState pool, Identity holder) {
+        return Rejected.because(
+                reason,
+                "Subscriber %s has a newer session in pool %s.",
+                holder.subscriber(),
+                pool.entry().spec().id());
+    }
+
+    public static Rejected disconnected(Identity holder) {
+        return Rejected.because(
+                Reason.NO_SUCH_ALLOCATION,
+                "An operator has disconnected subscriber %s. End the session.",
+                holder.subscriber());
+    }
+
+    public static Rejected declineLimit(PoolState pool, Identity holder) {
+        String id = pool.entry().spec().id();
+        return Rejected.because(
+                Reason.SUBSCRIBER_LIMIT,
+                "Subscriber %s has declined too many addresses of pool %s, and has to wait. `nexus pool release-declined %s` lifts the declines.",
+                holder.subscriber(),
+                id,
+                id);
+    }
 }

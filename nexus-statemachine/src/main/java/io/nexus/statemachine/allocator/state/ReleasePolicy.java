@@ -114,13 +114,13 @@ public final class ReleasePolicy {
     }
 
     /** True if no other subscriber may get the address during its hold. */
-    static boolean isKept(PoolTerms terms, AllocationRow row) {
+    public static boolean isKept(PoolTerms terms, AllocationRow row) {
         return row.type() == AllocType.STICKY
                 || row.stage() == Stage.OFFERED_KEPT
                 || terms.holdPolicy() == HoldPolicy.STRICT;
     }
 
-    static FormerRow suspect(UnitState lease, Suspicion suspicion, BatchTransaction transaction) {
+    public static FormerRow suspect(UnitState lease, Suspicion suspicion, BatchTransaction transaction) {
         PoolTerms terms = lease.pool().terms();
         End now = End.of(transaction, transaction.clockMillis());
         boolean needsHold = lease.pool().reservations().claimantOf(lease.unit()) == null;
@@ -138,11 +138,13 @@ public final class ReleasePolicy {
         long seconds = lease.pool().terms().declineSeconds();
         if (seconds > 0) {
             return former(
-                    StrictQuarantine.AFTER_DECLINE,
-                    lease.row(),
-                    End.of(transaction, transaction.clockMillis()),
-                    0,
-                    seconds);
+                            StrictQuarantine.AFTER_DECLINE,
+                            lease.row(),
+                            End.of(transaction, transaction.clockMillis()),
+                            0,
+                            seconds)
+                    .withQuarantine(
+                            seconds * MILLIS_PER_SECOND, transaction.rules().tracksClaims());
         }
         FormerRow collided = collided(lease, lease.row(), transaction);
         Suspicion suspicion = transaction.suspects().outlasting(lease);

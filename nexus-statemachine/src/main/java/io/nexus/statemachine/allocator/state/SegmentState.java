@@ -97,8 +97,7 @@ public final class SegmentState {
             case RowKeys.HISTORY, RowKeys.HISTORY_NOTE, RowKeys.PAST_RESERVATION, RowKeys.SEAT -> {} // no derived state
             case RowKeys.RECENT -> recent.add(RowKeys.seq(key), RecentRow.decode(value));
             case RowKeys.BNG -> {
-                poolOf(key).bngTable().load(BngRow.decode(value));
-                guard.onBngRowLoaded();
+                guard.load(poolOf(key), BngRow.decode(value));
             }
             case RowKeys.BLOCK -> poolOf(key).blocks().load(RowKeys.unit(key), BlockRow.decode(value));
             case RowKeys.BLOCK_SUMMARY -> poolOf(key).blocks().load(BlockSummaryRow.decode(value));
@@ -132,6 +131,7 @@ public final class SegmentState {
     private void loadUnit(PoolState pool, long unit, UnitRow row) {
         if (row instanceof FormerRow former) {
             pool.load(unit, former);
+            pool.bngs().claims().changed(unit, null, former);
             expiry.put(pool.instance(), unit, pool.isSealed() ? 0 : former.freeAtMillis());
         } else if (row instanceof AllocationRow allocation) {
             pool.load(unit, allocation);

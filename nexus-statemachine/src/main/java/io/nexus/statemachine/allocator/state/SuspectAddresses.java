@@ -131,17 +131,20 @@ public final class SuspectAddresses {
                 pool.isSealed() ? new RoaringBitmap() : suspects.limit(Math.max(1, ROWS_PER_BATCH - rows));
         for (int bit : units) {
             UnitState unit = transaction.unit(pool, Integer.toUnsignedLong(bit));
-            FormerRow former = Objects.requireNonNull(unit.former());
-            FormerRow hold = ReleasePolicy.restricted(unit, former.withoutSuspicion(), transaction);
-            // A pool that learns would take the hold for verified, although an unknown session may have the address.
-            boolean endsHold = hold != null
-                    && hold.kind().isForItsOwner()
-                    && pool.lostWrites().isLearning();
-            transaction.setFormer(
-                    unit, former, endsHold ? ReleasePolicy.withoutRightToReturn(former, transaction) : hold);
+            lift(unit);
             rows++;
         }
         return units.getCardinality();
+    }
+
+    void lift(UnitState unit) {
+        FormerRow former = Objects.requireNonNull(unit.former());
+        FormerRow hold = ReleasePolicy.restricted(unit, former.withoutSuspicion(), transaction);
+        // A pool that learns would take the hold for verified, although an unknown session may have the address.
+        boolean endsHold = hold != null
+                && hold.kind().isForItsOwner()
+                && unit.pool().lostWrites().isLearning();
+        transaction.setFormer(unit, former, endsHold ? ReleasePolicy.withoutRightToReturn(former, transaction) : hold);
     }
 
     /** Ends a lease by this inference, or with null by proof. */
@@ -164,7 +167,13 @@ public final class SuspectAddresses {
                 ? LeaseUsage.NONE
                 : new LeaseUsage(
                         binding.at(lease.row().attachment().gateway()), usage.sessions(), usage.inferredAtMillis());
-        transaction.replace(lease, continuing(lease.row(), lease.row().generation(), ended, usage));
+        transaction.replace(
+                lease,
+                continuing(
+                        lease.row(),
+                        lease.row().generation(),
+                        ended,
+                        usage.withClaims(lease.row().claims())));
     }
 
     /** Records that the session of a resumed lease was up after the inference. */
@@ -261,10 +270,12 @@ public final class SuspectAddresses {
     }
 
     public void announce(SuspectEvent event, Suspicion suspicion, UnitState unit) {
-        listener.onSuspect(
-                event,
-                suspicion,
-                unit.pool().entry().spec().id(),
-                unit.pool().plan().prefix(unit.unit()));
+        if (!suspicion.cause().isProbable()) {
+            listener.onSuspect(
+                    event,
+                    suspicion,
+                    unit.pool().entry().spec().id(),
+                    unit.pool().plan().prefix(unit.unit()));
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.nexus.statemachine.allocator.state;
 
 import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.Claims;
 import io.nexus.statemachine.model.Invariant;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
@@ -63,6 +64,13 @@ public final class UnitState {
     /** Returns true if the allocation has this generation, or if the argument is 0. */
     public boolean matchesGeneration(int generation) {
         return generation == 0 || row().generation() == generation;
+    }
+
+    /** True if the lease has this generation, or had it before a move. */
+    public boolean hasHadGeneration(int generation) {
+        Claims claims = row().claims();
+        return generation <= row().generation()
+                && generation >= (claims.isNone() ? row().generation() : claims.firstGeneration());
     }
 
     void setRow(@Nullable UnitRow row) {

@@ -1,0 +1,124 @@
+package io.nexus.statemachine.allocator.index;
+
+import io.nexus.crdt.Internal;
+import io.nexus.statemachine.model.AllocType;
+import io.nexus.statemachine.model.Claim;
+import io.nexus.statemachine.model.LeaseUsage;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.UnitRow;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.RoaringBitmap;
+
+/** The units of one pool on which each BNG on the API has a {@link Claim}. Derived from the rows; single-threaded. */
+@Internal
+public final class ClaimIndex {
+    private static final OfBng EMPTY = new OfBng();
+
+    private final Map<String, OfBng> bngs = new HashMap<>();
+    private final RoaringBitmap irregular = new RoaringBitmap();
+
+    private static final class OfBng {
+        final RoaringBitmap leases = new RoaringBitmap();
+
+        /** Suspect addresses, and leases on which the claim is that of an earlier session. */
+        final RoaringBitmap others = new RoaringBitmap();
+
+        /** Counts the claims for which renewals are due, by their lease time in seconds. */
+        final NavigableMap<Long, Integer> leaseTimes = new TreeMap<>();
+    }
+
+    /** True if the claim depends on its BNG's calls. The others only wait for {@code silent_bng_max}. */
+    public static boolean isIndexed(Claim claim) {
+        return (claim.end() == Claim.End.NONE || claim.end() == Claim.End.UNPROVEN_RELEASE)
+                && !claim.gateway().isEmpty();
+    }
+
+    /** Returns true if one of the rows has a claim. */
+    public boolean changed(long unit, @Nullable UnitRow before, @Nullable UnitRow after) {
+        if (isIrregular(before) != isIrregular(after)) {
+            irregular.flip((int) unit);
+        }
+        int claims = count((int) unit, before, -1) + count((int) unit, after, 1);
+        if (before != null) {
+            for (Claim claim : before.claims().all()) {
+                bngs.computeIfPresent(
+                        claim.gateway(), (key, bng) -> bng.leases.isEmpty() && bng.others.isEmpty() ? null : bng);
+            }
+        }
+        return claims > 0;
+    }
+
+    private int count(int unit, @Nullable UnitRow row, int by) {
+        List<Claim> claims = row == null ? List.of() : row.claims().all();
+        for (Claim claim : claims) {
+            if (!isIndexed(claim)) {
+                continue;
+            }
+            OfBng bng = bngs.computeIfAbsent(claim.gateway(), key -> new OfBng());
+            RoaringBitmap units = row instanceof AllocationRow lease
+                            && claim.isAt(lease.attachment().gateway())
+                    ? bng.leases
+                    : bng.others;
+            if (by > 0) {
+                units.add(unit);
+            } else {
+                units.remove(unit);
+            }
+            if (claim.state() == Claim.State.ACTIVE && claim.end() == Claim.End.NONE && claim.leaseMillis() > 0) {
+                bng.leaseTimes.merge(
+                        (claim.leaseMillis() + 999) / 1_000,
+                        by,
+                        (count, more) -> count + more == 0 ? null : count + more);
+            }
+        }
+        return claims.size();
+    }
+
+    /** True for a lease that may outlast the release of its BNG. */
+    private static boolean isIrregular(@Nullable UnitRow row) {
+        if (!(row instanceof AllocationRow lease)) {
+            return false;
+        }
+        return lease.claims().isNone()
+                ? mayBeProvisioned(lease) && lease.usage().binding() == null
+                : lease.claims().isProvisioned() || lease.claims().all().size() > 1;
+    }
+
+    /** True if a permanent allocation was imported, or has come to its BNG after its creation. */
+    public static boolean mayBeProvisioned(AllocationRow lease) {
+        return lease.type() == AllocType.PERMANENT
+                && (lease.attachedAtMillis() > lease.allocatedAtMillis()
+                        || lease.usage().importState() != LeaseUsage.ImportState.UNTRACKED);
+    }
+
+    /** Returns the gateway ids in no particular order. */
+    Set<String> gateways() {
+        return bngs.keySet();
+    }
+
+    public boolean contains(String gateway) {
+        return bngs.containsKey(gateway);
+    }
+
+    /** Returns the leases that the BNG owns. The caller must not modify them. */
+    RoaringBitmap leasesOf(String gateway) {
+        return bngs.getOrDefault(gateway, EMPTY).leases;
+    }
+
+    /** Returns the units for which the release of a BNG means something other than the end of a lease, given the BNG's leases. */
+    public RoaringBitmap irregularOf(String gateway, RoaringBitmap leases) {
+        return RoaringBitmap.or(RoaringBitmap.and(irregular, leases), bngs.getOrDefault(gateway, EMPTY).others);
+    }
+
+    /** Returns half the BNG's longest lease time; 0 if it has nothing to renew. */
+    public long renewalMillis(String gateway) {
+        NavigableMap<Long, Integer> leaseTimes = bngs.getOrDefault(gateway, EMPTY).leaseTimes;
+        return leaseTimes.isEmpty() ? 0 : leaseTimes.lastKey() * 500;
+    }
+}

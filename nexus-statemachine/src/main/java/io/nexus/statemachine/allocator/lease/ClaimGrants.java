@@ -1,0 +1,263 @@
+package io.nexus.statemachine.allocator.lease;
+
+import static io.nexus.statemachine.allocator.session.Loops.filter;
+
+import io.nexus.crdt.Internal;
+import io.nexus.statemachine.allocator.state.BatchTransaction;
+import io.nexus.statemachine.allocator.state.LeaseClaims;
+import io.nexus.statemachine.allocator.state.PoolState;
+import io.nexus.statemachine.allocator.state.Rejections;
+import io.nexus.statemachine.allocator.state.UnitState;
+import io.nexus.statemachine.command.ClaimCommand;
+import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.command.Outcome.Rejected;
+import io.nexus.statemachine.model.AllocType;
+import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.Claim;
+import io.nexus.statemachine.model.Claim.State;
+import io.nexus.statemachine.model.Claimant;
+import io.nexus.statemachine.model.Claims;
+import io.nexus.statemachine.model.EndReason;
+import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.model.Stage;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.UnitRow;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Grants an existing lease to a BNG on the API, and records that BNG's {@link Claim}. No grant removes another BNG's claim.
+ * Lives for one batch.
+ *
+ * <pre>
+ * Request              The lease is at   Its claim there becomes   The generation
+ * Offer                any BNG           what it was               stays
+ * Allocate, Confirm    this BNG          that of a repeat          stays
+ *                      another BNG       DISPLACED                 changes
+ * Renew                this BNG          longer                    stays
+ *                      another BNG       HANDED_OVER               stays
+ * </pre>
+ *
+ * <p>A BNG with a displaced or disconnected claim gets the lease only for a new session, by Offer or Allocate.
+ */
+@Internal
+public record ClaimGrants(BatchTransaction transaction, RenewHandler renewHandler) {
+    /** Offers the holder's lease. An active lease does not change. */
+    void offer(UnitState lease, RequestedLease terms, Attachment at, long mac) {
+        Claims claims = claims().of(lease);
+        boolean isOffer = lease.row().stage().isOffer();
+        Claim earlier = claims.newest(claim -> claim.isAt(at.gateway())
+                && isLive(lease, claim)
+                && (claim.is(State.OFFERED) || (claim.is(State.ACTIVE) && !isOffer)));
+        if (isOffer) {
+            renewHandler.extend(lease, terms, lease.row().stage(), at);
+        } else {
+            renewHandler.noteUse(lease);
+        }
+        Claim.Grant grant = grant(lease.row().generation(), earlier, earlier != null);
+        Claim next = earlier != null
+                ? earlier.on(at, mac).with(grant)
+                : new Claim(State.OFFERED, at, mac, null, grant, 0, 0, Claim.End.NONE);
+        if (next.is(State.OFFERED)) {
+            next = next.renewed(
+                    0, isOffer ? lease.row().expiresAtMillis() : terms.deadlineMillis(transaction.clockMillis()));
+        }
+        claims().write(lease, claims.without(claim -> claim.equals(earlier)).plus(next));
+    }
+
+    /** Grants the lease to a new session, unless the request was sent before another BNG's. Returns the rejection, or null. */
+    @Nullable
+    Rejected allocate(UnitState lease, RequestedLease terms, Attachment at, long mac) {
+        Rejected overtaken = overtaken(lease.pool(), lease.row(), at);
+        if (overtaken == null) {
+            begin(lease, terms, at, mac, transaction.clockMillis());
+        }
+        return overtaken;
+    }
+
+    /** Returns a rejection if another BNG was granted the row after the first attempt of this request. */
+    @Nullable
+    Rejected overtaken(PoolState pool, UnitRow row, Attachment at) {
+        long sentMillis = transaction.clockMillis() - transaction.call().ageMillis();
+        return row.claims()
+                        .has(claim -> claim.is(State.ACTIVE)
+                                && !claim.isAt(at.gateway())
+                                && claim.grant().atMillis() > sentMillis)
+                ? Rejections.newerSession(Reason.RETRY_EXPIRED, pool, row.holder())
+                : null;
+    }
+
+    /** Makes the BNG the owner of the lease, for a session that was granted it at this time. */
+    public void begin(UnitState lease, RequestedLease terms, Attachment at, long mac, long grantedMillis) {
+        Claims claims = claims().of(lease);
+        String gateway = at.gateway();
+        Claims others = claims.without(claim -> claim.isAt(gateway));
+        Claim latest = claims.newest(claim -> claim.isAt(gateway));
+        Claim session = claims.newest(claim -> claim.isAt(gateway) && claim.is(State.ACTIVE) && claim.mayContinue());
+        boolean moves = session == null && others.has(claim -> claim.mayContinue() || claim.is(State.DISCONNECTED));
+        int generation = moves ? claims().nextGeneration(lease) : lease.row().generation();
+        boolean isRepeat = claims.has(claim -> claim.isAt(gateway)
+                && claim.grant().generation() == generation
+                && (claim.grant().isRepeat() || !claim.is(State.OFFERED)));
+        Claim.Grant grant = new Claim.Grant(
+                session == null ? generation : session.grant().firstGeneration(),
+                generation,
+                transaction.incarnation(),
+                transaction.seq(),
+                grantedMillis,
+                isRepeat);
+        boolean keepsLine = latest != null && (latest.is(State.OFFERED) || latest.is(State.ACTIVE));
+        renewHandler.extend(
+                lease,
+                terms,
+                Stage.ACTIVE,
+                latest != null && keepsLine ? latest.attachment().after(at) : at);
+        if (mac != 0 || (latest != null && keepsLine)) {
+            followDevice(lease, mac == 0 && latest != null ? latest.mac() : mac);
+        }
+        claims().write(
+                        lease,
+                        (moves ? claims().displaced(others) : others).plus(LeaseClaims.claimOf(lease.row(), grant)),
+                        generation);
+    }
+
+    /** Ends the history entry of the earlier device. The lease keeps a MAC address for which its address is reserved. */
+    private void followDevice(UnitState lease, long mac) {
+        AllocationRow row = lease.row();
+        Claimant claimant = lease.pool().reservations().claimantOf(lease.unit());
+        if (mac != 0 && mac != Claim.macOf(row.mac()) && (claimant == null || claimant.kind() != Claimant.Kind.MAC)) {
+            transaction.history().add(lease, EndReason.MOVED, transaction.clockMillis());
+            transaction.replace(lease, row.withDevice(Claim.octetsOf(mac), transaction.clockMillis()));
+        }
+    }
+
+    /** Confirms an offer. A request without a gateway id counts for every BNG that may have sent it. */
+    @Nullable
+    Rejected confirm(UnitState lease, RequestedLease terms, Attachment at) {
+        Claims claims = claims().of(lease);
+        if (transaction.call().heardFrom(lease.pool(), at.gateway())) {
+            Claim latest = claims.newest(
+                    claim -> claim.isAt(at.gateway()) && (!claim.is(State.OFFERED) || isLive(lease, claim)));
+            Rejected refused = latest == null ? null : refusal(lease, latest);
+            return refused != null ? refused : allocate(lease, terms, at, 0);
+        }
+        long offeredSince = transaction.clockMillis()
+                - TimeUnit.SECONDS.toMillis(lease.pool().terms().offerSeconds());
+        Predicate<Claim> isOffer = claim -> claim.is(State.OFFERED)
+                && (isLive(lease, claim) || lease.row().stage().isOffer());
+        List<Claim> senders = filter(
+                claims.all(),
+                isOffer.or(claim -> claim.is(State.ACTIVE)
+                        && claim.grant().isRepeat()
+                        && claim.grant().atMillis() > offeredSince));
+        if (senders.size() == 1
+                && claims.has(isOffer)
+                && !senders.get(0).gateway().isEmpty()) {
+            return confirm(lease, terms, new Attachment(senders.get(0).gateway(), at.circuit()));
+        }
+        return extend(lease, claims.changing(isOffer, claim -> claim.in(State.ACTIVE)), terms, at);
+    }
+
+    /** Renews the lease, which has the generation that the caller has stated, if any. */
+    @Nullable
+    Rejected renew(UnitState lease, RequestedLease terms, Attachment at, int generation) {
+        Claims claims = claims().of(lease);
+        Claim latest = at.gateway().isEmpty() ? null : claims.newest(claim -> claim.isAt(at.gateway()));
+        if (lease.row().stage().isOffer() || (latest != null && latest.is(State.OFFERED) && isLive(lease, latest))) {
+            return confirm(lease, terms, at);
+        }
+        // With the current generation, the BNG of an earlier session is the standby of the newest.
+        Rejected refused = latest == null
+                        || (generation != 0 && generation != latest.grant().generation())
+                ? null
+                : refusal(lease, latest);
+        return refused != null ? refused : extend(lease, claims, terms, at);
+    }
+
+    /** Extends the lease for its newest session, which a BNG that names itself takes over. */
+    public @Nullable Rejected extend(UnitState lease, Claims claims, RequestedLease terms, Attachment at) {
+        String gateway = at.gateway();
+        Claim session = claims.newest(Claim::mayContinue);
+        if (session == null
+                && claims.has(claim -> claim.is(State.DISCONNECTED)
+                        && claim.isAt(lease.row().attachment().gateway()))) {
+            return Rejections.disconnected(lease.row().holder());
+        }
+        String owner =
+                gateway.isEmpty() && session != null ? lease.row().attachment().gateway() : gateway;
+        transaction.call().heardFrom(lease.pool(), owner);
+        renewHandler.extend(lease, terms, Stage.ACTIVE, new Attachment(owner, at.circuit()));
+        AllocationRow row = lease.row();
+        Predicate<Claim> isSender = claim -> claim.mayContinue()
+                && (gateway.isEmpty() ? claim.end() == Claim.End.NONE : claim.isAt(gateway) && claim.is(State.ACTIVE));
+        if (claims.has(isSender)) {
+            claims().write(
+                            lease,
+                            claims.changing(
+                                    isSender,
+                                    claim -> LeaseClaims.renewed(
+                                            claim.isAt(owner) ? claim.on(row.attachment(), 0) : claim, row)));
+        } else if (!gateway.isEmpty()) {
+            Claim.Grant grant = grant(
+                    row.generation(),
+                    session,
+                    session != null && session.grant().isRepeat());
+            boolean isOwnLease =
+                    row.claims().isNone() && row.type() != AllocType.PERMANENT; // the BNG has allocated without its id
+            claims().write(
+                            lease,
+                            claims.without(claim -> claim.isAt(gateway))
+                                    .changing(Claim::mayContinue, claim -> claims().demoted(claim, State.HANDED_OVER))
+                                    .plus(LeaseClaims.claimOf(row, grant))
+                                    .provisioned(claims.isProvisioned() && !isOwnLease));
+        }
+        return null;
+    }
+
+    /** Marks the newest session, so that its next renewal is refused. */
+    public Outcome disconnect(ClaimCommand.Disconnect command, @Nullable PoolState pool) {
+        if (pool == null) {
+            return Rejections.unknownPool(command.instance());
+        }
+        UnitState lease = transaction.subscribers().find(pool, command.holder());
+        if (lease == null || !lease.matchesGeneration(command.generation())) {
+            return Rejections.noAllocation(pool, command.holder(), null);
+        }
+        Claims claims = claims().of(lease);
+        boolean hasSession = claims.has(Claim::mayContinue);
+        if (hasSession) {
+            claims().write(lease, claims.changing(Claim::mayContinue, claim -> claim.in(State.DISCONNECTED)));
+        }
+        return Outcome.Accepted.of(hasSession, lease.allocation());
+    }
+
+    private static @Nullable Rejected refusal(UnitState lease, Claim claim) {
+        return switch (claim.state()) {
+            case DISPLACED ->
+                Rejections.newerSession(
+                        Reason.GENERATION_CHANGED, lease.pool(), lease.row().holder());
+            case DISCONNECTED -> Rejections.disconnected(lease.row().holder());
+            case OFFERED, ACTIVE, HANDED_OVER -> null;
+        };
+    }
+
+    private Claim.Grant grant(int generation, @Nullable Claim continued, boolean isRepeat) {
+        return new Claim.Grant(
+                continued == null ? generation : continued.grant().firstGeneration(),
+                generation,
+                transaction.incarnation(),
+                transaction.seq(),
+                transaction.clockMillis(),
+                isRepeat);
+    }
+
+    private boolean isLive(UnitState lease, Claim claim) {
+        return claims().liveness(lease.pool()).isLive(claim);
+    }
+
+    private LeaseClaims claims() {
+        return transaction.claims();
+    }
+}

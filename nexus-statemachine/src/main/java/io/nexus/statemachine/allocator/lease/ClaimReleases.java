@@ -1,0 +1,215 @@
+package io.nexus.statemachine.allocator.lease;
+
+import io.nexus.crdt.Token;
+import io.nexus.statemachine.allocator.index.ClaimIndex;
+import io.nexus.statemachine.allocator.index.RecentCommands;
+import io.nexus.statemachine.allocator.session.ClaimLiveness;
+import io.nexus.statemachine.allocator.state.BatchTransaction;
+import io.nexus.statemachine.allocator.state.PoolState;
+import io.nexus.statemachine.allocator.state.ReleasePolicy;
+import io.nexus.statemachine.allocator.state.UnitState;
+import io.nexus.statemachine.model.AllocType;
+import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.Claim;
+import io.nexus.statemachine.model.Claim.State;
+import io.nexus.statemachine.model.Claims;
+import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.Stage;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.FormerRow;
+import io.nexus.statemachine.rows.Suspicion;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes the {@link Claim}s of a BNG on the API out of a lease or a suspect address. Lives for one batch.
+ *
+ * <p>If that BNG owned the lease, the first rule that applies decides:
+ *
+ * <ol>
+ *   <li>The lease passes to another BNG that has an active claim.
+ *   <li>A provisioned lease stays, without a BNG.
+ *   <li>The lease becomes the offer of another BNG that has one.
+ *   <li>The lease ends, and its other claims leave the address suspect.
+ * </ol>
+ */
+record ClaimReleases(BatchTransaction transaction) {
+    /** What a BNG's release has done to a lease. */
+    enum Result {
+        /** The BNG does not own the lease. Its claim for an earlier session, if any, is gone. */
+        NOT_OWNER,
+        /** The release is that of an earlier session at this BNG, and has changed nothing. */
+        OUTDATED,
+        /** The claim is gone, and the lease stays. */
+        LEASE_STAYS,
+        /** The caller has to end the lease. */
+        LEASE_ENDS
+    }
+
+    /** Applies the release of a BNG, which has stated this generation or 0. The owner's decline also ends the offers of other BNGs. */
+    Result release(UnitState lease, String gateway, int generation, boolean declines) {
+        Claims claims = transaction.claims().of(lease);
+        AllocationRow row = lease.row();
+        boolean isOwner = row.attachment().gateway().equals(gateway);
+        if (!claims.has(claim -> claim.isAt(gateway))) {
+            // A caller may allocate without its gateway id, and in a pool without a lease time that is permanent too.
+            boolean isOfOther = claims.isProvisioned()
+                    && (!row.claims().isNone()
+                            || ClaimIndex.mayBeProvisioned(row)
+                            || (row.type() == AllocType.PERMANENT
+                                    && lease.pool().ttlSeconds() > 0));
+            return isOfOther || !row.attachment().mayBeAt(gateway)
+                    ? Result.NOT_OWNER
+                    : lease.matchesGeneration(generation) ? Result.LEASE_ENDS : Result.OUTDATED;
+        }
+        Claims rest = afterRelease(lease.pool(), claims, gateway, generation);
+        if (rest.equals(claims)) {
+            return isOwner ? Result.OUTDATED : Result.NOT_OWNER;
+        }
+        boolean hadOffer = claims.has(claim -> (claim.is(State.OFFERED) || claim.is(State.ACTIVE))
+                && !rest.all().contains(claim));
+        return !stays(lease, declines && isOwner ? rest.without(claim -> claim.is(State.OFFERED)) : rest, gateway)
+                ? Result.LEASE_ENDS
+                : isOwner || hadOffer ? Result.LEASE_STAYS : Result.NOT_OWNER;
+    }
+
+    /** Applies a release to the holder's suspect addresses. Without a gateway id, it prevents their reclaim. */
+    void releaseSuspects(PoolState pool, Identity holder, @Nullable Prefix prefix, String gateway, int generation) {
+        if (pool.holds().suspectCount() == 0) {
+            return;
+        }
+        for (UnitState unit : transaction.subscribers().rowsOf(pool, holder.subscriber())) {
+            FormerRow former = unit.former();
+            if (former == null
+                    || !former.holder().equals(holder)
+                    || (prefix != null && !prefix.equals(pool.plan().prefix(unit.unit())))) {
+                continue;
+            }
+            Claims rest = gateway.isEmpty()
+                    ? afterOrder(former.claims(), generation)
+                    : afterRelease(pool, former.claims(), gateway, generation);
+            if (rest.equals(former.claims())) {
+                continue;
+            }
+            Suspicion suspicion = Objects.requireNonNull(former.suspicion());
+            if (rest.all().isEmpty()
+                    && suspicion.isOfClaims()
+                    && former.claims()
+                            .has(claim -> claim.is(State.ACTIVE))) { // the history then shows the use until now
+                transaction.suspects().update(unit, before -> before.withClaims(rest, 0, 0));
+                transaction.suspects().confirm(unit, transaction.clockMillis());
+            } else {
+                transaction.claims().rejudge(unit, rest);
+            }
+        }
+    }
+
+    /** Prepares a decline without a gateway id, which can only come from the owner. */
+    void dropOwner(UnitState lease) {
+        AllocationRow row = lease.row();
+        transaction.replace(
+                lease,
+                row.withClaims(row.claims()
+                        .without(claim -> claim.isAt(row.attachment().gateway()))));
+    }
+
+    /** Prepares the end of a lease that somebody other than its BNG releases. */
+    void releaseByOrder(UnitState lease) {
+        Claims claims = transaction.claims().of(lease);
+        if (!claims.all().isEmpty()
+                && !(lease.row().claims().isNone() && lease.row().usage().hasImportedSession())) {
+            transaction.replace(lease, lease.row().withClaims(afterOrder(claims, 0)));
+        }
+    }
+
+    private Claims afterOrder(Claims claims, int generation) {
+        return claims.changing(
+                claim -> claim.otherHolder() == null && claim.mayKnow(generation),
+                claim -> claim.ended(Claim.End.RELEASED, transaction.clockMillis()));
+    }
+
+    /**
+     * The generation identifies the session unless its grant was a repeat. The token then decides, or else the age of the first
+     * attempt. That age omits the time in the network, so soon after a repeat such a release is no proof.
+     */
+    private Claims afterRelease(PoolState pool, Claims claims, String gateway, int generation) {
+        long now = transaction.clockMillis();
+        long sentMillis = now - transaction.call().ageMillis();
+        Token token =
+                pool.lostWrites().isAvoiding() ? null : transaction.call().token(); // it may be one of the lost log
+        Predicate<Claim> isMeant = claim -> {
+            Claim.Grant grant = claim.grant();
+            boolean isNewer = token == null ? grant.atMillis() > sentMillis : grant.isAfter(token);
+            return claim.isAt(gateway)
+                    && (generation == 0
+                            ? !isNewer
+                            : generation == grant.generation() && !(grant.isRepeat() && isNewer));
+        };
+        Predicate<Claim> isProved = claim -> token != null
+                || !claim.grant().isRepeat()
+                || sentMillis - claim.grant().atMillis() >= RecentCommands.RETENTION_MILLIS;
+        return claims.without(isMeant.and(isProved))
+                .changing(isMeant, claim -> claim.ended(Claim.End.UNPROVEN_RELEASE, now));
+    }
+
+    /** Stores the claims that remain after a release of this BNG. Returns false if the caller has to end the lease. */
+    boolean stays(UnitState lease, Claims rest, String gateway) {
+        AllocationRow row = lease.row();
+        ClaimLiveness liveness = transaction.claims().liveness(lease.pool());
+        if (row.attachment().gateway().equals(gateway)) {
+            Claim active = row.stage().isOffer()
+                    ? null
+                    : rest.newest(claim -> claim.is(State.ACTIVE) && liveness.isLive(claim));
+            Claim offer = rest.newest(claim -> claim.is(State.OFFERED) && liveness.isLive(claim));
+            if (active != null || rest.isProvisioned()) {
+                pass(
+                        lease,
+                        active == null ? Attachment.NONE : active.attachment(),
+                        row.type(),
+                        row.stage(),
+                        row.expiresAtMillis());
+            } else if (offer != null && row.usage().sessions().isEmpty()) {
+                Stage again =
+                        ReleasePolicy.isKept(lease.pool().terms(), row) ? Stage.OFFERED_KEPT : Stage.OFFERED_AGAIN;
+                pass(
+                        lease,
+                        offer.attachment(),
+                        AllocType.SESSION,
+                        row.stage().isOffer() ? row.stage() : again,
+                        offer.expiresAtMillis());
+            } else {
+                transaction.replace(lease, row.withClaims(rest));
+                return false;
+            }
+        }
+        transaction.claims().write(lease, rest);
+        return true;
+    }
+
+    private void pass(UnitState lease, Attachment to, AllocType type, Stage stage, long deadline) {
+        AllocationRow row = lease.row();
+        long attachedAt = to.equals(row.attachment())
+                ? row.attachedAtMillis()
+                : Math.max(row.attachedAtMillis(), transaction.clockMillis());
+        transaction.replace(
+                lease,
+                new AllocationRow(
+                        type,
+                        row.generation(),
+                        transaction.incarnation(),
+                        transaction.seq(),
+                        row.commandId(),
+                        row.holder(),
+                        row.mac(),
+                        row.allocatedAtMillis(),
+                        row.renewedAtMillis(),
+                        deadline == 0 ? 0 : Math.max(deadline, row.renewedAtMillis()),
+                        stage,
+                        to,
+                        attachedAt,
+                        row.leaseMillis(),
+                        row.usage()));
+    }
+}

@@ -1,0 +1,11 @@
+package io.nexus.statemachine.allocator.legacy;
+
+import io.nexus.statemachine.allocator.session.SegmentRules;
+
+/** What a segment at feature level 3 does differently. */
+class Level3SegmentRules extends SegmentRules {
+    @Override
+    public boolean tracksClaims() {
+        return false;
+    }
+}

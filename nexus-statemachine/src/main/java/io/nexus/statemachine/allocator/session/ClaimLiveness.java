@@ -1,0 +1,75 @@
+package io.nexus.statemachine.allocator.session;
+
+import io.nexus.crdt.Internal;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.Claim;
+import io.nexus.statemachine.rows.BngRow;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides how long a {@link Claim} of one pool counts. Pure.
+ *
+ * <ol>
+ *   <li>Until its deadline the claim is <em>live</em>, and keeps all other subscribers from the address.
+ *   <li>It has then <em>lapsed</em>. A BNG that is cut off may keep its session, so the claim leaves the address suspect.
+ *   <li>It is <em>settled</em> a lease time later if its BNG has kept calling without reclaiming the address. Otherwise, or if
+ *       somebody else has ended it, it is settled after {@code silent_bng_max}.
+ * </ol>
+ *
+ * @param bngs returns the pool's row for a BNG
+ */
+@Internal
+public record ClaimLiveness(long nowMillis, long silenceMillis, Function<Bng, @Nullable BngRow> bngs) {
+    /** Stands in for the lease time of a permanent allocation. */
+    public static final long DEFAULT_LEASE_MILLIS = 3_600_000;
+
+    public boolean isLive(Claim claim) {
+        return claim.end() == Claim.End.NONE && nowMillis < claim.expiresAtMillis();
+    }
+
+    public boolean isSettled(Claim claim) {
+        if (isLive(claim)) {
+            return false;
+        }
+        long lapsedMillis = nowMillis - claim.expiresAtMillis();
+        boolean mayBeProbable = claim.end() == Claim.End.NONE || claim.end() == Claim.End.UNPROVEN_RELEASE;
+        return claim.state() == Claim.State.OFFERED
+                || lapsedMillis >= silenceMillis
+                || (mayBeProbable && lapsedMillis >= leaseMillis(claim) && couldReclaim(claim));
+    }
+
+    /** True if the BNG has called without an outage for half a lease time since the lapse, in which a renewal falls due. */
+    private boolean couldReclaim(Claim claim) {
+        BngRow bng = bngs.apply(Bng.ofApi(claim.gateway()));
+        return bng != null
+                && bng.heard().untilMillis() - Math.max(bng.heard().sinceMillis(), claim.expiresAtMillis())
+                        >= leaseMillis(claim) / 2;
+    }
+
+    /** True if the BNG has called within half a lease time, which for an expiring lease is after its renewal fell due. */
+    boolean isCalling(Claim claim) {
+        BngRow bng = bngs.apply(Bng.ofApi(claim.gateway()));
+        return bng != null && nowMillis - bng.reportedAtMillis() < leaseMillis(claim) / 2;
+    }
+
+    /** Returns how long the claim keeps others out even in a full pool. Its BNG was told the deadline in whole seconds. */
+    public long remainingLiveMillis(Claim claim) {
+        return isLive(claim)
+                ? Math.min(claim.expiresAtMillis() - nowMillis, Math.max(claim.leaseMillis(), silenceMillis)) + 1_000
+                : 0;
+    }
+
+    /** Returns the time after which an unsettled claim is judged again. */
+    public long remainingSuspectMillis(Claim claim) {
+        if (isLive(claim)) {
+            return remainingLiveMillis(claim) + leaseMillis(claim);
+        }
+        long limit = silenceMillis - (nowMillis - claim.expiresAtMillis());
+        return EndEvidence.ofClaim(claim, this).isProbable() ? Math.min(limit, leaseMillis(claim)) : limit;
+    }
+
+    private static long leaseMillis(Claim claim) {
+        return claim.leaseMillis() == 0 ? DEFAULT_LEASE_MILLIS : claim.leaseMillis();
+    }
+}

@@ -1,0 +1,69 @@
+package io.nexus.statemachine.allocator.state;
+
+import io.nexus.crdt.Internal;
+import io.nexus.crdt.Token;
+import io.nexus.statemachine.command.ClaimCommand;
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.DedupCommand;
+import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.Bng;
+import org.jspecify.annotations.Nullable;
+
+/** What the wrappers of a command say about its caller, and which BNG has turned out to have sent it. Lives for one command. */
+@Internal
+public final class ApiCall {
+    /** A command that makes no claims, such as a RADIUS login or any command below feature level 4. */
+    public static final ApiCall NONE = new ApiCall(null);
+
+    private final @Nullable Command proposed;
+    private @Nullable Sender sender;
+
+    /** A BNG, and the pool that it has called. */
+    public record Sender(PoolState pool, Bng bng) {}
+
+    public ApiCall(@Nullable Command proposed) {
+        this.proposed = proposed;
+    }
+
+    public boolean tracksClaims() {
+        return proposed != null;
+    }
+
+    /** Notes that the BNG can reach the pool. Returns false if the command makes no claim, or names no BNG. */
+    public boolean heardFrom(PoolState pool, String gateway) {
+        if (proposed == null || gateway.isEmpty() || !new Attachment(gateway, "").isPossible()) {
+            return false;
+        }
+        sender = new Sender(pool, Bng.ofApi(gateway));
+        return true;
+    }
+
+    public @Nullable Sender sender() {
+        return sender;
+    }
+
+    /** Returns the command's generation if the caller has stated it, and otherwise 0. */
+    public int stated(int generation) {
+        ClaimCommand.Call call = wrapper();
+        return call != null && call.hasBindingGeneration() ? 0 : generation;
+    }
+
+    /** True if the lease has the command's generation. */
+    public boolean matches(UnitState lease, int generation) {
+        return lease.matchesGeneration(generation) || (stated(generation) == 0 && lease.hasHadGeneration(generation));
+    }
+
+    public @Nullable Token token() {
+        ClaimCommand.Call call = wrapper();
+        return call == null ? null : call.token();
+    }
+
+    /** Returns the time since the first attempt was sent, without the time that this one has spent in the network. */
+    public long ageMillis() {
+        return proposed instanceof DedupCommand.Retry retry ? retry.ageMillis() : 0;
+    }
+
+    private ClaimCommand.@Nullable Call wrapper() {
+        return proposed == null ? null : ClaimCommand.Call.in(proposed);
+    }
+}

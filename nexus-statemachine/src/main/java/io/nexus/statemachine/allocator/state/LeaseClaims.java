@@ -1,0 +1,310 @@
+package io.nexus.statemachine.allocator.state;
+
+import static io.nexus.statemachine.allocator.session.Loops.any;
+
+import io.nexus.crdt.Internal;
+import io.nexus.statemachine.allocator.index.BngIndex;
+import io.nexus.statemachine.allocator.index.ClaimIndex;
+import io.nexus.statemachine.allocator.session.ClaimLiveness;
+import io.nexus.statemachine.allocator.session.EndEvidence;
+import io.nexus.statemachine.model.AllocType;
+import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.Claim;
+import io.nexus.statemachine.model.Claim.State;
+import io.nexus.statemachine.model.Claims;
+import io.nexus.statemachine.model.EndReason;
+import io.nexus.statemachine.model.LeaseUsage;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.FormerRow;
+import io.nexus.statemachine.rows.HistoryRow;
+import io.nexus.statemachine.rows.Suspicion;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads and writes the {@link Claim}s of a unit, and keeps them with its address from lease to lease. A lease that ends with
+ * an unsettled claim leaves a suspect address, and the next lease of that address inherits the claim. Lives for one batch.
+ */
+@Internal
+public record LeaseClaims(BatchTransaction transaction) {
+    public ClaimLiveness liveness(PoolState pool) {
+        return new ClaimLiveness(transaction.clockMillis(), transaction.guard().silenceMillis(), pool.bngTable()::get);
+    }
+
+    /** Returns the claims of a lease. One that has a gateway id from an import or a released feature level has that BNG's claim. */
+    public Claims of(UnitState lease) {
+        AllocationRow row = lease.row();
+        String gateway = row.attachment().gateway();
+        if (!row.claims().isNone()) { // a restore or a clock step changes the lease alone
+            return row.claims()
+                    .changing(
+                            claim -> claim.is(State.ACTIVE)
+                                    && claim.isAt(gateway)
+                                    && claim.end() == Claim.End.NONE
+                                    && !row.stage().isOffer(),
+                            claim -> renewed(claim, row));
+        }
+        Claims claims = new Claims(List.of(), row.generation(), isProvisioned(lease));
+        return gateway.isEmpty() || row.usage().binding() != null
+                ? claims
+                : claims.plus(claimOf(
+                        row, new Claim.Grant(row.generation(), row.generation(), 0, 0, row.attachedAtMillis(), false)));
+    }
+
+    /** An imported lease stands for a session. If the history does not show who created a permanent allocation, it stays. */
+    private boolean isProvisioned(UnitState lease) {
+        AllocationRow row = lease.row();
+        if (row.attachment().gateway().isEmpty()) {
+            return row.type() == AllocType.PERMANENT
+                    || (!row.stage().isOffer()
+                            && row.usage().isNone()
+                            && row.usage().importState() == LeaseUsage.ImportState.UNTRACKED);
+        }
+        if (!ClaimIndex.mayBeProvisioned(row)) {
+            return false;
+        }
+        HistoryUpdates.Entry first =
+                transaction.history().firstAfter(lease.pool(), lease.unit(), row.allocatedAtMillis());
+        return first == null
+                || first.beganMillis() != row.allocatedAtMillis()
+                || row.usage().importState() != LeaseUsage.ImportState.UNTRACKED
+                || HistoryRow.decode(first.value()).attachment().gateway().isEmpty();
+    }
+
+    /** Returns a new lease with the claim of its BNG, which was granted the address at this time. */
+    public static AllocationRow claimed(AllocationRow row, long atMillis) {
+        Claim.Grant grant =
+                new Claim.Grant(row.generation(), row.generation(), row.incarnation(), row.seq(), atMillis, false);
+        return row.withClaims(new Claims(List.of(claimOf(row, grant)), row.generation(), false));
+    }
+
+    public static Claim claimOf(AllocationRow row, Claim.Grant grant) {
+        return new Claim(
+                        row.stage().isOffer() ? State.OFFERED : State.ACTIVE,
+                        row.attachment(),
+                        Claim.macOf(row.mac()),
+                        null,
+                        grant,
+                        0,
+                        0,
+                        Claim.End.NONE)
+                .renewed(row.leaseMillis(), row.expiresAtMillis());
+    }
+
+    /** Returns the claim of a BNG that has been told this row. */
+    public static Claim renewed(Claim claim, AllocationRow row) {
+        return claim.with(claim.grant().withGeneration(row.generation()))
+                .renewed(row.leaseMillis(), row.expiresAtMillis());
+    }
+
+    /** Returns the claim of a BNG that no longer owns the lease. Without a lease time, it lapses after {@code silent_bng_max}. */
+    public Claim demoted(Claim claim, State state) {
+        return claim.expiresAtMillis() == Claim.NEVER
+                ? claim.in(state)
+                        .ended(
+                                Claim.End.NONE,
+                                transaction.clockMillis() + transaction.guard().silenceMillis())
+                : claim.in(state);
+    }
+
+    /** Returns the claims after the holder has begun a new session elsewhere. */
+    public Claims displaced(Claims claims) {
+        return claims.changing(
+                claim -> claim.otherHolder() == null && claim.state() != State.OFFERED,
+                claim -> demoted(claim, State.DISPLACED));
+    }
+
+    /** Returns a generation that the lease has not had, so that the renewals of its earlier sessions fail. */
+    public int nextGeneration(UnitState lease) {
+        lease.pool().raiseFloor(lease.row().generation() + 2);
+        transaction.pools().touch(lease.pool());
+        return lease.pool().nextCausalLength();
+    }
+
+    public void write(UnitState lease, Claims claims) {
+        write(lease, claims, lease.row().generation());
+    }
+
+    public void write(UnitState lease, Claims claims, int generation) {
+        AllocationRow row = lease.row();
+        Claims next = fitted(lease.pool(), claims);
+        if (!next.equals(row.claims())) {
+            transaction.replace(
+                    lease,
+                    row.with(generation, row.usage().withClaims(next), transaction.incarnation(), transaction.seq()));
+        }
+    }
+
+    /** Drops the settled claims. If too many remain, a claim without a BNG keeps the latest deadline of the oldest ones. */
+    private Claims fitted(PoolState pool, Claims claims) {
+        Claims rest = claims.without(liveness(pool)::isSettled);
+        if (rest.all().size() <= Claims.MAX) {
+            return rest;
+        }
+        List<Claim> merged = rest.all().stream()
+                .sorted(Comparator.comparing((Claim claim) -> claim.is(State.ACTIVE)))
+                .limit(rest.all().size() - Claims.MAX + 1)
+                .toList();
+        Claim longest = Collections.max(merged, Comparator.comparingLong(Claim::expiresAtMillis));
+        List<Claim> all = new ArrayList<>(rest.without(merged::contains).all());
+        all.add(
+                0,
+                demoted(
+                        new Claim(
+                                State.DISPLACED,
+                                Attachment.NONE,
+                                0,
+                                null,
+                                longest.grant(),
+                                longest.leaseMillis(),
+                                longest.expiresAtMillis(),
+                                Claim.End.NONE),
+                        State.DISPLACED));
+        return rest.withAll(all);
+    }
+
+    /** Returns a new lease with the claims of its suspect address. An operator's release concerns no later holder. */
+    public AllocationRow inheriting(PoolState pool, AllocationRow row, @Nullable FormerRow former) {
+        if (former == null || former.claims().all().isEmpty()) {
+            return row;
+        }
+        Claims old = former.claims().changing(claim -> true, claim -> claim.moved(former.holder(), row.holder()));
+        String gateway = row.attachment().gateway();
+        Claims own = row.claims().isNone()
+                ? new Claims(
+                        List.of(),
+                        row.generation(),
+                        gateway.isEmpty() && !row.stage().isOffer())
+                : row.claims();
+        if (!row.stage().isOffer()) {
+            old = old.without(claim -> claim.otherHolder() != null && claim.end() == Claim.End.RELEASED);
+        }
+        if (!row.stage().isOffer() && !gateway.isEmpty()) {
+            Claim same = old.newest(claim -> claim.isAt(gateway) && claim.mayContinue());
+            if (same != null) { // the request may be a late one, while the earlier session goes on
+                own = own.changing(
+                        claim -> true,
+                        claim -> claim.with(claim.grant()
+                                .withGeneration(same.grant().firstGeneration())
+                                .withGeneration(row.generation())));
+            }
+            old = displaced(old.without(claim -> claim.isAt(gateway)));
+        }
+        return row.withClaims(fitted(
+                pool,
+                own.withAll(
+                        Stream.concat(old.all().stream(), own.all().stream()).toList())));
+    }
+
+    /** Lets RADIUS take over the claim of a BNG that sends accounting, and displaces the claims at other BNGs. */
+    public void yieldToRadius(UnitState lease) {
+        AllocationRow row = lease.row();
+        String gateway = row.attachment().gateway();
+        if (row.claims().all().isEmpty()
+                || !any(
+                        row.usage().sessions(),
+                        session -> session.isUser()
+                                && BngIndex.isIndexed(session)
+                                && session.bng().hasLabel(gateway))) {
+            return;
+        }
+        Claims others = row.claims().without(claim -> claim.isAt(gateway));
+        write(lease, displaced(others), others.has(Claim::mayContinue) ? nextGeneration(lease) : row.generation());
+    }
+
+    /** Returns what the end of a lease leaves behind, given what it would leave without claims. This changes nothing. */
+    public @Nullable FormerRow protect(
+            UnitState lease, @Nullable FormerRow former, EndReason reason, long endedAtMillis) {
+        AllocationRow row = lease.row();
+        boolean hasUnstoredClaim = (reason == EndReason.EXPIRED || reason == EndReason.GATEWAY_RELEASED)
+                && transaction.rules().tracksClaims()
+                && !row.attachment().gateway().isEmpty()
+                && row.usage().binding() == null
+                && row.usage().importState() != LeaseUsage.ImportState.UNUSED
+                && (former == null || former.suspicion() == null);
+        if (reason == EndReason.SUPERSEDED || (row.claims().isNone() && !hasUnstoredClaim)) {
+            return former;
+        }
+        Claims claims = of(lease);
+        if (reason == EndReason.GATEWAY_RELEASED) {
+            claims = afterGatewayRelease(claims, row.attachment().gateway());
+        }
+        return judge(lease.pool(), row.withClaims(claims), former, endedAtMillis);
+    }
+
+    public Claims afterGatewayRelease(Claims claims, String gateway) {
+        return claims.changing(
+                claim -> claim.gateway().equals(gateway),
+                claim -> claim.ended(Claim.End.GATEWAY_RELEASED, transaction.clockMillis()));
+    }
+
+    /** Gives a suspect address these claims, and lifts the suspicion if nothing remains of it. */
+    public void rejudge(UnitState unit, Claims claims) {
+        FormerRow former = Objects.requireNonNull(unit.former());
+        Suspicion suspicion = Objects.requireNonNull(former.suspicion());
+        FormerRow next = judge(
+                unit.pool(),
+                suspicion.lease().withClaims(fitted(unit.pool(), claims)),
+                suspicion.isOfClaims() ? former.withoutSuspicion() : former,
+                former.endedAtMillis());
+        if (next == null || next.suspicion() == null) {
+            transaction.suspects().lift(unit);
+        } else {
+            transaction.setFormer(unit, former, next);
+        }
+    }
+
+    private @Nullable FormerRow judge(
+            PoolState pool, AllocationRow lease, @Nullable FormerRow former, long endedAtMillis) {
+        ClaimLiveness liveness = liveness(pool);
+        Claims claims = lease.claims().without(claim -> EndEvidence.ofClaim(claim, liveness) == EndEvidence.PROOF);
+        Suspicion suspicion = former == null ? null : former.suspicion();
+        if (claims.all().isEmpty()) {
+            return former == null || suspicion == null
+                    ? former
+                    : former.withSuspicion(suspicion.withClaims(Claims.NONE, 0, 0));
+        }
+        FormerRow base = former != null
+                ? former
+                : new FormerRow(
+                        FormerRow.Kind.YIELDING,
+                        lease.holder(),
+                        lease.generation() + 1,
+                        transaction.incarnation(),
+                        transaction.seq(),
+                        endedAtMillis,
+                        0,
+                        0);
+        long elapsed = Math.max(0, transaction.clockMillis() - base.endedAtMillis());
+        long suspectMillis = 0;
+        long liveMillis = 0;
+        for (Claim claim : claims.all()) {
+            suspectMillis = Math.max(suspectMillis, elapsed + liveness.remainingSuspectMillis(claim));
+            liveMillis =
+                    Math.max(liveMillis, liveness.isLive(claim) ? elapsed + liveness.remainingLiveMillis(claim) : 0);
+        }
+        if (base.kind().isStrictQuarantine()) {
+            return base.withQuarantine(Math.max(base.restMillis(), suspectMillis), base.isDecline() && liveMillis == 0);
+        }
+        if (suspicion == null) {
+            Claim gravest = Collections.max(
+                    claims.all(), Comparator.comparing((Claim claim) -> EndEvidence.ofClaim(claim, liveness)));
+            suspicion = new Suspicion(
+                    Objects.requireNonNull(
+                            EndEvidence.ofClaim(gravest, liveness).cause()),
+                    Bng.ofApi(gravest.gateway()),
+                    lease,
+                    0,
+                    0,
+                    base.kind() == FormerRow.Kind.KEPT,
+                    0);
+        }
+        return base.withSuspicion(suspicion.withClaims(claims, suspectMillis, liveMillis));
+    }
+}

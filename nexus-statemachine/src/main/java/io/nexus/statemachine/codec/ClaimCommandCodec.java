@@ -1,0 +1,51 @@
+package io.nexus.statemachine.codec;
+
+import io.nexus.crdt.Token;
+import io.nexus.statemachine.command.ClaimCommand;
+import io.nexus.statemachine.command.Command;
+
+/** Encodes {@link ClaimCommand}. */
+final class ClaimCommandCodec {
+    static final int CALL = 151;
+    static final int DISCONNECT = 152;
+    static final int RELEASE_DECLINES = 153;
+
+    private ClaimCommandCodec() {}
+
+    static void write(ByteWriter writer, ClaimCommand command) {
+        if (command instanceof ClaimCommand.Call call) {
+            Token token = call.token();
+            writer.u8(CALL).bool(call.hasBindingGeneration()).bool(token != null);
+            if (token != null) {
+                writer.vint31(token.stream()).vint31(token.incarnation()).vint(token.seq());
+            }
+            CommandCodec.write(writer, call.step());
+        } else if (command instanceof ClaimCommand.Disconnect disconnect) {
+            IdentityCodec.write(writer.u8(DISCONNECT).vint31(disconnect.instance()), disconnect.holder());
+            writer.vint31(disconnect.generation());
+        } else {
+            writer.u8(RELEASE_DECLINES).vint31(((ClaimCommand.ReleaseDeclines) command).instance());
+        }
+    }
+
+    static Command read(int type, ByteReader reader) {
+        return switch (type) {
+            case CALL -> readCall(reader);
+            case DISCONNECT ->
+                new ClaimCommand.Disconnect(reader.vint31(), IdentityCodec.read(reader), reader.vint31());
+            default -> new ClaimCommand.ReleaseDeclines(reader.vint31());
+        };
+    }
+
+    private static Command readCall(ByteReader reader) {
+        boolean hasBindingGeneration = reader.bool();
+        Token token = reader.bool() ? new Token(reader.vint31(), reader.vint31(), reader.vint()) : null;
+        int inner = reader.u8();
+        if (DedupCodec.isWrapper(inner)
+                || inner == CALL
+                || SessionCommandCodec.isLogin(inner)) { // bounds the recursion
+            throw reader.malformed("Call cannot wrap type " + inner);
+        }
+        return new ClaimCommand.Call(CommandCodec.read(inner, reader), hasBindingGeneration, token);
+    }
+}

@@ -1,0 +1,178 @@
+package io.nexus.statemachine.model;
+
+import io.nexus.crdt.Internal;
+import io.nexus.crdt.Token;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Says that one BNG on the API may be using an address. A grant adds the claim, and only that BNG's own release proves its
+ * end. Needs feature level 4.
+ *
+ * @param attachment the BNG and the circuit. The gateway id is empty if the claim stands for those that did not fit the row.
+ * @param mac the device's MAC address as a number; 0 if unknown
+ * @param otherHolder the subscriber of the BNG's session if that is not the holder of the row; otherwise null
+ * @param leaseMillis the lease time that the BNG was last granted; 0 for an offer or a permanent allocation
+ * @param expiresAtMillis when the claim lapses, or has ended; {@link #NEVER} for a permanent allocation
+ */
+@Internal
+public record Claim(
+        State state,
+        Attachment attachment,
+        long mac,
+        @Nullable Identity otherHolder,
+        Grant grant,
+        long leaseMillis,
+        long expiresAtMillis,
+        End end) {
+    public static final long NEVER = Long.MAX_VALUE;
+
+    /** The order is part of the durable format. */
+    public enum State {
+        /** The BNG has an offer, and uses the address only after it has confirmed that. */
+        OFFERED,
+        /** The BNG has the subscriber's newest session. */
+        ACTIVE,
+        /** A standby BNG has taken the same session over. This BNG may take it back. */
+        HANDED_OVER,
+        /** A newer session has the address, so the BNG has to end its own. */
+        DISPLACED,
+        /** An operator has ordered the end of the session. */
+        DISCONNECTED
+    }
+
+    /** How the claim has ended without proof. The order is part of the durable format. */
+    public enum End {
+        NONE,
+        /** The BNG's release may have been that of an earlier session. */
+        UNPROVEN_RELEASE,
+        /** All leases of the BNG were released. */
+        GATEWAY_RELEASED,
+        /** Somebody other than the BNG has released the lease, so the BNG cannot reclaim it. */
+        RELEASED
+    }
+
+    /**
+     * The last Allocate, Offer, Confirm or takeover that was granted to the BNG.
+     *
+     * @param firstGeneration the oldest generation that the session may know, because responses get lost
+     * @param generation the generation that the BNG was last told
+     * @param seq with the incarnation, the position in the segment's log; 0 if the grant precedes that log
+     * @param isRepeat an earlier session at the BNG may have had the same generation
+     */
+    public record Grant(
+            int firstGeneration, int generation, int incarnation, long seq, long atMillis, boolean isRepeat) {
+        public Grant {
+            if (firstGeneration < 0 || generation < 0 || incarnation < 0 || seq < 0 || atMillis < 0) {
+                throw new IllegalArgumentException("A grant has a negative generation, position or time");
+            }
+        }
+
+        public boolean isAfter(Token token) {
+            return incarnation == token.incarnation() ? seq > token.seq() : incarnation > token.incarnation();
+        }
+
+        public Grant withGeneration(int next) {
+            return new Grant(Math.min(firstGeneration, next), next, incarnation, seq, atMillis, isRepeat);
+        }
+    }
+
+    public Claim {
+        if (leaseMillis < 0 || leaseMillis > PoolRules.TTL_SECONDS_MAX * 1_000 || expiresAtMillis < 0) {
+            throw new IllegalArgumentException("The lease time or deadline of a claim is out of range");
+        }
+    }
+
+    public static long macOf(byte[] octets) {
+        long mac = 0;
+        for (byte octet : octets) {
+            mac = mac << Byte.SIZE | Byte.toUnsignedLong(octet);
+        }
+        return mac;
+    }
+
+    public static byte[] octetsOf(long mac) {
+        return mac == 0
+                ? new byte[0]
+                : Arrays.copyOfRange(
+                        ByteBuffer.allocate(Long.BYTES).putLong(mac).array(), 2, Long.BYTES);
+    }
+
+    public String gateway() {
+        return attachment.gateway();
+    }
+
+    /** True if the claim has this state, and is for the holder of the row. */
+    public boolean is(State wanted) {
+        return state == wanted && otherHolder == null;
+    }
+
+    /** True if the claim is at this BNG, and for the holder of the row. */
+    public boolean isAt(String gateway) {
+        return otherHolder == null && gateway().equals(gateway);
+    }
+
+    /** True if the claim is that of the holder's newest session, which may renew or reclaim the lease. */
+    public boolean mayContinue() {
+        return (is(State.ACTIVE) || is(State.HANDED_OVER)) && end != End.RELEASED;
+    }
+
+    /** True if the session may know this generation, or if the argument is 0. */
+    public boolean mayKnow(int generation) {
+        return generation == 0 || (grant.firstGeneration <= generation && generation <= grant.generation);
+    }
+
+    public Claim in(State next) {
+        return new Claim(next, attachment, mac, otherHolder, grant, leaseMillis, expiresAtMillis, end);
+    }
+
+    public Claim with(Grant next) {
+        return new Claim(state, attachment, mac, otherHolder, next, leaseMillis, expiresAtMillis, end);
+    }
+
+    public Claim on(Attachment circuit, long device) {
+        return new Claim(
+                state,
+                attachment.after(circuit),
+                device == 0 ? mac : device,
+                otherHolder,
+                grant,
+                leaseMillis,
+                expiresAtMillis,
+                end);
+    }
+
+    /** Returns the claim for a row of another holder. */
+    public Claim moved(Identity from, Identity to) {
+        Identity user = otherHolder == null ? from : otherHolder;
+        return new Claim(
+                state, attachment, mac, user.equals(to) ? null : user, grant, leaseMillis, expiresAtMillis, end);
+    }
+
+    /** Returns the claim with the terms of a lease, whose deadline is 0 if it is permanent. */
+    public Claim renewed(long grantedMillis, long deadlineMillis) {
+        return new Claim(
+                state,
+                attachment,
+                mac,
+                otherHolder,
+                grant,
+                state == State.OFFERED ? 0 : Math.min(grantedMillis, PoolRules.TTL_SECONDS_MAX * 1_000),
+                deadlineMillis == 0 ? NEVER : deadlineMillis,
+                End.NONE);
+    }
+
+    /** Returns the claim as ended by this time. The later constant of two ends prevails. */
+    public Claim ended(End how, long byMillis) {
+        return new Claim(
+                state,
+                attachment,
+                mac,
+                otherHolder,
+                grant,
+                leaseMillis,
+                Math.min(expiresAtMillis, byMillis),
+                how.compareTo(end) > 0 ? how : end);
+    }
+}

@@ -1,0 +1,91 @@
+package io.nexus.statemachine.model;
+
+import io.nexus.crdt.Internal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@link Claim}s of a lease. Needs feature level 4.
+ *
+ * @param all in the order of their grants
+ * @param firstGeneration the lease's generation before it moved between BNGs
+ * @param isProvisioned somebody other than a BNG has created the lease, so it outlasts its claims
+ */
+@Internal
+public record Claims(List<Claim> all, int firstGeneration, boolean isProvisioned) {
+    /** The most claims in a row. One of them stands for any further ones. */
+    public static final int MAX = 8;
+
+    /** The claims of a row that stores none. */
+    public static final Claims NONE = new Claims(List.of(), 0, false);
+
+    public Claims {
+        all = List.copyOf(all);
+    }
+
+    public boolean isNone() {
+        return firstGeneration == 0;
+    }
+
+    public boolean has(Predicate<Claim> test) {
+        return newest(test) != null;
+    }
+
+    public @Nullable Claim newest(Predicate<Claim> test) {
+        for (int i = all.size() - 1; i >= 0; i--) {
+            if (test.test(all.get(i))) {
+                return all.get(i);
+            }
+        }
+        return null;
+    }
+
+    public Claims plus(Claim claim) {
+        List<Claim> next = new ArrayList<>(all);
+        next.add(claim);
+        return withAll(next);
+    }
+
+    public Claims without(Predicate<Claim> test) {
+        if (!has(test)) {
+            return this;
+        }
+        List<Claim> next = new ArrayList<>(all);
+        next.removeIf(test);
+        return withAll(next);
+    }
+
+    public Claims changing(Predicate<Claim> test, UnaryOperator<Claim> change) {
+        if (!has(test)) {
+            return this;
+        }
+        List<Claim> next = new ArrayList<>(all);
+        next.replaceAll(claim -> test.test(claim) ? change.apply(claim) : claim);
+        return withAll(next);
+    }
+
+    public Claims withAll(List<Claim> next) {
+        return new Claims(next, firstGeneration, isProvisioned);
+    }
+
+    public Claims provisioned(boolean is) {
+        return new Claims(all, firstGeneration, is);
+    }
+
+    /** Returns the claims as they come from another log, whose positions mean nothing here. */
+    public Claims restored(long nowMillis) {
+        return changing(claim -> true, claim -> {
+            Claim.Grant old = claim.grant();
+            return claim.with(new Claim.Grant(
+                    old.firstGeneration(),
+                    old.generation(),
+                    0,
+                    0,
+                    Math.min(old.atMillis(), nowMillis),
+                    old.isRepeat()));
+        });
+    }
+}
