@@ -1,6 +1,7 @@
 /**
  * Decides which address a request gets, or why it gets none. {@code AddressSelector} states the order of the kinds
- * of address, and an index the order within one kind. A selector changes no row.
+ * of address. Within one kind, {@code PoolState.nextFree} orders the free addresses by the pool's policy, and
+ * {@code HoldIndex} the held and suspect ones. A selector changes no row.
  *
  * <p>It may use {@code session}, {@code legacy}, {@code index} and {@code state}.
  */

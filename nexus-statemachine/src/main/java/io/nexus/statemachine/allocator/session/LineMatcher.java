@@ -36,6 +36,9 @@ import java.util.List;
  * <p>Another MAC address or IMSI defeats every match but ABANDONED_LOGIN. Another remote id or label, and twin devices,
  * also defeat the last four proofs. A {@linkplain DisplacedSessions#hasReportedLast displaced line that has reported last}
  * defeats those four and every likely match.
+ *
+ * <p>A login without proof gets a further address. A node therefore limits equal logins that never start
+ * ({@code UnstartedLogins}).
  */
 @Internal
 public class LineMatcher {
