@@ -163,8 +163,9 @@ public final class SegmentEngine implements Engine {
         List<Command> due = new ArrayList<>(state.expiry.due(
                 nowMillis, limit, guarded == null ? 0 : guarded.limits().silenceMillis()));
         if (state.needsBlockPause
+                || state.guard.updatesCounts(clockMillis, nowMillis)
                 || (guarded != null && guarded.graceEndsMillis() != 0 && guarded.graceEndsMillis() <= nowMillis)) {
-            due.add(new Command.Tick()); // any entry begins the pause, and ends the grace period
+            due.add(new Command.Tick()); // any entry begins the pause, updates the counts, and ends the grace period
         }
         long trustedMillis = nowMillis - state.guard.possibleLeadMillis(clockMillis, nowMillis);
         due.addAll(state.sweeper.due(rows, trustedMillis));

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * {@link #PRECISION_MILLIS}.
  *
  * <p>From level 4, a BNG on the API has a row while a lease or a suspect address has its claim. Each of its calls counts as a
- * report, and its requested interval is half its longest lease time, or 0 if it has nothing to renew.
+ * report, and its requested interval is half its longest lease time, or 0 if it has nothing to renew. Above 64
+ * leases, its count lags like its times.
  *
  * <pre>
  * | version | bng | has alias: bool | [alias] | leases | conflicts | reported at | requested interval | observed interval |

@@ -1,5 +1,7 @@
 package io.nexus.statemachine.allocator.state;
 
+import static io.nexus.statemachine.allocator.session.Loops.filter;
+
 import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.index.BngIndex;
 import io.nexus.statemachine.allocator.index.ClaimIndex;
@@ -13,6 +15,7 @@ import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Claim;
+import io.nexus.statemachine.model.Claims;
 import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Heartbeat;
@@ -26,7 +29,10 @@ import io.nexus.statemachine.rows.UnitRow;
 import io.nexus.statemachine.storage.RowUpdate;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -55,9 +61,13 @@ public final class ExpiryGuard {
     /** Bounds the change set that activates the guard. The other BNGs get their rows when they report or are overdue. */
     private static final int INITIAL_BNG_ROWS_MAX = 4_096;
 
+    /** Up to this many leases, the row of a BNG on the API shows their number at once. */
+    private static final int EXACT_LEASES_MAX = 64;
+
     private final Map<Integer, PoolState> pools;
     private final ExpiryIndex expiry;
     private final Map<Integer, PoolState> touched = new TreeMap<>();
+    private final Set<Integer> poolsWithOldCounts = ConcurrentHashMap.newKeySet();
     private final ClockSteps clockSteps = new ClockSteps();
     private @Nullable ExpiryGuardRow stored;
     private volatile @Nullable ExpiryGuardRow row;
@@ -71,6 +81,7 @@ public final class ExpiryGuard {
 
     /** @param value null for a segment without the row */
     void load(byte @Nullable [] value) {
+        poolsWithOldCounts.clear();
         touched.clear();
         stored = value == null ? null : ExpiryGuardRow.decode(value);
         row = stored;
@@ -88,6 +99,8 @@ public final class ExpiryGuard {
         pool.bngTable().load(bng);
         if (!bng.bng().isOnApi()) {
             hasSeenSessions = true;
+        } else if (bng.leases() > EXACT_LEASES_MAX) {
+            poolsWithOldCounts.add(pool.instance());
         }
     }
 
@@ -102,6 +115,9 @@ public final class ExpiryGuard {
     public void advance(long previousMillis, long clockMillis) {
         nowMillis = clockMillis;
         clockSteps.advance(previousMillis, clockMillis);
+        if (updatesCounts(previousMillis, clockMillis)) {
+            updateCounts();
+        }
         ExpiryGuardRow current = row;
         if (current == null) {
             return;
@@ -281,16 +297,42 @@ public final class ExpiryGuard {
         }
     }
 
-    /** Does the same for the BNGs of the row's claims. */
+    /** Does the same for the BNGs of the row's claims. The count of a busy one waits, so that an allocation writes no further row. */
     void touchClaimants(PoolState pool, @Nullable UnitRow unitRow) {
-        if (unitRow != null) {
-            for (Claim claim : unitRow.claims().all()) {
-                if (ClaimIndex.isIndexed(claim)) {
-                    touched.put(pool.instance(), pool);
-                    pool.bngTable().touch(Bng.ofApi(claim.gateway()), 0, nowMillis);
-                }
+        ClaimIndex index = pool.bngs().claims();
+        for (Claim claim : (unitRow == null ? Claims.NONE : unitRow.claims()).all()) {
+            if (!ClaimIndex.isIndexed(claim)) {
+                continue;
+            }
+            Bng bng = Bng.ofApi(claim.gateway());
+            BngRow known = pool.bngTable().get(bng);
+            if (known != null
+                    && known.leases() > EXACT_LEASES_MAX
+                    && index.contains(bng.name())
+                    && known.requestedMillis() == index.renewalMillis(bng.name())) {
+                poolsWithOldCounts.add(pool.instance());
+            } else {
+                touched.put(pool.instance(), pool);
+                pool.bngTable().touch(bng, 0, nowMillis);
             }
         }
+    }
+
+    /** True if a batch at the second time updates the counts that have waited. Any thread may call this method. */
+    public boolean updatesCounts(long previousMillis, long clockMillis) {
+        return previousMillis / BngRow.PRECISION_MILLIS < clockMillis / BngRow.PRECISION_MILLIS
+                && !poolsWithOldCounts.isEmpty();
+    }
+
+    private void updateCounts() {
+        for (int instance : poolsWithOldCounts) {
+            PoolState pool = Objects.requireNonNull(pools.get(instance));
+            touched.put(instance, pool);
+            filter(pool.bngs().all(), Bng::isOnApi)
+                    .forEach(bng -> pool.bngTable().touch(bng, 0, nowMillis));
+        }
+        poolsWithOldCounts.clear();
+        recountBngs();
     }
 
     /** Records a call of a BNG on the API, and the address conflicts that it has shown. */
