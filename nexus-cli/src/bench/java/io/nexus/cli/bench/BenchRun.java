@@ -77,6 +77,9 @@ public record BenchRun(
         options.put("count", plan.count());
         options.put("pools", plan.pools());
         options.put("subscribers", plan.subscribers());
+        if (plan.bngs() != 0) {
+            options.put("bngs", plan.bngs());
+        }
         if (plan.blockLength() != 0) {
             options.put("block_length", plan.blockLength());
         }

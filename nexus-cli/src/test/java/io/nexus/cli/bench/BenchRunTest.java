@@ -74,6 +74,7 @@ class BenchRunTest {
                 SUBSCRIBERS,
                 Duration.ofSeconds(20),
                 "",
+                0,
                 0);
     }
 

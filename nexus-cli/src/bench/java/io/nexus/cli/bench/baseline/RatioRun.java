@@ -202,6 +202,7 @@ public final class RatioRun {
                 Math.max(100, (int) (subscribers * scale)),
                 TIMEOUT,
                 "",
+                0,
                 0);
     }
 

@@ -32,7 +32,7 @@ final class CheckedCalls {
     }
 
     /**
-     * @param gatewayIds returns the gateway id that a subscriber's allocation requests carry
+     * @param gatewayIds returns the gateway id that a subscriber's allocations and releases carry
      */
     CheckedCalls(List<PoolLedger> ledgers, Fleet.Target target, IntFunction<String> gatewayIds) {
         this.gatewayIds = gatewayIds;
@@ -109,6 +109,7 @@ final class CheckedCalls {
         ReleaseRequest request = ReleaseRequest.newBuilder()
                 .setSubscriberId(ledger.markUsed(subscriber))
                 .setPoolId(ledger.pool())
+                .setGatewayId(gatewayIds.apply(subscriber))
                 .build();
         ledger.recordRelease(subscriber);
         route(pool, ticket).release(request, response -> ticket.succeeded(kind), failed(ticket, kind));

@@ -40,7 +40,7 @@ final class NearlyFullWorkload implements Workload {
         CheckedCalls calls = new CheckedCalls(
                 List.of(ledger),
                 context.fleet().target(plan.target(), context.pools()),
-                subscriber -> "bng-" + subscriber % BNGS);
+                subscriber -> "bng-" + subscriber % (plan.bngs() == 0 ? BNGS : plan.bngs()));
         long size = context.pools().pool(ledger).getSize();
         LoadModel loadModel = limitInFlight(plan.loadModel());
         boolean needsWarmup = true;

@@ -101,7 +101,10 @@ public final class WorkloadContext {
     CheckedCalls createPools(long addressesEach, long subscribersEach) {
         progress.step("create " + plan.pools() + (plan.pools() == 1 ? " pool" : " pools"));
         List<PoolLedger> ledgers = pools.create(plan.pools(), addressesEach, subscribersEach);
-        return new CheckedCalls(ledgers, fleet.target(plan.target(), pools));
+        return new CheckedCalls(
+                ledgers,
+                fleet.target(plan.target(), pools),
+                subscriber -> plan.bngs() == 0 ? "" : "bng-" + subscriber % plan.bngs());
     }
 
     /* Running */

@@ -21,6 +21,7 @@ import java.time.Duration;
  * @param timeout the timeout of one call
  * @param node the node that the catchup workload stops, or empty to let it choose
  * @param blockLength the prefix length of the pools' blocks, or 0 for none
+ * @param bngs the number of gateway ids, or 0 for the workload's default
  */
 public record WorkloadPlan(
         String target,
@@ -33,7 +34,8 @@ public record WorkloadPlan(
         int subscribers,
         Duration timeout,
         String node,
-        int blockLength) {
+        int blockLength,
+        int bngs) {
     private static final long DEFAULT_COUNT = 1_000_000;
     private static final long NEARLY_FULL_COUNT = 4_000;
 
@@ -54,7 +56,8 @@ public record WorkloadPlan(
                 options.subscribers > 0 ? options.subscribers : workload.subscribers(),
                 millis(options.server.timeoutSeconds),
                 options.node,
-                options.blockLength);
+                options.blockLength,
+                options.bngs);
     }
 
     /** Returns how long to wait for calls in flight at the end of a phase, which exceeds the call timeout. */

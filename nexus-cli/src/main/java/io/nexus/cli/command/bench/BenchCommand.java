@@ -105,6 +105,13 @@ public final class BenchCommand implements Callable<Integer> {
     public int blockLength;
 
     @Option(
+            names = "--bngs",
+            paramLabel = "N",
+            description =
+                    "Number of gateway ids that allocations and releases name in turn. Default: the workload's own, usually none")
+    public int bngs;
+
+    @Option(
             names = "--connections",
             paramLabel = "N",
             description = "Number of connections to each node. Default: ${DEFAULT-VALUE}")
@@ -169,6 +176,7 @@ public final class BenchCommand implements Callable<Integer> {
         require(segments >= 0 && segments <= 64, "--segments must be between 1 and 64.");
         require(segments == 0 || cluster > 0, "--segments requires --cluster.");
         require(!secure || cluster > 0, "--secure requires --cluster. For a running cluster, use --profile.");
+        require(bngs >= 0 && bngs <= 1_000, "--bngs must be between 0 and 1000.");
         require(
                 blockLength == 0 || (blockLength >= 16 && blockLength <= 30),
                 "--block-length must be between 16 and 30.");
