@@ -125,7 +125,14 @@ final class BatchDispatcher {
         bindings = new BindingTable(stored);
         collisions = new CollisionUpdates(stored);
         bindingHandler = new PoolGroupBindingHandler(
-                pools, bindings, transaction, deduplicator, allocateHandler, renewHandler, releaseHandler);
+                pools,
+                bindings,
+                transaction,
+                suspectSelector,
+                deduplicator,
+                allocateHandler,
+                renewHandler,
+                releaseHandler);
         retryHandler = new SegmentDeduplicator(
                 pools, transaction, deduplicator, state.recent.windowMillis(transaction.clockMillis()));
         LeaseUsageWriter usages = new LeaseUsageWriter(transaction, deduplicator);

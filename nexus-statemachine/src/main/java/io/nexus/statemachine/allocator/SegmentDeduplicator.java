@@ -73,7 +73,8 @@ final class SegmentDeduplicator {
     /** A duplicate gets the lease as it is now. It must not learn the generation of a session that has begun elsewhere since. */
     private Outcome withoutLaterMove(long commandId, Command command, Outcome outcome) {
         if (!((outcome instanceof Replayed replayed ? replayed.first() : outcome) instanceof Accepted accepted)
-                || accepted.allocations().size() != 1) {
+                || accepted.allocations().size() != 1
+                || accepted.count() != 0) {
             return outcome;
         }
         Allocation now = accepted.allocations().get(0);

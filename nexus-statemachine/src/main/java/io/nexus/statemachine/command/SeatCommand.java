@@ -85,13 +85,14 @@ public sealed interface SeatCommand extends Command.Further {
     }
 
     /**
-     * Confirms and extends exactly the claimed allocation. The segment of the claimed pool applies it.
+     * Confirms and extends exactly the claimed allocation. The segment of the claimed pool applies it. From feature level 4,
+     * the outcome of an API call has the count 1 if it only reports another lease of the holder.
      *
      * @param generation the claimed generation; 0 for none
      * @param mayReturn if that allocation has ended, offers the unit that the subscriber may return to, which the
      *     caller must claim again
      * @param returnId the command id of that offer; it is used only once, because no client receives the offer before
-     *     it is claimed
+     *     it is claimed. From feature level 4, a request that has made the claimed offer itself passes that offer's id.
      */
     @SuppressWarnings("ArrayRecordComponent")
     record KeepSeat(

@@ -255,12 +255,15 @@ public final class AllocationService {
                 .thenCompose(holder -> context.resolveGroup(poolId)
                         .thenCompose(group -> group.isPresent() && spec.inUse() == null
                                 ? groupCalls.renew(group.get(), holder, spec, commandId, context)
-                                : commands.submitOnce(
-                                        poolId,
-                                        commandId,
-                                        idempotency,
-                                        pool -> spec.command(pool, holder, 0),
-                                        context)))
+                                : spec.inUse() != null && spec.hasClaims()
+                                        ? new PoolGroupReclaim(groupAccess, holder, spec, spec.inUse(), context)
+                                                .submit(group.orElse(null), commandId)
+                                        : commands.submitOnce(
+                                                poolId,
+                                                commandId,
+                                                idempotency,
+                                                pool -> spec.command(pool, holder, 0),
+                                                context)))
                 .thenApply(result -> new Renewed(firstView(result), result.token())
                         .requestedAs(spec.identity().subscriber()));
     }

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Deletes obsolete claims. A claim is the row in a pool group's home segment that binds a holder to an allocation in
  * another segment. It is obsolete if its pool group was deleted. It is also obsolete if its allocation has ended, the
- * address is no longer on hold for the holder, and the deduplication window has passed.
+ * address is neither on hold nor suspect for the holder, and the deduplication window has passed.
  *
  * <p>The leader of each segment scans a slice of the claims per round. The delete is a compare-and-set, so it never
  * drops a claim that has changed. A claim that stays too long only costs a row, and one more command in the holder's
@@ -148,7 +148,7 @@ public final class BindingSweeper implements AutoCloseable {
                 });
     }
 
-    /** Returns true if the local replica shows that the allocation has ended and is not on hold for its holder. */
+    /** Returns true if the local replica shows that the allocation has ended and its holder cannot return to it. */
     private boolean hasEnded(Allocation claimed) {
         PoolEntry pool = directory.byInstance(claimed.instance());
         if (pool == null) {
@@ -169,7 +169,7 @@ public final class BindingSweeper implements AutoCloseable {
             return allocation.holder().equals(claimed.holder());
         }
         return row instanceof FormerRow former
-                && former.kind().isForItsOwner()
+                && (former.kind().isForItsOwner() || !former.claims().all().isEmpty())
                 && former.holder().equals(claimed.holder());
     }
 

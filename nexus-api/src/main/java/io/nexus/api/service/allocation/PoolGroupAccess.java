@@ -15,6 +15,7 @@ import io.nexus.statemachine.command.SeatCommand.ClaimSeat;
 import io.nexus.statemachine.command.SeatCommand.GroupView;
 import io.nexus.statemachine.command.SeatCommand.Holding;
 import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolEntry;
@@ -164,6 +165,17 @@ public record PoolGroupAccess(PoolCommands commands, CommandRouter router, PoolG
             CallContext context) {
         return submitToHome(
                 group, context.ids().next(), new ClaimSeat(group.view(), holder, expected, next, false), context);
+    }
+
+    /** True if the allocation is the bound lease, whose generation may have risen since by a move between BNGs. */
+    boolean isBound(Allocation binding, Allocation allocation) {
+        return binding.instance() == allocation.instance()
+                && binding.prefix().equals(allocation.prefix())
+                && (binding.generation() == allocation.generation()
+                        || (router.featureLevel() >= FeatureLevel.LEVEL_4
+                                && binding.commandId() == allocation.commandId()
+                                && (binding.stage().isOffer()
+                                        || binding.allocatedAtMillis() == allocation.allocatedAtMillis())));
     }
 
     /** Returns true if the error means that the allocation has ended or its pool was deleted. */

@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  *       compare-and-set, and confirms it with {@code KeepSeat}. It withdraws an offer whose claim lost.
  * </ol>
  *
- * <p>Only a claimed generation is ever confirmed, and a claim is replaced only after its allocation has ended or its
+ * <p>Only a claimed lease is ever confirmed, and a claim is replaced only after its allocation has ended or its
  * pool has left the pool group. Every step may therefore be repeated, also by a concurrent request of the same holder.
  * An instance has one command in flight at a time, so its fields need no lock.
  *
@@ -68,7 +68,7 @@ import org.jspecify.annotations.Nullable;
  * tryPool, elsewhere  (checkHome first) an offer        claim
  * claim               the claim is stored               confirmClaim
  *                     another binding exists            withdrawOffer, then that binding
- * confirmClaim        the claimed generation            done
+ * confirmClaim        the claimed lease                 done
  *                     an offer of the held address      claim
  *                     the allocation has ended          removeClaim, then tryPool
  * any at home         the pool group has changed        start
@@ -111,6 +111,9 @@ final class PoolGroupAllocator {
     private boolean triedHolds;
     /** True if this call created an allocation, even if that did not become the binding. */
     private boolean created;
+
+    /** The command id of the last provisional offer that this call has created; 0 for none. */
+    private long ownOfferId;
 
     private boolean onlyDraining = true;
 
@@ -199,7 +202,21 @@ final class PoolGroupAllocator {
         }
         return access.reader()
                 .holderState(group.entry(), spec.holder(), context)
-                .thenCompose(this::checkReservations);
+                .thenCompose(hints -> checkReservations(withSuspectsAsHolds(hints)));
+    }
+
+    /** An API request returns to the holder's suspect address as to a hold. A login has chosen its first pool by its line. */
+    private PoolGroupReader.HolderState withSuspectsAsHolds(PoolGroupReader.HolderState hints) {
+        if (spec.login() != null || hints.suspects().isEmpty()) {
+            return hints;
+        }
+        Stream<PoolEntry> withSuspect =
+                hints.suspects().stream().flatMap(lease -> Stream.ofNullable(group.pool(lease.instance())));
+        return new PoolGroupReader.HolderState(
+                hints.bound(),
+                hints.allocations(),
+                Stream.concat(withSuspect, hints.reclaimablePools().stream()).toList(),
+                hints.suspects());
     }
 
     private CompletableFuture<Granted> checkReservations(PoolGroupReader.HolderState hints) {
@@ -246,8 +263,8 @@ final class PoolGroupAllocator {
                 this::onBinding,
                 problem -> {
                     if (isUnbound(problem)) {
-                        return followHints(
-                                new PoolGroupReader.HolderState(null, hints.allocations(), hints.reclaimablePools()));
+                        return followHints(new PoolGroupReader.HolderState(
+                                null, hints.allocations(), hints.reclaimablePools(), hints.suspects()));
                     }
                     Allocation claimed = hints.bound();
                     if (claimed == null
@@ -297,8 +314,12 @@ final class PoolGroupAllocator {
     }
 
     private Allocation recordCreated(PoolCommands.Result result) {
-        created |= result.accepted().changed();
-        return result.accepted().allocations().get(0);
+        Allocation offered = result.accepted().allocations().get(0);
+        if (result.accepted().changed()) {
+            created = true;
+            ownOfferId = offered.commandId();
+        }
+        return offered;
     }
 
     /** Asks a pool for the address that it holds for the subscriber. The local replica may be wrong about the hold. */
@@ -330,6 +351,7 @@ final class PoolGroupAllocator {
         if (pool == null) {
             return removeClaim(binding);
         }
+        boolean completesOffer = spec.makesClaim() && spec.isOffer() && created && binding.commandId() == ownOfferId;
         return Futures.either(
                 access.commands()
                         .submit(
@@ -339,8 +361,10 @@ final class PoolGroupAllocator {
                                         spec.confirmClaim(
                                                 found,
                                                 binding.generation(),
-                                                mayReturnTo(pool),
-                                                context.ids().next()),
+                                                !completesOffer && mayReturnTo(pool),
+                                                completesOffer
+                                                        ? ownOfferId
+                                                        : context.ids().next()),
                                         TargetPins.key(binding)),
                                 context),
                 result -> onClaimConfirmed(binding, result),
@@ -369,7 +393,11 @@ final class PoolGroupAllocator {
 
     private CompletableFuture<Granted> onClaimConfirmed(Allocation binding, PoolCommands.Result result) {
         Allocation current = result.accepted().allocations().get(0);
-        if (!SeatCommand.Holding.of(current).equals(SeatCommand.Holding.of(binding))) {
+        // A restore can change the generation as a move does. Only the count of a level-4 segment tells the two apart.
+        boolean hasMoved = (spec.makesClaim() || result.isReplay())
+                && result.accepted().count() == 0
+                && access.isBound(binding, current);
+        if (!hasMoved && !SeatCommand.Holding.of(current).equals(SeatCommand.Holding.of(binding))) {
             unpin();
             Allocation offered = recordCreated(result);
             return result.isReplay()
@@ -410,7 +438,7 @@ final class PoolGroupAllocator {
                         return start(); // the expected claim was removed concurrently
                     }
                     Allocation binding = response.binding().get();
-                    return SeatCommand.Holding.of(binding).equals(SeatCommand.Holding.of(offered))
+                    return access.isBound(binding, offered)
                             ? confirmClaim(binding)
                             : withdrawOffer(offered).thenCompose(withdrawn -> useBinding(binding));
                 },

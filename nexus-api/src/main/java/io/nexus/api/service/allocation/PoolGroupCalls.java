@@ -9,6 +9,7 @@ import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.allocation.PoolGroupAccess.ResolvedGroup;
 import io.nexus.api.service.lookup.PoolGroupReader;
 import io.nexus.api.service.pool.PoolCommands;
+import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.SeatCommand.KeepSeat;
 import io.nexus.statemachine.model.Allocation;
@@ -19,6 +20,7 @@ import io.nexus.statemachine.model.Reason;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,19 +51,21 @@ final class PoolGroupCalls {
             GroupEntry group, Identity holder, RenewalSpec spec, long commandId, CallContext context) {
         CommandFactory factory = (pool, binding, isHome) -> {
             requireBoundAddress(spec.ip(), pool, binding);
-            return isHome || !spec.isConfirm()
-                    ? spec.command(pool, holder, binding.generation())
-                    : new KeepSeat(
-                            pool.instance(),
-                            binding.generation(),
-                            false,
-                            0,
-                            false,
-                            holder,
-                            NO_MAC,
-                            spec.type(),
-                            spec.ttlSeconds(),
-                            spec.attachment());
+            if (isHome || !spec.isConfirm()) {
+                return spec.command(pool, holder, binding.generation());
+            }
+            Command keep = new KeepSeat(
+                    pool.instance(),
+                    binding.generation(),
+                    false,
+                    0,
+                    false,
+                    holder,
+                    NO_MAC,
+                    spec.type(),
+                    spec.ttlSeconds(),
+                    spec.attachment());
+            return spec.hasClaims() && !spec.attachment().gateway().isEmpty() ? new ClaimCommand.Call(keep) : keep;
         };
         CallIds ids = new CallIds(spec.idempotency(), commandId, CommandIds.after(commandId), false);
         return apply(group, holder, ids, factory, context);
@@ -179,8 +183,7 @@ final class PoolGroupCalls {
                 access.readBinding(group, holder, context),
                 response -> {
                     Allocation binding = response.binding()
-                            .orElseGet(() ->
-                                    hints.allocations().stream().findFirst().orElse(null));
+                            .orElseGet(() -> unbound(hints, ids).findFirst().orElse(null));
                     return binding == null || group.pool(binding.instance()) == null
                             ? CompletableFuture.failedFuture((earlierProblem == null
                                             ? noAllocation(holder, group.entry().id())
@@ -241,13 +244,19 @@ final class PoolGroupCalls {
             ResolvedGroup group, Identity holder, CallIds ids, CommandFactory factory, CallContext context) {
         return access.reader()
                 .holderState(group.entry(), holder, context)
-                .thenApply(hints -> hints.allocations().stream()
+                .thenApply(hints -> unbound(hints, ids)
                         .filter(held -> group.pool(held.instance()) != null)
                         .toList())
                 .thenCompose(held -> pinFirst(group, held, ids, context))
                 .thenCompose(pinned -> pinned.map(held -> submit(group, held, ids, factory, context))
                         .orElseGet(() -> CompletableFuture.failedFuture(
                                 noAllocation(holder, group.entry().id()).exception())));
+    }
+
+    /** Returns what a call may mean without a binding. A release also ends the claim on a suspect address. */
+    private static Stream<Allocation> unbound(PoolGroupReader.HolderState hints, CallIds ids) {
+        return Stream.concat(
+                hints.allocations().stream(), ids.isRelease() ? hints.suspects().stream() : Stream.empty());
     }
 
     private CompletableFuture<Optional<Allocation>> pinFirst(

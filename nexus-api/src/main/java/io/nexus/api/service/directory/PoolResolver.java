@@ -11,6 +11,7 @@ import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -208,6 +209,13 @@ public class PoolResolver {
     /** Returns whether any pool group in the local directory contains the pool. */
     public boolean isInAnyGroup(String poolId) {
         return catalogue.groups().stream().anyMatch(group -> group.pools().contains(poolId));
+    }
+
+    /** Returns the locally known pool groups that contain the pool. */
+    public List<GroupEntry> groupsOf(String poolId) {
+        return catalogue.groups().stream()
+                .filter(group -> group.pools().contains(poolId))
+                .toList();
     }
 
     /** Prefers a cached revision of the same pool group that has not reached the directory yet. */

@@ -23,6 +23,7 @@ import io.nexus.statemachine.storage.NodeRows;
 import io.nexus.statemachine.storage.NodeStore;
 import io.nexus.statemachine.storage.NotCached;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -56,9 +57,13 @@ public final class PoolGroupReader {
      * @param bound the allocation outside the group's home segment that the holder's binding points to; null if none
      * @param allocations the holder's allocations in the group's pools, without offers
      * @param reclaimablePools the group's pools in which the holder has no allocation but may reclaim an address
+     * @param suspects the holder's ended leases on whose addresses a BNG still has a claim, newest first
      */
     public record HolderState(
-            @Nullable Allocation bound, List<Allocation> allocations, List<PoolEntry> reclaimablePools) {}
+            @Nullable Allocation bound,
+            List<Allocation> allocations,
+            List<PoolEntry> reclaimablePools,
+            List<Allocation> suspects) {}
 
     public CompletableFuture<HolderState> holderState(GroupEntry group, Identity holder, CallContext context) {
         return read(rows -> holderState(rows, group, holder, context));
@@ -141,9 +146,10 @@ public final class PoolGroupReader {
     private HolderState holderState(NodeRows rows, GroupEntry group, Identity holder, CallContext context) {
         List<Allocation> allocations = new ArrayList<>();
         List<PoolEntry> reclaimablePools = new ArrayList<>();
+        List<Allocation> suspects = new ArrayList<>();
         rows.holdings(
                 SubscriberHash.of(holder.subscriber()),
-                new LineKeys().identity(holder).toArray(),
+                new LineKeys().identity(holder).withSuspects(),
                 (segment, key, value) -> {
                     UnitRow row = UnitRow.decode(value);
                     PoolEntry pool = context.directory().byInstance(RowKeys.instance(key));
@@ -157,13 +163,16 @@ public final class PoolGroupReader {
                         allocations.add(allocation.toAllocation(pool, RowKeys.unit(key)));
                     } else if (row instanceof FormerRow former && former.kind().isForItsOwner()) {
                         reclaimablePools.add(pool);
+                    } else if (row.suspicion() != null && !row.claims().all().isEmpty()) {
+                        suspects.add(row.suspicion().lease().toAllocation(pool, RowKeys.unit(key)));
                     }
                 });
+        suspects.sort(Comparator.comparingLong(Allocation::renewedAtMillis).reversed());
         reclaimablePools.removeIf(
                 pool -> allocations.stream().anyMatch(allocation -> allocation.instance() == pool.instance()));
         byte[] binding = rows.segment(group.home()).get(SeatKeys.seat(group.instance(), holder));
         Allocation bound = binding == null ? null : SeatRow.decode(binding).claimed();
         return new HolderState(
-                bound != null && bound.holder().equals(holder) ? bound : null, allocations, reclaimablePools);
+                bound != null && bound.holder().equals(holder) ? bound : null, allocations, reclaimablePools, suspects);
     }
 }

@@ -140,6 +140,25 @@ final class StreamContractTest {
     }
 
     @Test
+    void move_refusesTheEarlierBngsRenewal() {
+        Answers stream = new Answers();
+        for (int bng = 1; bng <= 2; bng++) {
+            Call.Builder call = allocate(bng, "ann");
+            call.getAllocateBuilder().setGatewayId("bng-" + bng);
+            stream.send(call);
+            assertThat(stream.reply(bng).hasAllocated()).isTrue();
+        }
+        RenewRequest.Builder renewal =
+                RenewRequest.newBuilder().setSubscriberId("ann").setPoolId("homes");
+        stream.send(
+                Call.newBuilder().setId(3).setRenew(renewal.setGatewayId("bng-1")),
+                Call.newBuilder().setId(4).setRenew(renewal.setGatewayId("bng-2")));
+
+        assertThat(stream.reason(3)).isEqualTo("GENERATION_CHANGED");
+        assertThat(stream.reply(4).hasRenewed()).isTrue();
+    }
+
+    @Test
     void everyKindOfCall_isAnsweredByItsId_alsoThoseThatFail() throws Exception {
         Answers stream = new Answers();
         stream.send(allocate(7, "a"));

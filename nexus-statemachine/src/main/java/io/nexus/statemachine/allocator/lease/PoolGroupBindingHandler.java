@@ -2,9 +2,11 @@ package io.nexus.statemachine.allocator.lease;
 
 import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.index.UnitBitmap;
+import io.nexus.statemachine.allocator.select.SuspectSelector;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.BindingTable;
 import io.nexus.statemachine.allocator.state.CommandDeduplicator;
+import io.nexus.statemachine.allocator.state.LeaseClaims;
 import io.nexus.statemachine.allocator.state.PoolState;
 import io.nexus.statemachine.allocator.state.Rejections;
 import io.nexus.statemachine.allocator.state.UnitState;
@@ -21,9 +23,12 @@ import io.nexus.statemachine.command.SeatCommand.KeepSeat;
 import io.nexus.statemachine.command.SeatCommand.LeaveSeat;
 import io.nexus.statemachine.command.SeatCommand.TakeSeat;
 import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Invariant;
 import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.model.Stage;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.RecentRow;
 import io.nexus.statemachine.rows.UnitRow;
@@ -44,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>An allocation in another segment is only an offer until it is claimed, and expires if it never is.
  *   <li>A caller replaces a claim only after the pool's own log has shown that the claimed allocation ended. That is
  *       final, because a generation is never reused.
- *   <li>Only the claimed generation is ever confirmed.
+ *   <li>Only the claimed lease is ever confirmed. A move between BNGs changes its generation, and the binding keeps the old one.
  * </ul>
  *
  * <p>An instance lives for one batch.
@@ -57,6 +62,7 @@ public final class PoolGroupBindingHandler {
     private final Map<Integer, PoolState> pools;
     private final BindingTable bindings;
     private final BatchTransaction transaction;
+    private final SuspectSelector suspects;
     private final CommandDeduplicator deduplicator;
     private final AllocateHandler allocateHandler;
     private final RenewHandler renewHandler;
@@ -66,6 +72,7 @@ public final class PoolGroupBindingHandler {
             Map<Integer, PoolState> pools,
             BindingTable bindings,
             BatchTransaction transaction,
+            SuspectSelector suspects,
             CommandDeduplicator deduplicator,
             AllocateHandler allocateHandler,
             RenewHandler renewHandler,
@@ -73,6 +80,7 @@ public final class PoolGroupBindingHandler {
         this.pools = pools;
         this.bindings = bindings;
         this.transaction = transaction;
+        this.suspects = suspects;
         this.deduplicator = deduplicator;
         this.allocateHandler = allocateHandler;
         this.renewHandler = renewHandler;
@@ -183,12 +191,24 @@ public final class PoolGroupBindingHandler {
     /** Returns the first pool with a unit that the subscriber may return to, or null. */
     private @Nullable PoolState poolToReturnTo(List<PoolState> localPools, Identity holder) {
         for (PoolState pool : localPools) {
+            if (hasOwnSuspect(pool, holder)) {
+                return pool;
+            }
+        }
+        for (PoolState pool : localPools) {
             UnitState last = transaction.subscribers().findIncludingHold(pool, holder);
             if (last != null && isReturnable(pool, last)) {
                 return pool;
             }
         }
         return null;
+    }
+
+    /** True if the pool would give an API request the holder's suspect address back. */
+    private boolean hasOwnSuspect(PoolState pool, Identity holder) {
+        return transaction.call().tracksClaims()
+                && !pool.terms().draining()
+                && suspects.own(pool, holder) != UnitBitmap.NONE;
     }
 
     private static boolean isReturnable(PoolState pool, UnitState last) {
@@ -329,13 +349,18 @@ public final class PoolGroupBindingHandler {
                 return extend(commandId, keep, unitState);
             }
             return keep.mayReturn() // the caller claims it: it may be an offer that was not claimed in time
-                    ? Accepted.of(false, unitState.allocation())
+                    ? new Accepted(
+                            false,
+                            List.of(unitState.allocation()),
+                            null,
+                            transaction.call().tracksClaims() ? 1 : 0)
                     : Rejections.generationChanged(pool, keep.holder(), keep.generation());
         }
         if (deduplicator.find(commandId) != null) {
             return offer(commandId, keep, pool); // replays the first outcome
         }
-        return unitState != null && keep.mayReturn() && isReturnable(pool, unitState)
+        return keep.mayReturn()
+                        && ((unitState != null && isReturnable(pool, unitState)) || hasOwnSuspect(pool, keep.holder()))
                 ? offer(keep.returnId(), keep, pool)
                 : Rejections.noAllocation(pool, keep.holder(), null);
     }
@@ -362,9 +387,8 @@ public final class PoolGroupBindingHandler {
         if (concernsClaims && RenewHandler.isUnverified(unitState)) {
             return Rejections.learning(unitState.pool());
         }
-        boolean isConfirm = !keep.isOffer() && keep.returnId() == 0; // only an Allocate or Offer may return to a hold
-        Rejected refused = concernsClaims && isConfirm
-                ? renewHandler.grants().confirm(unitState, terms, keep.attachment())
+        Rejected refused = concernsClaims
+                ? grant(keep, unitState, terms)
                 : renewHandler.repeat(unitState, terms, keep.isOffer(), keep.attachment(), keep.mac());
         if (refused != null) {
             return refused;
@@ -374,6 +398,33 @@ public final class PoolGroupBindingHandler {
                     new RecentRow.Repeated(commandId, unitState.row().commandId()));
         }
         return Accepted.of(false, unitState.allocation());
+    }
+
+    /** Gives the steps of one request the effect on the BNGs' claims that a single command has in a pool. */
+    private @Nullable Rejected grant(KeepSeat keep, UnitState lease, RequestedLease terms) {
+        Attachment at = keep.attachment();
+        if (!keep.isOffer() && keep.returnId() == 0) { // only an Allocate or Offer may return to a hold
+            return renewHandler.grants().confirm(lease, terms, at);
+        }
+        LeaseClaims claims = transaction.claims();
+        if (keep.isOffer() && keep.returnId() == lease.row().commandId()) {
+            // No BNG has seen this request's provisional offer, so the grant replaces it and is no repeat.
+            claims.write(
+                    lease,
+                    claims.of(lease)
+                            .without(claim -> claim.isAt(at.gateway())
+                                    && claim.is(Claim.State.OFFERED)
+                                    && !claim.grant().isRepeat()));
+        } else if (!keep.isOffer()
+                && at.gateway().isEmpty()
+                && lease.row().stage().isOffer()
+                && lease.row().attachment().gateway().isEmpty()) {
+            // Billing has got a suspect address, whose claims it does not renew.
+            renewHandler.extend(lease, terms, Stage.ACTIVE, at);
+            claims.write(lease, claims.of(lease).provisioned(true));
+            return null;
+        }
+        return renewHandler.repeat(lease, terms, keep.isOffer(), at, keep.mac());
     }
 
     private Outcome offer(long commandId, KeepSeat keep, PoolState pool) {

@@ -63,8 +63,7 @@ public final class SuspectSelector {
     }
 
     /** Returns the latest suspect unit of the login's line or of the API's holder, or {@link UnitBitmap#NONE}. */
-    long own(PoolState pool, Identity holder) {
-
+    public long own(PoolState pool, Identity holder) {
         if (!isForLogin && pool.holds().suspectCount() > 0) {
             ofName = filter(
                     transaction.subscribers().rowsOf(pool, holder.subscriber()), unit -> unit.suspicion() != null);

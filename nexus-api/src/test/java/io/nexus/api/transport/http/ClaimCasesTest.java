@@ -1,0 +1,296 @@
+package io.nexus.api.transport.http;
+
+import static io.nexus.api.transport.http.ClaimFixture.OK;
+import static io.nexus.api.transport.http.ClaimFixture.TTL;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexus.api.client.call.Caller;
+import io.nexus.api.transport.http.ClaimFixture.Layout;
+import io.nexus.api.v1.AllocType;
+import io.nexus.api.v1.AllocateRequest;
+import io.nexus.api.v1.Allocation;
+import io.nexus.statemachine.allocator.lease.BngReleaseHandler;
+import io.nexus.statemachine.command.LearningCommand;
+import io.nexus.statemachine.model.Claims;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.rows.AllocationRow;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Tests what BNGs on the API get at feature level 4, which records their claims, and what level 3 gives them instead. */
+final class ClaimCasesTest {
+    private static final String GONE = "NO_SUCH_ALLOCATION";
+    private static final String CHANGED = "GENERATION_CHANGED";
+
+    private final ClaimFixture nexus = new ClaimFixture();
+    private final ClaimFixture.Caller first = nexus.first;
+    private final ClaimFixture.Caller second = nexus.second;
+
+    @AfterEach
+    void close() {
+        nexus.close();
+    }
+
+    static Stream<Arguments> setups() {
+        return Stream.of(Layout.values())
+                .flatMap(layout -> Stream.of(Arguments.of(layout, 3), Arguments.of(layout, 4)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("setups")
+    void cutOffBng_reclaimsItsAddress_whichGoesLast(Layout layout, int level) {
+        nexus.create(layout, level);
+        Allocation ann = first.allocate("ann");
+        nexus.pass(280);
+        List<String> given = nexus.fill(12);
+        for (int i = 0; i < 20; i++) {
+            Allocation other = second.allocate("other" + i);
+            given.add(other.getIp());
+            assertThat(second.release(other)).isEqualTo(OK);
+        }
+
+        assertThat(given.contains(ann.getIp())).isEqualTo(nexus.byLevel(true, false));
+        assertThat(first.reclaim(ann)).isEqualTo(nexus.byLevel(GONE, OK));
+    }
+
+    @ParameterizedTest
+    @MethodSource("setups")
+    void fullPool_reusesTheAddress_andTheReclaimIsAConflict(Layout layout, int level) {
+        nexus.create(layout, level);
+        Allocation ann = first.allocate("ann");
+        nexus.pass(280);
+        assertThat(nexus.fill(16)).contains(ann.getIp());
+        nexus.pass(5);
+
+        assertThat(first.reclaim(ann)).isEqualTo(nexus.byLevel(GONE, "ADDRESS_TAKEN"));
+        assertThat(history(ann, "subscriber_id")).filteredOn("ann"::equals).hasSize(nexus.byLevel(1, 2));
+    }
+
+    @ParameterizedTest
+    @MethodSource("setups")
+    void move_refusesTheEarlierSessionsRenewal(Layout layout, int level) {
+        nexus.create(layout, level);
+        Allocation earlier = first.allocate("ann");
+        Allocation newer = second.allocate("ann");
+
+        assertThat(newer.getIp()).isEqualTo(earlier.getIp());
+        assertThat(nexus.anonymous.renew(earlier)).isEqualTo(nexus.byLevel(OK, CHANGED));
+        assertThat(first.reclaim(earlier)).isEqualTo(nexus.byLevel(OK, CHANGED));
+        assertThat(nexus.anonymous.renew(newer)).isEqualTo(OK);
+    }
+
+    @ParameterizedTest
+    @MethodSource("setups")
+    void earlierBng_cannotFreeTheLiveAddress(Layout layout, int level) {
+        nexus.create(layout, level);
+        Allocation earlier = first.allocate("ann");
+        Allocation newer = second.allocate("ann");
+
+        assertThat(first.renew(earlier)).isEqualTo(nexus.byLevel(OK, CHANGED));
+        assertThat(first.release(earlier)).isEqualTo(nexus.byLevel(OK, GONE));
+        assertThat(nexus.fill(16)).hasSize(nexus.byLevel(16, 15));
+        assertThat(second.renew(newer)).isEqualTo(nexus.byLevel(GONE, OK));
+    }
+
+    @ParameterizedTest
+    @MethodSource("setups")
+    void standby_keepsItsSessionsWhenTheFailedBngRestarts(Layout layout, int level) {
+        nexus.create(layout, level);
+        Allocation unnamed = first.allocate("ann");
+        Allocation named = first.allocate("bob");
+        assertThat(nexus.anonymous.renew(unnamed)).isEqualTo(OK);
+        assertThat(second.renew(named)).isEqualTo(OK);
+        nexus.pass(5);
+
+        assertThat(first.releaseGateway()).isEqualTo(1);
+        assertThat(second.renew(named)).isEqualTo(OK);
+        assertThat(nexus.anonymous.reclaim(unnamed)).isEqualTo(nexus.byLevel(GONE, OK));
+    }
+
+    @ParameterizedTest
+    @MethodSource("setups")
+    void lateRelease_sparesTheRedial(Layout layout, int level) {
+        nexus.create(layout, level);
+        Allocation earlier = first.allocate("ann");
+        nexus.pass(30);
+        Allocation redial = first.allocate("ann");
+        nexus.pass(1);
+
+        assertThat(first.release(first.end(earlier).setRetryAgeMs(4_000))).isEqualTo(nexus.byLevel(OK, CHANGED));
+        assertThat(first.renew(redial)).isEqualTo(nexus.byLevel(GONE, OK));
+    }
+
+    @ParameterizedTest
+    @MethodSource("setups")
+    void history_followsTheDevice(Layout layout, int level) {
+        nexus.create(layout, level);
+        String before = "02:00:00:00:00:01";
+        String after = "02:00:00:00:00:02";
+        first.allocate(first.request("ann").setMac(before));
+        nexus.pass(5);
+        Allocation ann = first.allocate(first.request("ann").setMac(after));
+        nexus.pass(5);
+
+        assertThat(ann.getMac()).isEqualTo(nexus.byLevel(before, after));
+        assertThat(history(ann, "mac")).isEqualTo(nexus.byLevel(List.of(before), List.of(before, after)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("setups")
+    void withdrawnOffer_sparesAnotherBngsOffer(Layout layout, int level) {
+        nexus.create(layout, level);
+        Allocation chosen = first.offer("ann");
+
+        assertThat(second.release(second.offer("ann"))).isEqualTo(OK);
+        assertThat(first.confirm(chosen)).isEqualTo(nexus.byLevel(GONE, OK));
+    }
+
+    @ParameterizedTest
+    @MethodSource("setups")
+    void permanentAddressOfBillingOrAnImport_outlastsASession(Layout layout, int level) {
+        nexus.create(layout, level);
+        Allocation billed = nexus.anonymous.allocate(permanent("joe"));
+        Allocation imported = nexus.anonymous.allocate(permanent("kim")
+                .setPoolId(nexus.pool)
+                .setImported(true)
+                .setIp(
+                        layout == Layout.PREFIXES
+                                ? "2001:db8:0:900::"
+                                : billed.getIp().replaceAll("[0-9]+$", "9")));
+        nexus.pass(5);
+
+        for (Allocation fixed : List.of(billed, imported)) {
+            Allocation session = first.allocate(fixed.getSubscriberId());
+            assertThat(session.getIp()).isEqualTo(fixed.getIp());
+            assertThat(first.release(session)).isEqualTo(OK);
+        }
+        nexus.pass(3 * TTL);
+        assertThat(nexus.fill(16)).hasSize(nexus.byLevel(16, 14));
+    }
+
+    @ParameterizedTest
+    @MethodSource("setups")
+    void decliningRouter_blocksFewAddresses(Layout layout, int level) {
+        nexus.create(layout, level);
+        String last = OK;
+        for (int i = 0; i <= 16; i++) {
+            last = ClaimFixture.result(
+                    () -> assertThat(first.decline(first.allocate("faulty"))).isEqualTo(OK));
+        }
+
+        assertThat(last).isEqualTo(nexus.byLevel("POOL_EXHAUSTED", "SUBSCRIBER_LIMIT"));
+        assertThat(nexus.fill(16)).hasSize(nexus.byLevel(0, 12));
+    }
+
+    /** The lost writes have released ann's address and given it to bob. */
+    @ParameterizedTest
+    @MethodSource("setups")
+    void poolWithLostWrites_waitsForItsBngs(Layout layout, int level) {
+        nexus.create(layout, level);
+        Allocation ann = first.allocate("ann");
+        Allocation bob = ann.toBuilder()
+                .setSubscriberId("bob")
+                .setLastRenewed(ann.getLastRenewed() + 5)
+                .build();
+        nexus.pass(10);
+        PoolEntry pool = nexus.entry();
+        nexus.cluster
+                .router
+                .submit(pool.segment(), 7, new LearningCommand.Begin(pool.instance(), 7, 0, 0), Long.MAX_VALUE)
+                .join();
+        nexus.pass(1);
+
+        assertThat(ClaimFixture.result(() -> second.allocate("ann")))
+                .isEqualTo(nexus.byLevel(OK, "SEGMENT_RECOVERING"));
+        for (int seconds = 0; seconds < TTL * 3 / 2; seconds += TTL / 4) {
+            assertThat(first.reclaim(bob)).isEqualTo(nexus.byLevel("ADDRESS_TAKEN", OK));
+            if (level == 3) {
+                return;
+            }
+            nexus.pass(TTL / 4);
+        }
+        assertThat(second.allocate("ann").getIp()).isNotEqualTo(bob.getIp());
+    }
+
+    @ParameterizedTest
+    @MethodSource("setups")
+    void claimsBeyondTheLimit_stillKeepOthersOut(Layout layout, int level) {
+        nexus.create(layout, level);
+        Allocation oldest = first.allocate("ann");
+        Map<ClaimFixture.Caller, Allocation> sessions = new LinkedHashMap<>();
+        for (int i = 0; i < Claims.MAX + 2; i++) {
+            ClaimFixture.Caller bng = nexus.new Caller("edge-" + i);
+            sessions.put(bng, bng.allocate("ann"));
+        }
+        assertThat(nexus.row(oldest).claims().all()).hasSize(nexus.byLevel(0, Claims.MAX));
+        sessions.forEach(ClaimFixture.Caller::release);
+
+        assertThat(nexus.fill(16)).hasSize(nexus.byLevel(16, 15));
+        nexus.pass(TTL + 5);
+        assertThat(nexus.fill(16)).contains(oldest.getIp());
+    }
+
+    @ParameterizedTest
+    @MethodSource("setups")
+    void radiusSession_displacesTheApiSession_whoseClaimOutlastsIt(Layout layout, int level) {
+        nexus.create(layout, level);
+        Allocation ann = second.allocate(second.request("ann").setMac("02:aa:00:00:00:01"));
+        nexus.pass(5);
+        RadiusLine line =
+                new RadiusLine(nexus.http, "ann", 1).query("pool_id=p").up();
+        assertThat(((AllocationRow) nexus.row(ann)).attachment().gateway()).isEqualTo("bng-1");
+
+        assertThat(nexus.anonymous.renew(ann)).isEqualTo(nexus.byLevel(OK, CHANGED));
+        line.report("Stop");
+        assertThat(nexus.fill(16)).hasSize(15).doesNotContain(ann.getIp());
+    }
+
+    @Test
+    void releaseGateway_sparesMorePermanentAddressesThanOneBatchHolds() {
+        nexus.create(Layout.POOL, 4);
+        nexus.http.pool("large", "10.8.0.0/19", "\"ttl\":120");
+        List<Allocation> sessions = new ArrayList<>();
+        for (int i = 0; i < BngReleaseHandler.ROWS_PER_BATCH + 10; i++) {
+            nexus.anonymous.allocate(permanent("s" + i).setPoolId("large"));
+            sessions.add(first.allocate(first.request("s" + i).setPoolId("large")));
+        }
+        Allocation dynamic = first.allocate(first.request("ann").setPoolId("large"));
+        first.releaseGateway();
+        nexus.pass(10);
+
+        assertThat(sessions)
+                .allMatch(session -> nexus.row(session) instanceof AllocationRow lease
+                        && lease.attachment().isNone());
+        assertThat(nexus.isSuspect(dynamic)).isTrue();
+    }
+
+    @Test
+    void http_refusesTheEarlierSessionAfterAMove() {
+        nexus.create(Layout.POOL, 4);
+        String body = "{\"subscriber_id\":\"ann\",\"pool_id\":\"p\",\"gateway_id\":\"%s\"}";
+        assertThat(nexus.http.post("/allocate", body.formatted("bng-1")).status())
+                .isBetween(200, 201);
+        assertThat(nexus.http.post("/allocate", body.formatted("bng-2")).status())
+                .isEqualTo(200);
+
+        assertThat(nexus.http.post("/renew", body.formatted("bng-1")).body()).contains(CHANGED);
+        assertThat(nexus.http.post("/release", body.formatted("bng-1")).body()).contains(GONE);
+        assertThat(nexus.http.post("/renew", body.formatted("bng-2")).status()).isEqualTo(200);
+    }
+
+    private AllocateRequest.Builder permanent(String subscriber) {
+        return nexus.anonymous.request(subscriber).setAllocType(AllocType.ALLOC_TYPE_PERMANENT);
+    }
+
+    private List<String> history(Allocation lease, String field) {
+        return nexus.http.get("/api/v1/history/" + lease.getIp()).json().findValuesAsText(field);
+    }
+}
