@@ -202,7 +202,8 @@ public final class ReleaseHandler {
                         request.generationChangedFingerprint(),
                         Rejections.generationChanged(pool, request.holder, request.generation));
             case LEASE_STAYS -> {
-                Outcome outcome = Accepted.of(true, allocation);
+                // A client's cache ignores a generation that a response has listed as ended, even in the next session.
+                Outcome outcome = Accepted.CHANGED;
                 deduplicator.remember(new RecentRow.Answered(commandId, new Receipt(request.fingerprint(), outcome)));
                 yield outcome;
             }
