@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
  * The change of one key.
  *
  * @param after the new value, or null if the key was removed
- * @param before the old value if the key was removed or now has another holder; null if there was none or it is unknown
+ * @param before the old value if the key was removed or now has another generation; null if there was none or it is unknown
  */
 public record WatchChange(
         String key, @Nullable Watched after, @Nullable Watched before) {

@@ -12,15 +12,19 @@ import java.util.function.LongSupplier;
 /**
  * Sends one allocate, possibly many times from the offline queue. After an unknown outcome every further call states
  * its age, so the cluster does not apply it again beyond the deduplication window. An allocate that certainly was not
- * applied can wait for any time. Releases need no age, because they name a generation.
+ * applied can wait for any time, unless it {@linkplain #statingWait states its wait}. Releases need no age, because they name a generation.
  *
  * <p>At most one call is in flight at a time.
  */
 final class AllocateAttempts implements OfflineQueue.Sender {
+    /** An allocate that is sent within this time has not waited. */
+    private static final long PROMPT_NANOS = 100_000_000;
+
     private final AllocateRequest request;
     private final Function<AllocateRequest, CompletableFuture<Outcome<List<Allocation>>>> send;
     private final LongSupplier nanoClock;
     private volatile boolean possiblyApplied;
+    private volatile boolean statesWait;
     private volatile long firstSentNanos;
 
     AllocateAttempts(
@@ -34,13 +38,21 @@ final class AllocateAttempts implements OfflineQueue.Sender {
         this.firstSentNanos = nanoClock.getAsLong();
     }
 
+    /** Counts the time in the queue as age, so that the allocate displaces no session that began at another BNG meanwhile. */
+    AllocateAttempts statingWait() {
+        statesWait = true;
+        return this;
+    }
+
     @Override
     public CompletableFuture<Outcome<List<Allocation>>> get() {
         long now = nanoClock.getAsLong();
-        if (possiblyApplied) {
+        if (possiblyApplied || (statesWait && now - firstSentNanos > PROMPT_NANOS)) {
             return send.apply(RetryFields.withRetryAge(request, now - firstSentNanos));
         }
-        firstSentNanos = now;
+        if (!statesWait) {
+            firstSentNanos = now;
+        }
         return send.apply(request)
                 .whenComplete((outcome, thrown) -> possiblyApplied = outcome instanceof Outcome.Unknown);
     }

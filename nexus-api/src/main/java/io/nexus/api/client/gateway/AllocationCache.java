@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A restore or a forced recovery breaks that order, and makes the watch start a snapshot. An entry is <em>unconfirmed</em> until
  * the latest snapshot, or a later event or response, shows it. If the BNG keeps an unconfirmed allocation, the watch cannot remove
- * it: the {@link LeaseRenewer} asks the cluster whether it was released or lost.
+ * it: the {@link LeaseRenewer} asks the cluster whether it was released or lost. A kept allocation also becomes unconfirmed
+ * when the watch shows its end, because the cluster may have ended it without knowing of the session.
  *
  * <p>A pool group's id can replace a pool id. It resolves to the allocation that the holder last got from the group, or
  * else to one in any of the group's pools.
@@ -216,7 +217,7 @@ final class AllocationCache implements WatchListener {
     }
 
     /** A response repeats the request's spelling of the subscriber id, but the watch reports the stored one. */
-    private static Allocation asStored(Allocation allocation) {
+    static Allocation asStored(Allocation allocation) {
         String stored = allocation.getStoredSubscriberId();
         return stored.isEmpty()
                 ? allocation
@@ -252,7 +253,7 @@ final class AllocationCache implements WatchListener {
         return hasClusterChanged || !connected;
     }
 
-    /** Marks an allocation as unconfirmed, because a renewal did not find it. */
+    /** Marks an allocation as unconfirmed, because a renewal did not find it or the watch has shown its end. */
     synchronized void onNotFound(Allocation allocation) {
         CacheEntry existing = entryOf(allocation);
         if (existing != null) {
@@ -354,6 +355,9 @@ final class AllocationCache implements WatchListener {
     public void delete(String key, @Nullable KeyValue previous) {
         applyEvent(() -> {
             if (previous != null && previous.hasAllocation()) {
+                if (isKept.test(previous.getAllocation())) {
+                    onNotFound(previous.getAllocation());
+                }
                 remove(
                         key(previous.getAllocation()),
                         previous.getInstance(),

@@ -8,7 +8,6 @@ import io.nexus.api.client.watch.WatchFeed;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.ReleaseRequest;
-import io.nexus.api.v1.ReleaseResponse;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -27,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>{@link #find} reads a local cache that a watch keeps up to date, and reports its staleness.
  *   <li>{@link #allocate} and {@link #release} call the cluster. If the cluster is unreachable or slower than
- *       {@link GatewaySettings#patience}, an allocate returns the holder's cached allocation, if any. Other requests
+ *       {@link GatewaySettings#patience}, an allocate returns the holder's cached allocation at this BNG. Other requests
  *       that the cluster cannot serve are queued, and replayed in order for each holder with their original request
  *       ids. A full queue refuses requests.
  *   <li>{@link #keep} renews leases.
@@ -46,11 +45,15 @@ import org.jspecify.annotations.Nullable;
 public final class Gateway implements AutoCloseable {
     private static final String CLOSED_MESSAGE = "The gateway is closed.";
     private static final Reply CLOSED = new Reply.Refused(Failure.CLIENT_CLOSED, CLOSED_MESSAGE);
+    private static final Reply ELSEWHERE = new Reply.Refused(
+            "NO_SUCH_ALLOCATION", "The lease may belong to another BNG. Give the gateway or the release a gateway id.");
+    private static final Duration PRUNE_INTERVAL = Duration.ofMinutes(1);
 
     private final NexusClient client;
     private final GatewaySettings settings;
     private final LongSupplier nanoClock;
     private final AllocationCache cache;
+    private final OwnSessions sessions;
     private final OfflineQueue queue;
     private final LeaseRenewer renewer;
     private final WatchFeed feed;
@@ -64,13 +67,31 @@ public final class Gateway implements AutoCloseable {
 
     /**
      * Creates a gateway and starts filling its cache in the background. The caller still owns the client, and closes it
-     * after the gateway.
+     * after the gateway. This gateway has no id of its own, so it cannot take a lease over from another BNG.
      */
     public Gateway(NexusClient client, GatewaySettings settings) {
-        this(client, settings, InstantSource.system(), System::nanoTime);
+        this(client, settings, "");
+    }
+
+    /**
+     * Creates the gateway of one BNG, and starts filling its cache in the background.
+     *
+     * @param gatewayId the BNG's id, which replaces the {@code gateway_id} of each request; empty for none
+     */
+    public Gateway(NexusClient client, GatewaySettings settings, String gatewayId) {
+        this(client, settings, gatewayId, InstantSource.system(), System::nanoTime);
     }
 
     Gateway(NexusClient client, GatewaySettings settings, InstantSource clock, LongSupplier nanoClock) {
+        this(client, settings, "", clock, nanoClock);
+    }
+
+    private Gateway(
+            NexusClient client,
+            GatewaySettings settings,
+            String gatewayId,
+            InstantSource clock,
+            LongSupplier nanoClock) {
         this.client = client;
         this.settings = settings;
         this.nanoClock = nanoClock;
@@ -81,18 +102,20 @@ public final class Gateway implements AutoCloseable {
                 queue.replay();
             }
         });
+        this.sessions = new OwnSessions(gatewayId, cache);
         this.renewer = new LeaseRenewer(
-                client, cache, backgroundCalls, nanoClock, settings.retryEvery(), this::awaitsAllocation);
+                client, cache, sessions, backgroundCalls, nanoClock, settings.retryEvery(), this::awaitsAllocation);
         cache.setKept(renewer::isTracked);
         this.feed = client.watch(groups::filter, cache);
         tick();
+        pruneSessions(clock);
     }
 
     /* --------------- Cache lookups --------------- */
 
     /**
      * Returns the holder's cached allocation, or empty if there is none or its lease has expired. Makes no network
-     * call.
+     * call. The allocation may be another BNG's, so start a session only with {@link #allocate}.
      */
     public Optional<Cached> find(Holder holder) {
         return Optional.ofNullable(cache.find(holder));
@@ -141,11 +164,14 @@ public final class Gateway implements AutoCloseable {
         if (closed) {
             return CompletableFuture.completedFuture(CLOSED);
         }
+        boolean hasId = !sessions.gatewayId().isEmpty();
         AllocateRequest request = original.toBuilder()
                 .setRequestId(client.requestId(original.getRequestId()))
+                .setGatewayId(hasId ? sessions.gatewayId() : original.getGatewayId())
                 .build();
-        PendingRequest pending = new PendingRequest(
-                holder, original, request.getRequestId(), new AllocateAttempts(request, this::sendAllocate, nanoClock));
+        AllocateAttempts attempts = new AllocateAttempts(request, this::sendAllocate, nanoClock);
+        PendingRequest pending =
+                new PendingRequest(holder, original, request.getRequestId(), hasId ? attempts.statingWait() : attempts);
         Cached cached = cachedFor(pending);
         boolean mustQueue = mustQueue(holder);
         if (cached != null && (mustQueue || backgroundCalls.hasPending(holder))) {
@@ -183,9 +209,9 @@ public final class Gateway implements AutoCloseable {
     }
 
     /**
-     * Releases the holder's allocation and stops renewing it. If the request has no generation or gateway id, they are
-     * taken from the cached allocation. A delayed release therefore never frees a later allocation, or one that has
-     * moved to another BNG.
+     * Releases the holder's allocation and stops renewing it. The gateway adds the session's gateway id, generation and
+     * token where the request lacks them. A release therefore never frees a later session's lease, here or at another BNG.
+     * If the lease names a BNG, the gateway refuses a release for which it knows neither an id nor a generation.
      *
      * @return a future of {@link Reply.Done}, {@link Reply.Queued} or {@link Reply.Refused}
      */
@@ -201,7 +227,7 @@ public final class Gateway implements AutoCloseable {
         }
         String id = client.requestId(original.getRequestId());
         CacheEntry cached = cache.entry(Holder.of(original));
-        ReleaseRequest request = pinToAllocation(original, id, cached);
+        ReleaseRequest request = sessions.pin(original, id, cached);
         if (backgroundCalls.hasPending(holder) || queue.hasQueued(holder)) {
             CompletableFuture<Boolean> priorAllocates = backgroundCalls.whenFinished(holder);
             AtomicReference<@Nullable ReleaseRequest> resolvedRelease = new AtomicReference<>();
@@ -210,9 +236,14 @@ public final class Gateway implements AutoCloseable {
                     original,
                     id,
                     () -> priorAllocates
-                            .thenApply(ignored -> resolvedRelease.updateAndGet(
-                                    resolved -> resolved == null ? resolveQueuedRelease(original, request) : resolved))
+                            .thenApply(ignored -> resolvedRelease.updateAndGet(resolved ->
+                                    resolved == null ? resolveQueuedRelease(original, request, cached) : resolved))
                             .thenCompose(this::sendReleaseIfPinned))));
+        }
+        if (cached != null
+                && request.getGeneration() == 0
+                && request.getGatewayId().isEmpty()) {
+            return CompletableFuture.completedFuture(ELSEWHERE);
         }
         PendingRequest pending = new PendingRequest(holder, original, id, () -> sendReleaseIfPinned(request));
         return mustQueue(holder)
@@ -222,18 +253,25 @@ public final class Gateway implements AutoCloseable {
 
     /**
      * Chooses the target of a release that waited behind the holder's allocates. If this gateway created the cached
-     * allocation, or it is still the original target, the release targets it. Any other allocation may belong to a
+     * allocation, or it is the one that was cached before, the release targets it. Any other allocation may belong to a
      * session on another BNG, so the release keeps the target that it had when it was submitted.
      */
-    private ReleaseRequest resolveQueuedRelease(ReleaseRequest original, ReleaseRequest pinned) {
+    private ReleaseRequest resolveQueuedRelease(
+            ReleaseRequest original, ReleaseRequest pinned, @Nullable CacheEntry before) {
         CacheEntry current = cache.entry(Holder.of(original));
-        boolean isTarget = current != null && (current.createdHere() || targets(pinned, current.allocation()));
-        return isTarget ? pinToAllocation(original, pinned.getRequestId(), current) : pinned;
+        boolean isTarget = current != null
+                && (current.createdHere()
+                        || (before != null && isSameLease(before.allocation(), current.allocation())));
+        return isTarget ? sessions.pin(original, pinned.getRequestId(), current) : pinned;
     }
 
-    private static boolean targets(ReleaseRequest release, Allocation allocation) {
-        return release.getGeneration() == allocation.getGeneration()
-                && release.getPoolId().equals(allocation.getPoolId());
+    /** A lease that moves to another BNG changes its generation, but keeps its start. */
+    private static boolean isSameLease(Allocation before, Allocation current) {
+        return before.getPoolId().equals(current.getPoolId())
+                && before.getIp().equals(current.getIp())
+                && (before.getGeneration() == current.getGeneration()
+                        || (before.getAllocatedAt() == current.getAllocatedAt()
+                                && !before.getGatewayId().equals(current.getGatewayId())));
     }
 
     /**
@@ -245,28 +283,12 @@ public final class Gateway implements AutoCloseable {
                 : sendRelease(request);
     }
 
-    /**
-     * Pins a release to the cached allocation. It uses the pool's id, because generations are comparable only within a
-     * pool.
-     */
-    private static ReleaseRequest pinToAllocation(
-            ReleaseRequest original, String requestId, @Nullable CacheEntry cached) {
-        ReleaseRequest.Builder request = original.toBuilder().setRequestId(requestId);
-        long requestedGeneration = original.getGeneration();
-        if (cached != null
-                && (requestedGeneration == 0
-                        || requestedGeneration == cached.allocation().getGeneration())) {
-            request.setPoolId(cached.allocation().getPoolId())
-                    .setGeneration(cached.allocation().getGeneration());
-            if (original.getGatewayId().isEmpty()) {
-                request.setGatewayId(cached.allocation().getGatewayId());
-            }
-        }
-        return request.build();
-    }
-
     private CompletableFuture<Outcome<List<Allocation>>> sendRelease(ReleaseRequest request) {
-        return toOutcome(client.release(request), this::onReleased);
+        return toOutcome(client.release(request), response -> {
+            sessions.onReleased(Holder.of(request));
+            response.getReleasedList().forEach(cache::onReleased);
+            return response.getReleasedList();
+        });
     }
 
     /**
@@ -274,14 +296,16 @@ public final class Gateway implements AutoCloseable {
      * passed. A lease that this gateway has not started or renewed itself is renewed at once. A later allocation that
      * the holder gets through another BNG is not renewed.
      *
-     * <p>If a restore or a forced recovery loses the allocation, even a permanent one, the gateway reclaims its address. The future
-     * completes if another subscriber has got the address meanwhile.
+     * <p>A standby calls this without {@link #allocate} for each session that it has taken over. A gateway with an id then
+     * renews the other BNG's lease under that id, and so owns it.
+     *
+     * <p>If the cluster ends or loses the allocation, even a permanent one, the gateway reclaims its address.
      *
      * @param ttlSeconds the lease time of each renewal, or 0 for the pool's default
      * @return a future that completes when the lease ends; the BNG must then end the subscriber's session. The lease ends
      *     by the BNG's monotonic clock, counted from when the gateway sent the request that last renewed it, so the future
      *     completes before the address can go to another subscriber, also during an outage. It also completes once the
-     *     cluster reports that another client has released the lease, or that there is none. {@link #release},
+     *     cluster refuses a reclaim, or reports that the lease has moved to another BNG or that there is none. {@link #release},
      *     {@link #leave} and {@link #close} cancel it.
      */
     public CompletableFuture<Void> keep(Holder holder, long ttlSeconds) {
@@ -327,7 +351,7 @@ public final class Gateway implements AutoCloseable {
         return cache.aliases(holder).stream()
                 .anyMatch(key -> sequencer.hasPending(key)
                         || queue.hasQueuedRelease(key)
-                        || (queue.hasQueued(key) && cache.find(key) == null));
+                        || (queue.hasQueued(key) && ownLease(key, "") == null));
     }
 
     private Reply toReply(Outcome<List<Allocation>> outcome, PendingRequest pending) {
@@ -346,9 +370,21 @@ public final class Gateway implements AutoCloseable {
 
     /** Returns the cached allocation that can serve an allocate. Returns null for a release, or if one is queued. */
     private @Nullable Cached cachedFor(PendingRequest pending) {
-        return pending.original() instanceof ReleaseRequest || queue.hasQueuedRelease(pending.holder())
-                ? null
-                : cache.find(pending.holder());
+        return pending.original() instanceof AllocateRequest request && !queue.hasQueuedRelease(pending.holder())
+                ? ownLease(pending.holder(), request.getGatewayId())
+                : null;
+    }
+
+    /** Returns the holder's cached lease if it is at this BNG and awaits no reclaim. */
+    private @Nullable Cached ownLease(Holder holder, String statedBng) {
+        Cached cached = cache.find(holder);
+        CacheEntry entry = cache.entry(holder);
+        return cached != null
+                        && entry != null
+                        && !cache.isMissing(entry)
+                        && cached.allocation().getGatewayId().equals(sessions.bngOf(holder, statedBng))
+                ? cached
+                : null;
     }
 
     /**
@@ -382,7 +418,15 @@ public final class Gateway implements AutoCloseable {
         }
     }
 
+    private void pruneSessions(InstantSource clock) {
+        if (!closed) {
+            sessions.prune(clock.instant().getEpochSecond());
+            client.later(() -> pruneSessions(clock), PRUNE_INTERVAL);
+        }
+    }
+
     private CompletableFuture<Outcome<List<Allocation>>> sendAllocate(AllocateRequest request) {
+        sessions.onAllocating(Holder.of(request));
         // A retry may return the result of the first attempt, so the lease counts from that one.
         long sentNanos = nanoClock.getAsLong() - TimeUnit.MILLISECONDS.toNanos(request.getRetryAgeMs());
         return toOutcome(client.allocate(request), response -> {
@@ -393,14 +437,10 @@ public final class Gateway implements AutoCloseable {
                     || !request.getGatewayId().isEmpty();
             Grant grant = renews ? new Grant(sentNanos, allocation.getLastRenewed()) : null;
             cache.onAllocated(allocation, request.getPoolId(), response.getCreated(), grant);
+            sessions.onAllocated(allocation, request.getGatewayId(), response.getToken());
             renewer.onAllocated(allocation);
             return List.of(allocation);
         });
-    }
-
-    private List<Allocation> onReleased(ReleaseResponse response) {
-        response.getReleasedList().forEach(cache::onReleased);
-        return response.getReleasedList();
     }
 
     private static <R> CompletableFuture<Outcome<List<Allocation>>> toOutcome(

@@ -3,6 +3,7 @@ package io.nexus.api.client.gateway;
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.client.Outcome;
 import io.nexus.api.client.call.Failure;
+import io.nexus.api.client.gateway.OwnSessions.Session;
 import io.nexus.api.client.gateway.RenewalScheduler.DueLease;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.RenewRequest;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,9 +25,12 @@ import org.jspecify.annotations.Nullable;
  * during the second half. It tracks one allocation generation per holder, and switches to a later one only if this
  * gateway requested it. Tracking ends when the lease is lost, which is when the cache stops serving it.
  *
- * <p>If a snapshot or a renewal does not find a tracked allocation, the renewer <em>reclaims</em> it: it sends a renewal that
- * contains the allocation. The cluster accepts that if a restore or recovery has lost the allocation, and refuses it after a
- * release. Thread-safe.
+ * <p>If the watch or a renewal does not find a tracked allocation, the renewer <em>reclaims</em> it: it sends a renewal that
+ * contains the allocation. The cluster accepts that if it has lost the allocation or ended it without proof, and refuses it after
+ * a release.
+ *
+ * <p>A takeover by another BNG keeps the generation, so a late watch event can look like one. The renewer then sends a
+ * <em>probe</em>: a renewal without a gateway id, which returns the lease's BNG and does not take the lease back. Thread-safe.
  */
 final class LeaseRenewer {
     /** Limits concurrent renewals, because all leases are due at once after a long outage. */
@@ -39,6 +44,7 @@ final class LeaseRenewer {
     private final NexusClient client;
     private final BackgroundCalls backgroundCalls;
     private final AllocationCache cache;
+    private final OwnSessions sessions;
     private final LongSupplier nanoClock;
     private final Duration pollInterval;
     private final Predicate<Holder> awaitsAllocation;
@@ -53,10 +59,16 @@ final class LeaseRenewer {
      *
      * @param ttlSeconds the lease time in seconds, or 0 for the pool's default
      * @param generation the allocation's generation in its pool, or 0 while the holder's request is pending
+     * @param mayTakeOver false if tracking began during a request of the holder, so that the BNG is no standby
      * @param lost completes when the lease is lost, and is cancelled when tracking stops
      */
     private record TrackedLease(
-            long ttlSeconds, String pool, String ip, long generation, CompletableFuture<Void> lost) {
+            long ttlSeconds,
+            String pool,
+            String ip,
+            long generation,
+            boolean mayTakeOver,
+            CompletableFuture<Void> lost) {
         boolean matches(Allocation allocation) {
             return generation == allocation.getGeneration()
                     && pool.equals(allocation.getPoolId())
@@ -65,7 +77,12 @@ final class LeaseRenewer {
 
         TrackedLease withAllocation(Allocation allocation) {
             return new TrackedLease(
-                    ttlSeconds, allocation.getPoolId(), allocation.getIp(), allocation.getGeneration(), lost);
+                    ttlSeconds,
+                    allocation.getPoolId(),
+                    allocation.getIp(),
+                    allocation.getGeneration(),
+                    mayTakeOver,
+                    lost);
         }
     }
 
@@ -78,12 +95,14 @@ final class LeaseRenewer {
     LeaseRenewer(
             NexusClient client,
             AllocationCache cache,
+            OwnSessions sessions,
             BackgroundCalls backgroundCalls,
             LongSupplier nanoClock,
             Duration pollInterval,
             Predicate<Holder> awaitsAllocation) {
         this.client = client;
         this.cache = cache;
+        this.sessions = sessions;
         this.backgroundCalls = backgroundCalls;
         this.nanoClock = nanoClock;
         this.pollInterval = pollInterval;
@@ -96,11 +115,18 @@ final class LeaseRenewer {
      * @param ttlSeconds the lease time in seconds, or 0 for the pool's default
      */
     CompletableFuture<Void> track(Holder holder, long ttlSeconds) {
+        boolean mayTakeOver = !awaitsAllocation.test(holder);
         TrackedLease current = tracked.compute(
                 holder,
                 (key, previous) -> previous == null
-                        ? new TrackedLease(ttlSeconds, "", "", 0, new CompletableFuture<>())
-                        : new TrackedLease(ttlSeconds, previous.pool, previous.ip, previous.generation, previous.lost));
+                        ? new TrackedLease(ttlSeconds, "", "", 0, mayTakeOver, new CompletableFuture<>())
+                        : new TrackedLease(
+                                ttlSeconds,
+                                previous.pool,
+                                previous.ip,
+                                previous.generation,
+                                previous.mayTakeOver,
+                                previous.lost));
         check(holder);
         return current.lost;
     }
@@ -108,7 +134,9 @@ final class LeaseRenewer {
     /** Switches a tracked holder to the allocation that this gateway has just received. */
     void onAllocated(Allocation allocation) {
         for (Holder alias : cache.aliases(Holder.of(allocation))) {
-            tracked.computeIfPresent(alias, (holder, lease) -> lease.withAllocation(allocation));
+            if (tracked.computeIfPresent(alias, (holder, lease) -> lease.withAllocation(allocation)) != null) {
+                sessions.onKept(allocation);
+            }
             check(alias);
         }
     }
@@ -128,6 +156,13 @@ final class LeaseRenewer {
     private void markLost(Holder holder, TrackedLease lease) {
         if (tracked.remove(holder, lease)) {
             lease.lost.complete(null);
+        }
+    }
+
+    private void markLost(Holder holder, Allocation allocation) {
+        TrackedLease lease = tracked.get(holder);
+        if (lease != null && lease.matches(allocation)) {
+            markLost(holder, lease);
         }
     }
 
@@ -178,11 +213,13 @@ final class LeaseRenewer {
         }
         if (lease.generation == 0) {
             CacheEntry entry = cache.entry(holder);
-            if (entry != null) {
-                TrackedLease adopted = lease.withAllocation(entry.allocation());
+            Allocation used = entry == null ? null : allocationInUse(holder, lease, entry.allocation());
+            if (used != null) {
+                TrackedLease adopted = lease.withAllocation(used);
                 if (!tracked.replace(holder, lease, adopted)) {
                     return null;
                 }
+                sessions.onKept(used);
                 lease = adopted;
             } else if (!cache.isCurrent()) {
                 return null; // The watch may still deliver a lease.
@@ -198,6 +235,23 @@ final class LeaseRenewer {
         }
         markLost(holder, lease);
         return null;
+    }
+
+    /** Returns the allocation that a newly tracked session uses, or null if the BNG has asked for one in vain. */
+    private @Nullable Allocation allocationInUse(Holder holder, TrackedLease lease, Allocation cached) {
+        if (!OwnSessions.isElsewhere(cached, sessions.bngOf(holder, ""))) {
+            return cached;
+        }
+        Session session = sessions.find(holder);
+        if (session != null && !session.isKept()) {
+            return session.allocation(); // The subscriber has moved on since this gateway's allocate.
+        }
+        return lease.mayTakeOver ? cached : null;
+    }
+
+    /** Returns true if this gateway has an id, and the allocation does not name it. */
+    private boolean lacksOwnId(Allocation allocation) {
+        return !sessions.gatewayId().isEmpty() && !sessions.gatewayId().equals(allocation.getGatewayId());
     }
 
     private void startRenewals() {
@@ -217,7 +271,7 @@ final class LeaseRenewer {
         Allocation allocation = cached.allocation();
         Duration half = Duration.ofSeconds((allocation.getExpiresAt() - allocation.getLastRenewed()) / 2);
         CacheEntry entry = cache.entry(holder);
-        if (entry != null && cache.isMissing(entry)) {
+        if (lacksOwnId(allocation) || (entry != null && cache.isMissing(entry))) {
             return true;
         }
         return !cached.isPermanent()
@@ -225,32 +279,52 @@ final class LeaseRenewer {
     }
 
     private void renew(Holder holder, Allocation allocation, long ttlSeconds) {
+        Session session = sessions.find(holder);
+        boolean probes = lacksOwnId(allocation)
+                && !allocation.getGatewayId().isEmpty()
+                && session != null
+                && !lacksOwnId(session.allocation());
         RenewRequest.Builder request = RenewRequest.newBuilder()
                 .setSubscriberId(holder.subscriber())
                 .setPoolId(allocation.getPoolId()) // Generations are per pool.
                 .setDuid(holder.duid())
                 .setIaid(holder.iaid())
-                .setTtlSeconds(ttlSeconds)
+                .setGatewayId(probes ? "" : sessions.gatewayId())
+                .setTtlSeconds(allocation.getExpiresAt() == 0 ? 0 : ttlSeconds)
                 .setGeneration(allocation.getGeneration());
         CacheEntry entry = cache.entry(holder);
-        boolean reclaims = entry != null && cache.isUnconfirmed(entry);
+        boolean reclaims = !probes && entry != null && cache.isUnconfirmed(entry);
         CompletableFuture<Boolean> finished = new CompletableFuture<>();
         if (reclaims) {
             request.setInUse(allocation);
-            backgroundCalls.add(Holder.of(allocation), finished); // A release must wait for the new generation.
+        }
+        if (reclaims || (lacksOwnId(allocation) && !probes)) {
+            backgroundCalls.add(
+                    Holder.of(allocation), finished); // A release must wait for the new generation or owner.
         }
         long sentNanos = nanoClock.getAsLong();
         var unused = Outcome.of(client.renew(request.build())).whenComplete((outcome, thrown) -> {
             boolean isServed = false;
             if (outcome instanceof Outcome.Success<RenewResponse> success) {
                 isServed = true;
-                onRenewed(holder, allocation, success.value().getAllocation(), sentNanos, reclaims);
+                Allocation renewed = success.value().getAllocation();
+                if (probes && OwnSessions.isElsewhere(renewed, sessions.gatewayId())) {
+                    if (Objects.equals(
+                            session, sessions.find(holder))) { // A later allocate has brought the lease back otherwise.
+                        markLost(holder, allocation);
+                    }
+                } else {
+                    if (session != null && renewed.getIp().equals(allocation.getIp())) {
+                        sessions.onRenewed(session, renewed, success.value().getToken());
+                    }
+                    onRenewed(holder, allocation, renewed, sentNanos, reclaims);
+                }
             } else if (outcome instanceof Outcome.Rejected<RenewResponse> rejected) {
                 String reason = rejected.reason();
                 isServed =
                         !Failure.isAccessDenied(reason) && !(reason.equals("NO_SUCH_POOL") && cache.mayAwaitRestore());
                 if (isServed && (NOT_FOUND.contains(reason) || ADDRESS_UNAVAILABLE.contains(reason))) {
-                    onRefused(holder, allocation, reclaims);
+                    onRefused(holder, allocation, reclaims || probes);
                 }
             }
             scheduler.onFinished(holder, isServed);
@@ -277,15 +351,12 @@ final class LeaseRenewer {
         }
     }
 
-    private void onRefused(Holder holder, Allocation allocation, boolean wasReclaim) {
-        if (!wasReclaim) {
+    private void onRefused(Holder holder, Allocation allocation, boolean isFinal) {
+        if (!isFinal) {
             cache.onNotFound(allocation);
             return;
         }
         cache.onReclaimRefused(allocation);
-        TrackedLease lease = tracked.get(holder);
-        if (lease != null && lease.matches(allocation)) {
-            markLost(holder, lease);
-        }
+        markLost(holder, allocation);
     }
 }

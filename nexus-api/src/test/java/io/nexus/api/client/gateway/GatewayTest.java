@@ -225,6 +225,7 @@ final class GatewayTest {
         given(WALTER, 5);
         CompletableFuture<Void> lost = gateway.keep(WALTER, 0);
         pools.ended(lease(WALTER, 5));
+        pools.next().refuse(Reason.NO_SUCH_ALLOCATION); // the reclaim
         assertThat(lost).succeedsWithin(LONG);
         assertThat(gateway.stats().kept()).isZero();
     }
