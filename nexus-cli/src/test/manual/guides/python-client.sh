@@ -10,9 +10,28 @@ start_node --san n1.example.net
 node=$!
 follow prepare
 nexus backup backup
+nexus pool create short --cidr 203.0.113.0/24 --ttl 10
+
+# The example of feature level 3 runs with its own stubs. A subscriber moves from it to the current example, and back.
+mkdir level3
+git -C "$ROOT" archive 98f18a18:nexus-api/src/main/protobuf | tar -x -C level3
+git -C "$ROOT" show 98f18a18:docs/guides/python-client.md |
+  awk '/^```$/ { on = 0 } on; /^```python/ { on = 1 }' >level3/keep_address.py
+python -m grpc_tools.protoc -I level3 --python_out=level3 --grpc_python_out=level3 level3/nexus/v1/allocation.proto
+python -u level3/keep_address.py bng-1 short mover >first.log 2>&1 &
+eventually grep renewed first.log
+python -u keep_address.py bng-2 short mover >second.log 2>&1 &
+eventually grep 'session down: the address is lost' first.log
+eventually grep renewed second.log
+python -u level3/keep_address.py bng-1 short mover >third.log 2>&1 &
+third=$!
+eventually grep 'session down: the address is lost' second.log
+eventually grep renewed third.log
+kill "$third"
+wait "$third"
+grep "released $(sed -n 's/session up on //p' first.log)" third.log
 
 # Short leases show the renewals, and the two ways in which the client must end a session by itself.
-nexus pool create short --cidr 203.0.113.0/24 --ttl 10
 for subscriber in released cut-off; do
   python -u keep_address.py bng-1 short "$subscriber" >"$subscriber.log" 2>&1 &
 done
