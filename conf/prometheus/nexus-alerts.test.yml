@@ -385,7 +385,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: nexus, pool: homes, severity: critical}
             exp_annotations:
-              summary: Pool homes has only reserved addresses left.
+              summary: Pool homes has only reserved or declined addresses left.
               runbook_url: docs/operations/runbook.md#nexuspoolreserved
       - {alertname: NexusPoolReserved, eval_time: 7m, exp_alerts: []}
 
@@ -464,7 +464,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: nexus, bng: edge, address: 192.0.2.1, source: 192.0.2.9, severity: warning}
             exp_annotations:
-              summary: BNG edge (192.0.2.1) sends no accounting, so it keeps its leases.
+              summary: BNG edge (192.0.2.1) sends no accounting or API calls.
               runbook_url: docs/operations/runbook.md#nexusbngsilent
 
   - name: NexusBngPathSilent

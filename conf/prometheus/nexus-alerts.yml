@@ -194,7 +194,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: Pool {{ $labels.pool }} has only reserved addresses left.
+          summary: Pool {{ $labels.pool }} has only reserved or declined addresses left.
           runbook_url: docs/operations/runbook.md#nexuspoolreserved
 
       - alert: NexusAddressCollision
@@ -233,7 +233,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: BNG {{ $labels.bng }} ({{ or $labels.address $labels.source }}) sends no accounting, so it keeps its leases.
+          summary: BNG {{ $labels.bng }} ({{ or $labels.address $labels.source }}) sends no accounting or API calls.
           runbook_url: docs/operations/runbook.md#nexusbngsilent
 
       - alert: NexusBngPathSilent

@@ -111,7 +111,7 @@ export function alertsSuite(shared) {
     it("shows a limited key only its own BNGs, and warns of a key that expires", async () => {
       const tab = await shared.signedIn(shared.keys.shopsReader);
       assert.match(await tab.visit({ view: "shadow" }), /needs a credential without limits/);
-      assert.match(await tab.follow("BNGs", "#tabs"), /No BNG has a RADIUS session/);
+      assert.match(await tab.follow("BNGs", "#tabs"), /No BNG has a session/);
       assert.match(await tab.visit({ view: "alerts" }), /There are no alerts/);
       await tab.page.close();
 

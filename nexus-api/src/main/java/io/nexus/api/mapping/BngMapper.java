@@ -6,6 +6,7 @@ import io.nexus.api.v1.BngIdentity;
 import io.nexus.api.v1.BngPath;
 import io.nexus.api.v1.BngPool;
 import io.nexus.api.v1.ListBngsResponse;
+import io.nexus.statemachine.model.Bng;
 
 /** Converts a list of BNGs to {@code nexus.v1} messages. Stateless. */
 public final class BngMapper {
@@ -17,6 +18,12 @@ public final class BngMapper {
     private static final int PATHS_MAX = 32;
 
     private BngMapper() {}
+
+    /** True if the BNG calls the API and has no RADIUS session. */
+    public static boolean isOnApi(io.nexus.api.v1.BngStatus bng) {
+        return bng.getIdentitiesCount() > 0
+                && bng.getIdentities(0).getSource().equals(Bng.ofApi("").source());
+    }
 
     public static ListBngsResponse response(Listing listing) {
         ListBngsResponse.Builder response = ListBngsResponse.newBuilder()

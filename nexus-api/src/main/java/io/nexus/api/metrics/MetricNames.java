@@ -117,7 +117,10 @@ public final class MetricNames {
 
     private static final List<Metric> BASE = List.of(
             counter(ALLOCATIONS, "Allocate requests by result: created, existing or an error reason", "pool", "result"),
-            counter(ADDRESS_CONFLICTS, "RADIUS accounting reports of two sessions on one address", "pool"),
+            counter(
+                    ADDRESS_CONFLICTS,
+                    "Accounting reports and refused reclaims that show two sessions on one address",
+                    "pool"),
             counter(
                     SESSION_RULES,
                     "Decisions of the RADIUS session rules; every voting replica counts each",
@@ -159,7 +162,7 @@ public final class MetricNames {
                     "pool"),
             gauge(
                     CAPACITY_RESERVED,
-                    "1 while a pool group, or a pool outside groups, has only reserved addresses left; otherwise absent",
+                    "1 while a pool group, or a pool outside groups, has only reserved or declined addresses left; otherwise absent",
                     "pool"),
             gauge(
                     ADDRESS_COLLISIONS,
@@ -199,14 +202,14 @@ public final class MetricNames {
                     "bng",
                     "address",
                     "source"),
-            gauge(BNGS, "BNGs with RADIUS sessions by state: reporting, silent or no_interim_updates", "state"),
+            gauge(BNGS, "BNGs with sessions by state: reporting, silent or no_interim_updates", "state"),
             gauge(
                     BNG_SILENT,
-                    "1 if the BNG has sent no accounting report for two intervals",
+                    "1 if the BNG has sent no accounting report or API call for two intervals",
                     "bng",
                     "address",
                     "source"),
-            gauge(BNG_LEASES, "Leases of the BNG's RADIUS sessions, in all pools", "bng", "address", "source"),
+            gauge(BNG_LEASES, "Leases of the BNG's sessions, in all pools", "bng", "address", "source"),
             gauge(
                     BNG_LAST_REPORT,
                     "Time of the BNG's latest accounting report; 0 if none has arrived",

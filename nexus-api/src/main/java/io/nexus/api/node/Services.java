@@ -244,6 +244,7 @@ final class Services implements AutoCloseable {
                 new JournalCollector(journal, gate.cluster(), id -> gate.peers().bulk(id), keyspaceThreads));
         poolEvents = new PoolEvents(eventTable, base.pools(), gate.cluster()::stalenessMillis, wallClock);
         radiusCounters.onConflict(poolEvents::conflict);
+        allocations.reclaimConflicts().addListener(radiusCounters::refusedReclaim);
         radiusCounters.onRestart(poolEvents::restarted);
         allocations.lineLeases().statics().onMove(poolEvents::staticMoved);
         clusterObserver = new ClusterObserver(
@@ -299,8 +300,8 @@ final class Services implements AutoCloseable {
     private DisconnectService newDisconnectService() {
         DisconnectPlanner planner = new DisconnectPlanner(
                 base.radiusClients(), base.credentials(), base.pools(), catalogueDirectory, clock);
-        DisconnectService service =
-                new DisconnectService(new SessionFinder(freshness, keyspaceThreads), planner, disconnectSender);
+        DisconnectService service = new DisconnectService(
+                new SessionFinder(freshness, keyspaceThreads), planner, disconnectSender, gate.router());
         allocations.lineLeases().onTakeover(service::disconnectReplaced);
         return service;
     }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param pool null if this node does not know the pool yet
  * @param subscriber the id that a response shows: the caller's spelling if the request named one, else the stored id
- * @param suspectUntilMillis 0, unless the lease has ended and a RADIUS session may use its address until this time
+ * @param suspectUntilMillis 0, unless the lease has ended and a session may use its address until this time
  */
 public record AllocationView(
         Allocation allocation, @Nullable PoolEntry pool, String subscriber, long suspectUntilMillis) {

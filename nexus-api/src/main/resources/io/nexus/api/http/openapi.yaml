@@ -189,6 +189,10 @@ paths:
           in: query
           schema: {type: integer}
           description: With `pool_id`, release only if the allocation still has this generation.
+        - name: token
+          in: query
+          schema: {type: string}
+          description: "With gateway_id: the token of the session's latest response. A later grant to this BNG keeps the lease."
         - name: gateway_id
           in: query
           schema: {type: string}
@@ -367,7 +371,7 @@ paths:
     get:
       operationId: listBngs
       tags: [allocations]
-      summary: List the BNGs that have RADIUS sessions
+      summary: List the BNGs that have sessions
       parameters:
         - name: name_or_address
           in: query
@@ -993,7 +997,7 @@ paths:
     post:
       operationId: repairPool
       tags: [pools]
-      summary: Make a pool learn or resume, or release its suspect addresses
+      summary: Make a pool learn or resume, or release its suspect or declined addresses
       parameters:
         - $ref: '#/components/parameters/Id'
         - $ref: '#/components/parameters/RetryAge'
@@ -2754,6 +2758,7 @@ components:
           description: 'The DHCPv6 identity association, if the allocation has one; part of the holder''s identity.'
         generation: {type: integer, description: Apply only if the allocation still has this generation.}
         gateway_id: {type: string, description: Do not apply if the allocation has moved to another BNG.}
+        token: {type: string, description: "With gateway_id: the token of the session's latest response. A later grant to this BNG keeps the lease."}
         request_id: {type: string, description: 'Optional, up to 64 bytes; a retry with the same id has no second effect.'}
         unused_since:
           type: integer
@@ -2778,6 +2783,7 @@ components:
           description: 'The DHCPv6 identity association, if the allocation has one; part of the holder''s identity.'
         generation: {type: integer, description: Apply only if the allocation still has this generation.}
         gateway_id: {type: string, description: Do not apply if the allocation has moved to another BNG.}
+        token: {type: string, description: "With gateway_id: the token of the session's latest response. A later grant to this BNG keeps the lease."}
         request_id: {type: string, description: 'Optional, up to 64 bytes; a retry with the same id has no second effect.'}
 
     Error:
@@ -3106,7 +3112,7 @@ components:
         id: {type: string, description: Acct-Session-Id.}
         state:
           type: string
-          description: OPEN, PENDING (a login that has not reported yet), CONFLICT (a session of another line) or UNLISTED (sessions whose ids are unknown).
+          description: OPEN, PENDING (a login that has not reported yet), CONFLICT (a session of another line), CLAIM (a BNG on the API) or UNLISTED (sessions whose ids are unknown).
         bng: {type: string, description: A name or an address.}
         last_seen_ms: {type: integer, description: Unix milliseconds.}
 
@@ -3288,7 +3294,7 @@ components:
         pool_id: {type: string}
         holder: {$ref: '#/components/schemas/RadiusConflictParty', description: Has the lease.}
         reporter: {$ref: '#/components/schemas/RadiusConflictParty'}
-        state: {type: string, description: 'LASTING: both sessions still report, or the holder has an allocation that RADIUS does not manage. HOLDER_SILENT: the holder has not reported since the conflict began, so its Stop was probably lost. ENDED: one of the sessions has stopped or expired.'}
+        state: {type: string, description: 'LASTING: both sessions still report, or the holder has an allocation that RADIUS does not manage. RECLAIM_REFUSED: a BNG on the API tried to reclaim the address in the last 30 minutes. HOLDER_SILENT: the holder has not reported since the conflict began, so its Stop was probably lost. ENDED: one of the sessions has stopped or expired.'}
         first_ms: {type: integer, description: Unix milliseconds.}
         last_ms: {type: integer, description: Unix milliseconds.}
 
@@ -3756,7 +3762,7 @@ components:
         size: {type: integer, description: Allocatable addresses or prefixes.}
         allocated: {type: integer, description: 'Allocated addresses or prefixes, including offers.'}
         resting: {type: integer, description: 'Addresses or prefixes that are on hold, quarantined or declined.'}
-        suspect: {type: integer, description: 'Available, but given out last, because a RADIUS session may still use them. Absent if 0.'}
+        suspect: {type: integer, description: 'Available, but given out last, because a session may still use them. Absent if 0.'}
         bound_blocks: {type: integer, description: 'With a block_length: the blocks that are bound to BNGs.'}
         outside_blocks: {type: integer, description: "Allocations outside their BNG's blocks, which need host routes."}
         blocks_paused_until: {type: string, format: date-time, description: Until then the pool binds and publishes no block.}
@@ -3972,11 +3978,12 @@ components:
       properties:
         action:
           type: string
-          enum: [learn, resume, complete, release_suspects, release_outside]
+          enum: [learn, resume, complete, release_suspects, release_outside, release_declined]
           description: >-
             `learn`: writes may be lost. `resume`: stop learning, at the risk of duplicate addresses. `complete`: no write is
             missing, so also return to the usual order of addresses. `release_suspects`: no session uses the suspect addresses.
-            `release_outside`: no session uses those that a shrink removes.
+            `release_outside`: no session uses those that a shrink removes. `release_declined`: nobody uses the declined addresses;
+            needs feature level 4.
         wait_seconds: {type: integer, description: 'For `learn`: the pool learns at least this long, even without RADIUS.'}
         request_id: {type: string, description: Idempotency key of up to 64 bytes.}
 
@@ -4260,7 +4267,7 @@ components:
         since_ms: {type: integer, description: 'Unix milliseconds; 0: unknown.'}
         until_ms: {type: integer, description: 'When the state expires; 0: never.'}
         why: {type: string, description: One-sentence explanation.}
-        suspect_cause: {type: string, description: 'For the state SUSPECT: MISSING_REPORTS, SILENCE_LIMIT, NO_START, PARTIAL_STOP, RESTART, LOST_WRITES or RELEASED.'}
+        suspect_cause: {type: string, description: 'For the state SUSPECT: MISSING_REPORTS, SILENCE_LIMIT, NO_START, PARTIAL_STOP, RESTART, LOST_WRITES, RELEASED, CLAIM_REMAINS, NOT_RENEWED, UNPROVEN_RELEASE, GATEWAY_RELEASED or SILENT_BNG.'}
         suspect_bng: {type: string, description: The BNG whose session may still use a suspect address.}
         reserved_until_ms: {type: integer, description: 'Until then, even a full pool gives a suspect address to no other line. 0 if it is not reserved.'}
 

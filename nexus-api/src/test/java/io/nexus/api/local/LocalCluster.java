@@ -253,6 +253,7 @@ public final class LocalCluster implements AutoCloseable {
         PoolEvents poolEvents = new PoolEvents(eventTable, directory, segment -> 0, leaseClock);
         catalogueDirectory.onCrossing(poolEvents);
         radiusCounters.onConflict(poolEvents::conflict);
+        allocations.reclaimConflicts().addListener(radiusCounters::refusedReclaim);
         radiusCounters.onRestart(poolEvents::restarted);
         allocations.lineLeases().statics().onMove(poolEvents::staticMoved);
         lookupService = new LookupService(lookups, NODE, meters);

@@ -210,7 +210,7 @@ final class AnswersToPeopleTest {
 
     @Test
     void bngCommands_sayThatNoBngHasSessions() {
-        assertThat(run(ExitCode.OK, "bng", "list")).contains("No BNG has a RADIUS session.");
+        assertThat(run(ExitCode.OK, "bng", "list")).contains("No BNG has a session.");
         assertThat(run(ExitCode.NOT_FOUND, "bng", "show", "edge")).contains("No BNG with the name or address 'edge'");
         assertThat(run(ExitCode.OK, "bng", "list", "--output", "json")).contains("\"total\" : 0");
     }

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds the BNGs whose accounting is missing, late or misleading. */
+/** Finds the BNGs whose calls are missing, or whose accounting is missing, late or misleading. */
 final class BngAlerts {
     private BngAlerts() {}
 
@@ -80,8 +80,10 @@ final class BngAlerts {
         String advice = (bng.reportedAtMillis() == 0
                         ? "It has never reported"
                         : "It last reported at " + Instant.ofEpochSecond(bng.reportedAtMillis() / 1_000))
-                + ", and keeps " + bng.leases() + (bng.leases() == 1 ? " lease." : " leases.")
-                + " If it is running, repair its accounting.";
+                + (bng.isOnApi()
+                        ? ". Its leases expire, and a full pool may reuse their addresses. If it is running, repair its connection to the API."
+                        : ", and keeps " + bng.leases() + (bng.leases() == 1 ? " lease." : " leases.")
+                                + " If it is running, repair its accounting.");
         if (!isLabelUnique) {
             return alert.setAdvice(advice
                             + " It has no name or NAS address of its own, so only its subscribers can be released.")

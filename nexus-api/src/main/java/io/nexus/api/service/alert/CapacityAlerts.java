@@ -91,7 +91,12 @@ final class CapacityAlerts {
                         .alert(
                                 Severity.CRITICAL,
                                 capacity.id(),
-                                name + (reserved == null ? " is full" : " has only reserved addresses left")
+                                name
+                                        + (reserved == null
+                                                ? " is full"
+                                                : reserved.declined() > 0
+                                                        ? " has only declined or reserved addresses left"
+                                                        : " has only reserved addresses left")
                                         + " and cannot serve new subscribers")
                 : (group == null ? AlertKind.POOL_NEARLY_FULL : AlertKind.GROUP_NEARLY_FULL)
                         .alert(
@@ -102,6 +107,12 @@ final class CapacityAlerts {
                                         : name + " is " + (int) (100 * capacity.allocated() / capacity.size())
                                                 + "% allocated" + forecast);
         String free = reserved == null ? describeRoom(capacity) : describe(reserved);
+        if (reserved == null ? capacity.isFull() && capacity.blocked() > 0 : reserved.declined() > 0) {
+            free += "If a faulty device has declined them, run `"
+                    + Remedy.nexus("pool release-declined")
+                            .operand(group == null ? capacity.id() : "POOL")
+                            .text() + "`, which also frees declined addresses that are in use. ";
+        }
         PoolSpec last = capacity.pools().get(capacity.pools().size() - 1).spec();
         return (group == null
                         ? alert.setAdvice(free + "Grow the pool. Replace "
@@ -140,7 +151,8 @@ final class CapacityAlerts {
                         ? ""
                         : "Nexus keeps " + reserved.forLines()
                                 + " for lines that may still be online, as after an Accounting-On, and frees the first at "
-                                + Instant.ofEpochSecond(reserved.firstEndMillis() / 1_000) + ". ");
+                                + Instant.ofEpochSecond(reserved.firstEndMillis() / 1_000) + ". ")
+                + (reserved.declined() == 0 ? "" : "Declines and conflicts block " + reserved.declined() + ". ");
     }
 
     private static String describeRoom(Capacity capacity) {

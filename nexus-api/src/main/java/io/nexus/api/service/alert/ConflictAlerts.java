@@ -38,6 +38,12 @@ final class ConflictAlerts {
                         address,
                         (conflict.isLasting() ? "Two sessions use " : "Two sessions may use ") + place)
                 .addCommands(about("explain", conflict).text());
+        if (conflict.isRefusedReclaim()) {
+            return alert.setAdvice(
+                            parties + "Nexus has refused the second session's renewal. Check that its BNG has ended it."
+                                    + " This alert ends 30 minutes after the last refusal.")
+                    .build();
+        }
         if (!conflict.isLasting()) {
             return alert.setAdvice(parties + "The holder has not reported since then, so its Stop may have been lost.")
                     .build();

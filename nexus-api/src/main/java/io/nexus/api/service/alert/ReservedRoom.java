@@ -25,8 +25,8 @@ import java.util.TreeSet;
 import java.util.function.LongSupplier;
 
 /**
- * Finds each {@link Capacity} whose whole room is reserved, so that it refuses new subscribers although its counters show
- * free addresses. It reads a pool's allocation rows only if reservations and suspect addresses could cover the pool's room.
+ * Finds each {@link Capacity} whose whole room is reserved or declined, so that it refuses new subscribers although its counters show
+ * free addresses. It reads a pool's allocation rows only if reservations, holds and suspect addresses could cover the pool's room.
  * The range of another allocator counts as reserved; see {@link ShareRoom}. Thread-safe; blocks on disk.
  */
 public final class ReservedRoom {
@@ -42,15 +42,17 @@ public final class ReservedRoom {
      * @param byOperator those with a static reservation
      * @param forLines the suspect ones that are kept for their own lines, as after an Accounting-On
      * @param firstEndMillis when the first of the latter becomes available
+     * @param declined those that a decline or a conflict has quarantined, which the counters do not tell from soft holds
      */
-    record Reserved(long byOperator, long forLines, long firstEndMillis) {
-        static final Reserved NONE = new Reserved(0, 0, Long.MAX_VALUE);
+    record Reserved(long byOperator, long forLines, long firstEndMillis, long declined) {
+        static final Reserved NONE = new Reserved(0, 0, Long.MAX_VALUE, 0);
 
         Reserved plus(Reserved other) {
             return new Reserved(
                     byOperator + other.byOperator,
                     forLines + other.forLines,
-                    Math.min(firstEndMillis, other.firstEndMillis));
+                    Math.min(firstEndMillis, other.firstEndMillis),
+                    declined + other.declined);
         }
     }
 
@@ -97,7 +99,7 @@ public final class ReservedRoom {
             Reserved sum = capacity.pools().stream()
                     .map(pool -> found.getOrDefault(pool.instance(), Reserved.NONE))
                     .reduce(Reserved.NONE, Reserved::plus);
-            if (!capacity.isFull() && (double) (sum.byOperator + sum.forLines) >= capacity.room()) {
+            if (!capacity.isFull() && (double) (sum.byOperator + sum.forLines + sum.declined) >= capacity.room()) {
                 exhausted.put(capacity.id(), sum);
             }
         }
@@ -118,16 +120,17 @@ public final class ReservedRoom {
             PoolEntry pool = alone.pools().get(0);
             PoolUsage usage = pools.usage(pool.instance());
             long suspect = usage == null ? 0 : usage.suspect();
+            long held = usage == null || alone.blocked() > 0 ? 0 : usage.onHold();
             if (!alone.isFull()
-                    && (double) (reservations.getOrDefault(pool.instance(), 0L) + suspect) >= alone.room()) {
-                found.put(pool.instance(), count(pool, alone.blocked() > 0, suspect > 0));
+                    && (double) (reservations.getOrDefault(pool.instance(), 0L) + suspect + held) >= alone.room()) {
+                found.put(pool.instance(), count(pool, alone.blocked() > 0, suspect + held > 0));
             }
         }
         return found;
     }
 
     /** @param areHoldsBlocked the pool's room already excludes its held addresses, which must not count twice */
-    private Reserved count(PoolEntry pool, boolean areHoldsBlocked, boolean hasSuspects) {
+    private Reserved count(PoolEntry pool, boolean areHoldsBlocked, boolean hasFormerRows) {
         Rows rows = store.segment(pool.segment());
         AddressPlan plan = AddressPlan.of(pool.spec());
         long[] byOperator = {0};
@@ -140,20 +143,26 @@ public final class ReservedRoom {
             byOperator[0] += isRoom && !plan.isWithheld(unit) ? 1 : 0;
         });
         LongSummaryStatistics ends = new LongSummaryStatistics();
-        if (hasSuspects) {
+        long[] declined = {0};
+        if (hasFormerRows) {
             long now = clock.millis();
             rows.scan(RowKeys.allocationsOf(pool.instance()), (key, value) -> {
                 long unit = RowKeys.unit(key);
                 if (!UnitRow.isAllocation(value)
                         && UnitRow.decode(value) instanceof FormerRow former
-                        && former.suspicion() != null
-                        && former.reusableAtMillis() > now
+                        && (former.suspicion() != null
+                                ? former.reusableAtMillis() > now
+                                : !areHoldsBlocked && former.kind().isStrictQuarantine() && former.freeAtMillis() > now)
                         && !plan.isWithheld(unit)
                         && rows.get(RowKeys.reservation(pool.instance(), unit)) == null) {
-                    ends.accept(former.reusableAtMillis());
+                    if (former.suspicion() == null) {
+                        declined[0]++;
+                    } else {
+                        ends.accept(former.reusableAtMillis());
+                    }
                 }
             });
         }
-        return new Reserved(byOperator[0], ends.getCount(), ends.getMin());
+        return new Reserved(byOperator[0], ends.getCount(), ends.getMin(), declined[0]);
     }
 }

@@ -92,6 +92,7 @@ public final class AllocationService {
     private final DryRunService dryRuns;
     private final LineLeaseService lineLeases;
     private final SilentLeases silentLeases;
+    private final ReclaimConflicts reclaimConflicts;
     private final RefusalQueue refusals = new RefusalQueue();
     private final Meters meters;
     private final LatencyHistogram duration;
@@ -119,6 +120,11 @@ public final class AllocationService {
         this.duration = meters.histogram(MetricNames.ALLOCATION_DURATION);
         this.silentLeases = new SilentLeases(silentLeasesByPool);
         this.lineLeases = new LineLeaseService(groupAccess, lookups, silentLeases, meters, this::recordMetrics);
+        this.reclaimConflicts = new ReclaimConflicts(groupReader, lineLeases::reportConflict);
+    }
+
+    public ReclaimConflicts reclaimConflicts() {
+        return reclaimConflicts;
     }
 
     /** Returns the service for the leases of RADIUS logins. */
@@ -240,7 +246,8 @@ public final class AllocationService {
     }
 
     public CompletableFuture<Renewed> renew(RenewRequest request, CallContext context) {
-        return guarded(() -> renew(RenewalSpec.of(request, router.featureLevel()), context));
+        return reclaimConflicts.observe(
+                request, guarded(() -> renew(RenewalSpec.of(request, router.featureLevel()), context)), context);
     }
 
     private CompletableFuture<Renewed> renew(RenewalSpec spec, CallContext context) {

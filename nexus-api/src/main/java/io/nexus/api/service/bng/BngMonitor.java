@@ -138,7 +138,7 @@ public final class BngMonitor implements AutoCloseable {
                 about(bng, LOG.atInfo()).log("BNG reports again");
             }
             if (bng.state() == State.SILENT) {
-                about(bng, LOG.atWarn()).log("BNG is silent, so it keeps its leases");
+                about(bng, LOG.atWarn()).log("BNG is silent, so " + bng.effectOfSilence());
             } else if (bng.state() == State.NO_INTERIM_UPDATES) {
                 about(bng, LOG.atWarn()).log("BNG sends no regular Interim-Updates, so its leases cannot expire");
             }
@@ -216,7 +216,11 @@ public final class BngMonitor implements AutoCloseable {
     public List<String> warnings() {
         return Stream.of(
                         warning(
-                                bng -> bng.state() == State.SILENT,
+                                bng -> bng.state() == State.SILENT && bng.isOnApi(),
+                                "has stopped calling the API",
+                                "have stopped calling the API"),
+                        warning(
+                                bng -> bng.state() == State.SILENT && !bng.isOnApi(),
                                 "is silent and keeps its leases",
                                 "are silent and keep their leases"),
                         warning(bng -> !bng.silentPaths().isEmpty(), "has a silent path", "have silent paths"),

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 
 /**
  * One BNG, summed over its pools and identities. An identity is the exact set of attributes by which RADIUS packets name
- * a BNG.
+ * a BNG, or its gateway id on the API, where each call counts as a report.
  *
  * @param identities not empty; the first one names the BNG
  * @param pools not empty; ordered by id
@@ -44,6 +44,16 @@ public record BngStatus(List<Bng> identities, State state, List<InPool> pools, B
                     later.requestedMillis,
                     later.observedMillis > 0 ? later.observedMillis : Math.max(observedMillis, other.observedMillis));
         }
+    }
+
+    /** True if the BNG calls the API and has no RADIUS session. */
+    public boolean isOnApi() {
+        return identities.get(0).isOnApi();
+    }
+
+    /** Says what the BNG's silence does to its leases. */
+    public String effectOfSilence() {
+        return isOnApi() ? "its addresses become suspect" : "it keeps its leases";
     }
 
     public long leases() {
@@ -81,6 +91,7 @@ public record BngStatus(List<Bng> identities, State state, List<InPool> pools, B
                 pools,
                 Comparator.comparingDouble(
                                 (InPool part) -> (double) part.observedMillis / Math.max(1, part.requestedMillis))
+                        .thenComparing(part -> part.requestedMillis > 0)
                         .thenComparingLong(part -> -part.requestedMillis));
     }
 

@@ -19,6 +19,7 @@ import java.util.stream.Collectors;
  * Groups the {@link BngRow}s of many pools into BNGs, and judges each BNG's state. Rows belong to one BNG if they have the
  * same identity, or if a chain of aliases connects their identities. A shared name or address is not enough, because
  * factory settings repeat both. The source of a copied report is the AAA server, so such rows join the BNG with equal NAS attributes.
+ * The rows of a gateway id on the API join the only RADIUS BNG with that name or address, because a release covers both.
  */
 public final class BngSurvey {
     private static final int INTERVALS_WITHOUT_INTERIM_UPDATE = 3;
@@ -33,6 +34,10 @@ public final class BngSurvey {
      * @param asOfMillis the replica has every report up to this time
      */
     record Row(PoolEntry pool, int poolRank, BngRow value, long asOfMillis) {
+        boolean isOnApi() {
+            return value.bng().isOnApi();
+        }
+
         boolean isCopied() {
             return value.paths().isCopied();
         }
@@ -72,6 +77,7 @@ public final class BngSurvey {
             }
         }
         survey.joinCopies();
+        survey.joinApiCallers();
         return survey.rowsByIdentity.keySet().stream().collect(Collectors.groupingBy(survey::root)).values().stream()
                 .filter(identities -> identities.stream().anyMatch(filter))
                 .map(survey::status)
@@ -104,7 +110,7 @@ public final class BngSurvey {
         rowsByIdentity.forEach((identity, rows) -> {
             if (rows.stream().anyMatch(Row::isCopied)) {
                 copied.add(identity);
-            } else if (!rows.isEmpty() && !identity.isAnonymous()) {
+            } else if (!rows.isEmpty() && !identity.isAnonymous() && !identity.isOnApi()) {
                 direct.computeIfAbsent(withoutSource(identity), absent -> new ArrayList<>())
                         .add(identity);
             }
@@ -115,6 +121,21 @@ public final class BngSurvey {
             senders.stream()
                     .filter(sender -> isOneBng || sender.isSentFromNasAddress())
                     .forEach(sender -> join(copy, sender));
+        }
+    }
+
+    private void joinApiCallers() {
+        Map<Boolean, List<Bng>> byApi =
+                rowsByIdentity.keySet().stream().collect(Collectors.partitioningBy(Bng::isOnApi));
+        for (Bng caller : byApi.getOrDefault(true, List.of())) {
+            List<Bng> namesakes = byApi.getOrDefault(false, List.of()).stream()
+                    .filter(bng -> bng.hasLabel(caller.name()))
+                    .map(this::root)
+                    .distinct()
+                    .toList();
+            if (namesakes.size() == 1) {
+                join(caller, namesakes.get(0));
+            }
         }
     }
 
@@ -137,7 +158,8 @@ public final class BngSurvey {
 
     private BngStatus status(List<Bng> identities) {
         List<Bng> sorted = identities.stream()
-                .sorted(Comparator.comparing((Bng bng) -> bng.name().isEmpty())
+                .sorted(Comparator.comparing(Bng::isOnApi)
+                        .thenComparing(bng -> bng.name().isEmpty())
                         .thenComparing(bng -> !bng.hasAddress())
                         .thenComparing(bng -> rowsOf(bng).isEmpty())
                         .thenComparing(Comparator.naturalOrder()))
@@ -149,12 +171,16 @@ public final class BngSurvey {
         int previousRank = -1;
         for (Row row : rows) {
             BngRow value = row.value;
+            // Where a pool has rows of both protocols, the interval of RADIUS counts.
+            long requestedMillis = row.isOnApi() && row.poolRank == previousRank
+                    ? pools.get(pools.size() - 1).requestedMillis()
+                    : value.requestedMillis();
             InPool part = new InPool(
                     row.pool,
                     value.leases(),
                     value.conflicts(),
                     value.reportedAtMillis(),
-                    value.requestedMillis(),
+                    requestedMillis,
                     value.observedMillis());
             pools.add(
                     row.poolRank == previousRank
@@ -162,15 +188,44 @@ public final class BngSurvey {
                             : part);
             previousRank = row.poolRank;
         }
-        return new BngStatus(sorted, state(rows), List.copyOf(pools), BngEvidence.of(rows));
+        List<Row> radius = rows.stream().filter(row -> !row.isOnApi()).toList();
+        return new BngStatus(
+                sorted,
+                state(rows, radius),
+                List.copyOf(pools),
+                radius.isEmpty() ? BngEvidence.NONE : BngEvidence.of(radius));
     }
 
-    /** A report in any pool counts for all pools, and the pool that expects reports most often decides. */
-    private static State state(List<Row> rows) {
-        long reportedAt = rows.stream()
+    private static State state(List<Row> all, List<Row> radius) {
+        long reportedAt = all.stream()
                 .mapToLong(row -> row.value.reportedAtMillis())
                 .max()
                 .orElse(0);
+        List<Row> renewing = all.stream()
+                .filter(row -> row.isOnApi() && row.value.requestedMillis() > 0)
+                .toList();
+        State accounting = accountingState(radius, reportedAt);
+        if (renewing.isEmpty()) {
+            return accounting;
+        }
+        if (missesRenewals(renewing, reportedAt)) {
+            return radius.isEmpty() ? State.SILENT : accounting;
+        }
+        return accounting == State.SILENT ? State.NO_INTERIM_UPDATES : accounting;
+    }
+
+    /**
+     * True if a BNG on the API has not called for the lease time of one pool. A pool does not decide alone if the BNG has called
+     * since its leases there expired: a BNG that has dropped its one-minute lease may renew its others only hourly.
+     */
+    private static boolean missesRenewals(List<Row> rows, long calledAt) {
+        Predicate<Row> isOverdue = row -> withReport(row.value, calledAt).isSilent(row.asOfMillis);
+        return rows.stream().allMatch(isOverdue)
+                || rows.stream().filter(isOverdue).anyMatch(row -> !row.value.isSilent(calledAt));
+    }
+
+    /** A report in any pool counts for all pools, and the pool that expects reports most often decides. */
+    private static State accountingState(List<Row> rows, long reportedAt) {
         long heardUntil = rows.stream()
                 .mapToLong(row -> row.value.heard().untilMillis())
                 .max()

@@ -202,7 +202,7 @@ public final class ClusterObserver {
                 addAboutBng(
                         isSilent ? EventKind.BNG_SILENT : EventKind.BNG_REPORTING,
                         bng,
-                        isSilent ? " is silent, so it keeps its leases." : " reports again.");
+                        isSilent ? " is silent, so " + bng.effectOfSilence() + "." : " reports again.");
             }
         }
     }

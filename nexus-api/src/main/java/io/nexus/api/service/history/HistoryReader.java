@@ -4,11 +4,14 @@ import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.model.AddressPlan;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.EndReason;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Restoration;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.ClockRow;
 import io.nexus.statemachine.rows.CollisionRow;
 import io.nexus.statemachine.rows.CutoffsRow;
@@ -229,9 +232,15 @@ public final class HistoryReader {
                 doubts.add(new Doubt(Doubt.Kind.RESTORING, 0, end));
             }
             byte[] current = rows.get(RowKeys.allocation(pool.instance(), unit));
-            if (current != null && UnitRow.decode(current) instanceof FormerRow former && former.suspicion() != null) {
+            if (current != null
+                    && UnitRow.decode(current) instanceof FormerRow former
+                    && former.suspicion() != null
+                    && !former.suspicion().cause().isProbable()) {
                 long end = former.freeAtMillis() > rows.position().clockMillis() ? Doubt.OPEN : former.freeAtMillis();
                 doubts.add(new Doubt(Doubt.Kind.SUSPECT, former.endedAtMillis(), end));
+            }
+            if (current != null) {
+                addSilentClaims(rows, UnitRow.decode(current), doubts);
             }
             byte[] collisions = CollisionRow.prefix(pool.instance(), unit);
             rows.scan(collisions, collisions, (key, value) -> {
@@ -240,6 +249,19 @@ public final class HistoryReader {
                 return true;
             });
             return doubts;
+        }
+
+        /** A full pool may have reused the address while an earlier subscriber's session goes on at a BNG that is cut off. */
+        private void addSilentClaims(StoreSnapshot rows, UnitRow row, List<Doubt> doubts) {
+            long now = rows.position().clockMillis();
+            for (Claim claim : row.claims().all()) {
+                byte[] bng = claim.otherHolder() == null || claim.end() != Claim.End.NONE
+                        ? null
+                        : rows.get(BngRow.key(pool.instance(), Bng.ofApi(claim.gateway())));
+                if (bng != null && BngRow.decode(bng).isSilent(now)) {
+                    doubts.add(new Doubt(Doubt.Kind.SUSPECT, Math.min(now, claim.expiresAtMillis()), Doubt.OPEN));
+                }
+            }
         }
 
         void collectReservations(StoreSnapshot rows, List<ReservationPeriod> out) {

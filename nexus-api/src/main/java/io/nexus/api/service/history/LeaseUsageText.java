@@ -2,17 +2,19 @@ package io.nexus.api.service.history;
 
 import io.nexus.api.service.access.Scope;
 import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.Claim;
+import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.rows.AllocationRow;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Describes the line and the RADIUS sessions of a lease for {@code explain}. */
+/** Describes the line, the RADIUS sessions and the claims of API BNGs of a lease for {@code explain}. */
 final class LeaseUsageText {
     private LeaseUsageText() {}
 
-    /** Clauses that each begin with a semicolon; empty for a lease that RADIUS has not touched. */
+    /** Clauses that each begin with a semicolon; empty for a lease that no BNG has touched. */
     static String of(AllocationRow lease, Scope reader) {
-        if (lease.usage().isNone()) {
+        if (lease.usage().isNone() && lease.claims().isNone()) {
             return "";
         }
         List<String> clauses = new ArrayList<>();
@@ -31,7 +33,29 @@ final class LeaseUsageText {
                                         + "subscriber reports it too");
             }
         }
+        lease.claims().all().forEach(claim -> clauses.add(clause(claim, lease, reader)));
         return clauses.isEmpty() ? "" : "; " + String.join("; ", clauses);
+    }
+
+    private static String clause(Claim claim, AllocationRow lease, Scope reader) {
+        String where = " at " + (claim.gateway().isEmpty() ? "further BNGs" : claim.gateway());
+        Identity other = claim.otherHolder();
+        if (other != null) {
+            return "possibly still used by "
+                    + (reader.isOwnUser(other.subscriber(), lease.holder().subscriber())
+                            ? other.subscriber() + where
+                            : "another subscriber");
+        }
+        if (claim.end() != Claim.End.NONE) {
+            return "a released session" + where + " may still be up";
+        }
+        return switch (claim.state()) {
+            case OFFERED -> "offer" + where;
+            case ACTIVE -> "session" + where;
+            case HANDED_OVER -> "a standby has taken over the session" + where;
+            case DISPLACED -> "an earlier session" + where + " has not been released";
+            case DISCONNECTED -> "an operator has disconnected the session" + where + ", so its next renewal fails";
+        };
     }
 
     private static String clause(AccountingSession session) {

@@ -285,6 +285,13 @@ public final class UnitReader {
         if (former.suspicion() != null) {
             return describeSuspect(former, former.suspicion(), nowMillis);
         }
+        if (former.isDecline()) {
+            return describe(
+                    State.DECLINED,
+                    former,
+                    "quarantined until " + freeAt + ": " + lastHolder
+                            + " found it in use and declined it; `nexus pool release-declined` lifts that");
+        }
         if (former.kind().isStrictQuarantine()) {
             return describe(
                     State.DECLINED,
@@ -329,7 +336,9 @@ public final class UnitReader {
             case PARTIAL_STOP ->
                 "a Stop came that may have ended only another address family, link or service, or that had no Class during an outage";
             case LOST_WRITES -> "nobody confirmed it after a restore or recovery";
-            case RELEASED -> "an operator or API caller released it before a Stop came";
+            case RELEASED ->
+                "an operator or API caller released it before "
+                        + (suspicion.isOfClaims() ? "the BNG did" : "a Stop came");
             case RESTART -> "the BNG sent Accounting-On or Accounting-Off";
             case CLAIM_REMAINS -> "the subscriber's newest session ended, and this BNG has not released its own";
             case NOT_RENEWED -> "the BNG neither renewed nor released it";

@@ -8,6 +8,7 @@ import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.v1.RepairPoolRequest;
 import io.nexus.api.v1.RepairPoolResponse;
+import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.LearningCommand;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tells a pool what only the operator knows: that writes were lost, that the pool may stop waiting for their traces, or that
- * no session uses its suspect addresses. Thread-safe; never blocks. Invalid input throws a {@code ProblemException}.
+ * no session uses its suspect or declined addresses. Thread-safe; never blocks. Invalid input throws a {@code ProblemException}.
  */
 public final class PoolRepairService {
     private final CommandRouter router;
@@ -35,8 +36,9 @@ public final class PoolRepairService {
         String poolId = RequestValidator.pool("pool_id", request.getPoolId());
         long commandId = context.ids().of("repair pool", poolId, idempotency.requestId());
         IntFunction<Command> command = command(request, commandId, context.directory());
-        if (router.featureLevel() < FeatureLevel.LEVEL_3) {
-            throw Problem.upgradeRequired("This action", FeatureLevel.LEVEL_3, router.featureLevel())
+        int level = request.getAction().equals("release_declined") ? FeatureLevel.LEVEL_4 : FeatureLevel.LEVEL_3;
+        if (router.featureLevel() < level) {
+            throw Problem.upgradeRequired("This action", level, router.featureLevel())
                     .exception();
         }
         return new PoolCommands(router)
@@ -69,10 +71,11 @@ public final class PoolRepairService {
             case "complete" -> instance -> new LearningCommand.End(instance, true);
             case "release_suspects" -> instance -> new ExpiryCommand.ReleaseSuspects(instance, false);
             case "release_outside" -> instance -> new ExpiryCommand.ReleaseSuspects(instance, true);
+            case "release_declined" -> ClaimCommand.ReleaseDeclines::new;
             default ->
                 throw Problem.field(
                                 "action",
-                                "The action must be learn, resume, complete, release_suspects or release_outside.")
+                                "The action must be learn, resume, complete, release_suspects, release_outside or release_declined.")
                         .exception();
         };
     }

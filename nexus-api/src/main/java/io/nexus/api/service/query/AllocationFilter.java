@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param circuit a circuit id; empty for any
  * @param expiringWithinSeconds matches leases that expire within this time unless renewed; 0 for any expiry, or none
  * @param prefix matches the allocations that overlap it; null for any
- * @param includesSuspect also matches the ended lease of a suspect address, which a RADIUS session may still use
+ * @param includesSuspect also matches the ended lease of a suspect address, which a session may still use
  */
 public record AllocationFilter(
         @Nullable String poolId,

@@ -7,6 +7,7 @@ import io.nexus.api.v1.SearchSession;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.Macs;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
@@ -60,6 +61,14 @@ final class SearchMatches {
                         .setState(state(session.state()))
                         .setBng(label(session.bng()))
                         .setLastSeenMs(session.seenAtMillis()));
+            }
+        }
+        for (Claim claim : row.claims().all()) {
+            if (claim.otherHolder() == null && claim.state() != Claim.State.OFFERED && claim.end() == Claim.End.NONE) {
+                lease.addSessions(SearchSession.newBuilder()
+                        .setState("CLAIM")
+                        .setBng(claim.gateway())
+                        .setLastSeenMs(claim.isAt(row.attachment().gateway()) ? row.renewedAtMillis() : 0));
             }
         }
         return lease.build();

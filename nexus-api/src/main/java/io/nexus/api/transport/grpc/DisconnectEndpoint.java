@@ -16,7 +16,7 @@ import io.nexus.api.v1.PlannedDisconnect;
 import io.nexus.statemachine.model.Bng;
 import java.net.InetSocketAddress;
 
-/** Serves {@code nexus.v1.DisconnectService}, which asks BNGs to end RADIUS sessions. */
+/** Serves {@code nexus.v1.DisconnectService}, which asks BNGs to end sessions. */
 public final class DisconnectEndpoint extends DisconnectServiceGrpc.DisconnectServiceImplBase {
     private final DisconnectService disconnects;
 
@@ -88,6 +88,8 @@ public final class DisconnectEndpoint extends DisconnectServiceGrpc.DisconnectSe
             message.setDestination(text(request.destination()));
         } else if (planned.plan() instanceof DisconnectPlan.Obstacle obstacle) {
             message.setObstacle(obstacle.reason());
+        } else {
+            message.setDestination("next renewal");
         }
         return message.build();
     }

@@ -72,8 +72,9 @@ function matches(id) {
 function statuses(id, bngs, showsAllPools) {
   if (bngs.length === 0) {
     return [
-      note("No BNG with this name or address has a RADIUS session. An API client that uses it as its gateway id sends no reports."),
-      el("p", {}, "If that gateway has lost its sessions, release all its allocations: ", release(id)),
+      note("No BNG with this name or address has a session. Allocations may still have it as their gateway id."),
+      el("p", {}, "If that gateway has lost its sessions, release all its allocations. This also frees addresses that are in use: ",
+        command(["nexus", "release", `--all-of-gateway=${id}`])),
     ];
   }
   return [
@@ -111,7 +112,9 @@ function status(id, bng, isShared, showsAllPools) {
       ["Inference disproved", bng.disproved_ms > 0 && time(bng.disproved_ms)],
       ["Known as", bng.identities.map((identity) => el("div", {}, describe(identity), identity.source && ` from ${identity.source}`))],
     ]),
-    bng.state === "SILENT" && el("p", { class: "warn" }, "This BNG is silent, so it keeps its leases. If it is running, repair its accounting. ",
+    bng.state === "SILENT" && el("p", { class: "warn" }, first.source === "API"
+      ? "This BNG is silent, so its addresses become suspect. If it is running, repair its connection to the API. "
+      : "This BNG is silent, so it keeps its leases. If it is running, repair its accounting. ",
       releasedBy && ["Release its leases only if its sessions have ended, because this also frees addresses that are in use: ", release(releasedBy)]),
     bng.state === "NO_INTERIM_UPDATES" && el("p", { class: "warn" }, "This BNG's leases cannot expire. Enable its interim accounting at the expected interval."),
     bng.interval_too_long && el("p", { class: "warn" }, "This BNG's leases expire late. Shorten its interim interval, or raise the pool's ttl."),

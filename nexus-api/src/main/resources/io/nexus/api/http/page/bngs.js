@@ -30,7 +30,7 @@ const STALE_MILLIS = 10_000;
 export function bngsView({ identity, signal }) {
   return [
     heading("BNGs"),
-    note(["A BNG is listed while it has a RADIUS session or login. ",
+    note(["A BNG is listed while it has a session or login, on RADIUS or the API. ",
       !identity.scope && ["The ", link({ view: "shadow" }, "shadow report"), " shows dropped packets, conflicts and whether it is safe to cut over."]]),
     viewForm({ view: "bng" }, "Open", el("label", {}, "Name, address or gateway id",
       el("input", { name: "id", required: true, autocomplete: "off", autocapitalize: "off", spellcheck: "false" }))),
@@ -58,7 +58,7 @@ function bngTable({ bngs, total, expiry_suspended: isSuspended, as_of: asOf }) {
       ["Interval", (bng) => interval(bng.observed_interval_seconds), "number"],
       ["NAS address", (bng) => addressOf(bng.identities[0])],
       ["Source", (bng) => bng.identities[0].source],
-    ], "No BNG has a RADIUS session."),
+    ], "No BNG has a session."),
     total > bngs.length && note(`These are the first ${whole(bngs.length)} of ${plural(total, "BNG")}, silent ones first.`),
     total > 0 && note("Sessions are an estimate. Conflicts counts the reports that showed two sessions on one address, including past ones."),
   ];

@@ -31,7 +31,7 @@ import { bngLink, chip, command, commandLine, findLink, heading, link, note, poo
 
 const ROWS_MAX = 100;
 /** @type {Record<string, [text: string, level: "" | "warn" | "bad"]>} */
-const CONFLICT_STATES = { LASTING: ["lasting", "bad"], HOLDER_SILENT: ["holder silent", "warn"], ENDED: ["ended", ""] };
+const CONFLICT_STATES = { LASTING: ["lasting", "bad"], RECLAIM_REFUSED: ["reclaim refused", "bad"], HOLDER_SILENT: ["holder silent", "warn"], ENDED: ["ended", ""] };
 
 /** @param {import("./views.js").ViewContext} context */
 export function shadowView({ identity, params, signal }) {

@@ -6,7 +6,7 @@ import { get, Refused } from "./source.js";
 import { bngLink, chip, command, facts, findLink, link, operand, poolLink, table, time } from "./ui.js";
 
 /** @type {Record<string, string>} */
-const SESSION_STATES = { OPEN: "online", PENDING: "accepted, not reported yet", CONFLICT: "conflict", UNLISTED: "not listed singly" };
+const SESSION_STATES = { CLAIM: "on the API", OPEN: "online", PENDING: "accepted, not reported yet", CONFLICT: "conflict", UNLISTED: "not listed singly" };
 
 /**
  * A SearchLease of the API.
@@ -117,8 +117,9 @@ function remedies(lease) {
   return [
     has("CONFLICT") && remedy("End the other line's session", [...disconnect, "--in-conflict"]),
     has("OPEN") && remedy("Make the line log in again", disconnect),
+    has("CLAIM") && lease.expires_at_ms > 0 && remedy("End the session at its next renewal", disconnect),
     // A release does not end a session, so the next holder would share the address with it.
-    lease.sessions.length === 0 && remedy("Free the address if no device uses it",
+    lease.sessions.every((session) => session.state === "CLAIM") && remedy("Free the address if no device uses it",
       ["nexus", "release", `--pool=${lease.pool_id}`, `--ip=${lease.address}`, ...holder, ...operand(lease.subscriber_id)]),
   ];
 }

@@ -72,7 +72,8 @@ final class DisconnectTest {
             (request, deadlineNanos) -> {
                 sent.add(request);
                 return CompletableFuture.completedFuture(new Result(Status.ACK, "", 0));
-            });
+            },
+            cluster.router);
 
     @BeforeEach
     void createPools() {

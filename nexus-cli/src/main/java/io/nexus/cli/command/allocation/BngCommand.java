@@ -2,6 +2,7 @@ package io.nexus.cli.command.allocation;
 
 import static io.nexus.cli.command.option.Texts.orDash;
 
+import io.nexus.api.mapping.BngMapper;
 import io.nexus.api.v1.BngIdentity;
 import io.nexus.api.v1.BngPath;
 import io.nexus.api.v1.BngPool;
@@ -22,10 +23,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Implements the subcommands of {@code nexus bng}, which show the state of each BNG's RADIUS accounting. */
+/** Implements the subcommands of {@code nexus bng}, which show the state of each BNG's accounting or API calls. */
 @Command(
         name = "bng",
-        description = "Show the BNGs that have RADIUS sessions.",
+        description = "Show the BNGs that have sessions, on RADIUS or the API.",
         subcommands = {BngCommand.ListAll.class, BngCommand.Show.class},
         footerHeading = "%nExamples:%n",
         footer = {"  nexus bng list"})
@@ -85,7 +86,8 @@ public final class BngCommand {
             name = "list",
             description = {
                 "List the BNGs, silent ones first.",
-                "A BNG is listed while it has a RADIUS session or login. LEASES counts all pools, so a dual-stack"
+                "A BNG is listed while it has a session or login. SOURCE is API for one that calls the API."
+                        + " LEASES counts all pools, so a dual-stack"
                         + " session counts more than once. SESSIONS is an estimate. INTERVAL is the observed time between"
                         + " the reports of a session. CONFLICTS includes resolved ones."
                         + " UNMEASURED counts the sessions that have not reported on time yet."
@@ -102,7 +104,7 @@ public final class BngCommand {
         @Override
         void print(List<BngStatus> bngs) {
             if (bngs.isEmpty()) {
-                server.print("No BNG has a RADIUS session.");
+                server.print("No BNG has a session.");
                 return;
             }
             Table table = new Table(
@@ -145,7 +147,7 @@ public final class BngCommand {
         @Parameters(
                 paramLabel = "NAME_OR_ADDRESS",
                 converter = NonEmptyConverter.class,
-                description = "NAS-Identifier, NAS address, or source address of the BNG's packets.")
+                description = "Gateway id, NAS-Identifier, NAS address, or source address of the BNG's packets.")
         String nameOrAddress = "";
 
         @Override
@@ -156,8 +158,8 @@ public final class BngCommand {
         @Override
         void print(List<BngStatus> bngs) {
             if (bngs.isEmpty()) {
-                server.print("No BNG with the name or address " + TerminalText.quote(nameOrAddress)
-                        + " has a RADIUS session.");
+                server.print(
+                        "No BNG with the name or address " + TerminalText.quote(nameOrAddress) + " has a session.");
             }
             for (BngStatus bng : bngs) {
                 server.show(summary(bng));
@@ -168,7 +170,11 @@ public final class BngCommand {
                     server.show(paths(bng));
                     warnOfSilentPaths(bng);
                 }
-                if (bng.getState().equals("SILENT")) {
+                if (bng.getState().equals("SILENT") && BngMapper.isOnApi(bng)) {
+                    server.print(
+                            "This BNG's leases expire, and their addresses become suspect. If its sessions have ended, run"
+                                    + " `nexus release --all-of-gateway NAME --if-silent`, which also frees addresses that are in use.");
+                } else if (bng.getState().equals("SILENT")) {
                     server.print("This BNG keeps its leases while it is silent. If its sessions have ended, free them"
                             + " with `nexus release --all-of-gateway NAME --if-silent`, which also frees addresses that are in use."
                             + " If other BNGs have the same name, give its NAS address instead.");
@@ -191,7 +197,10 @@ public final class BngCommand {
                     .row("last report", time(bng.getLastReportMs()))
                     .row(
                             "expected interval",
-                            interval(bng.getRequestedIntervalSeconds()) + " (a third of the lease time)")
+                            interval(bng.getRequestedIntervalSeconds())
+                                    + (BngMapper.isOnApi(bng)
+                                            ? " (half the lease time)"
+                                            : " (a third of the lease time)"))
                     .row("observed interval", interval(bng.getObservedIntervalSeconds()))
                     .row("sessions", "about " + bng.getSessions())
                     .row("leases", bng.getLeases() + " in all pools")

@@ -38,10 +38,11 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "disconnect",
         description = {
-            "Ask BNGs to end RADIUS sessions.",
+            "Ask BNGs to end sessions.",
             "A node sends a Disconnect-Request (RFC 5176) for each session of a subscriber, an address or a draining"
                     + " pool. For more than one session, the command is a dry run unless --apply is given. A lease ends"
-                    + " only with the BNG's Stop."
+                    + " only with the BNG's Stop.",
+            "A BNG on the API learns of the order at its next renewal, which Nexus refuses. A permanent allocation has no renewal."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -113,7 +114,7 @@ public final class DisconnectCommand implements Callable<Integer> {
         try (NexusClient client = server.client(server.servers(), BNG_WAIT)) {
             List<PlannedDisconnect> sessions = plan(client, selection);
             if (sessions.isEmpty()) {
-                throw new CommandException(ExitCode.NOT_FOUND, "No RADIUS session matches.");
+                throw new CommandException(ExitCode.NOT_FOUND, "No session matches.");
             }
             if (dryRun || (sessions.size() > 1 && !apply)) {
                 showPlan(sessions);
@@ -232,9 +233,15 @@ public final class DisconnectCommand implements Callable<Integer> {
     }
 
     private ExitCode summarize(List<String> results) {
-        if (!server.json()) {
+        long scheduled = results.stream().filter("SCHEDULED"::equals).count();
+        if (!server.json() && scheduled > 0) {
+            server.print("Nexus will refuse to renew " + Plurals.count(scheduled, "lease")
+                    + ". A lease ends when its BNG releases it or it expires.");
+        }
+        if (!server.json() && scheduled < results.size()) {
             server.print("The BNGs acknowledged "
-                    + results.stream().filter("ACK"::equals).count() + " of " + Plurals.count(results.size(), "session")
+                    + results.stream().filter("ACK"::equals).count() + " of "
+                    + Plurals.count(results.size() - scheduled, "session")
                     + ". A lease ends when its Stop arrives.");
         }
         if (results.contains("NO_RESPONSE")) {

@@ -230,6 +230,7 @@ public final class RadiusCommand {
         private static String state(RadiusConflict conflict) {
             return switch (conflict.getState()) {
                 case "LASTING" -> "lasting conflict";
+                case "RECLAIM_REFUSED" -> "reclaim refused";
                 case "HOLDER_SILENT" -> "probably a lost Stop";
                 default -> conflict.getState().toLowerCase(Locale.ROOT);
             };

@@ -87,7 +87,7 @@ public final class ReleaseCommand implements Callable<Integer> {
             description = "Release all allocations of this BNG in all pools.")
     String allOfGateway = "";
 
-    @Option(names = "--if-silent", description = "Release nothing if a BNG with that name or address is not silent.")
+    @Option(names = "--if-silent", description = "Release nothing unless `nexus bng list` shows the BNG as silent.")
     boolean ifSilent;
 
     @Option(
@@ -161,6 +161,12 @@ public final class ReleaseCommand implements Callable<Integer> {
         ListBngsRequest request =
                 ListBngsRequest.newBuilder().setNameOrAddress(bngId).build();
         ListBngsResponse found = server.callRecent(client -> client.listBngs(request), "does not list BNGs.");
+        if (found.getTotal() == 0) {
+            throw new CommandException(
+                    ExitCode.REFUSED,
+                    "BNG " + bngId
+                            + " is not in `nexus bng list`, so Nexus cannot tell whether it is silent. Nothing was released.");
+        }
         if (found.getTotal()
                 > found.getBngsList().stream()
                         .filter(bng -> bng.getState().equals("SILENT"))
@@ -181,8 +187,12 @@ public final class ReleaseCommand implements Callable<Integer> {
         long waitSeconds = 2
                 * bng.getPoolsList().stream()
                         .mapToLong(BngPool::getRequestedIntervalSeconds)
+                        .filter(seconds -> seconds > 0)
                         .min()
                         .orElse(bng.getRequestedIntervalSeconds());
+        if (waitSeconds == 0) {
+            return " It has no lease to renew, so it never counts as silent.";
+        }
         long lastSeconds = bng.getLastReportMs() / 1_000;
         String rule = " It counts as silent after at least " + waitSeconds + " s without a report";
         return lastSeconds == 0

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Warns about released leases that had a RADIUS session. The response to a release lists no sessions, so a search reads
+ * Warns about released leases that had a session. The response to a release lists no sessions, so a search reads
  * them beforehand. Every role that may release may also search.
  */
 record ReleaseWarnings(List<SearchLease> leasesInUse) {
@@ -26,7 +26,9 @@ record ReleaseWarnings(List<SearchLease> leasesInUse) {
                     .completeOnTimeout(SearchResponse.getDefaultInstance(), SEARCH_SECONDS_MAX, TimeUnit.SECONDS));
             return new ReleaseWarnings(found.getMatchesList().stream()
                     .flatMap(match -> match.getLeasesList().stream())
-                    .filter(lease -> lease.getSessionsCount() > 0)
+                    .filter(lease -> lease.getSessionsCount() > 0
+                            || (lease.getState().equals("ACTIVE")
+                                    && !lease.getGatewayId().isEmpty()))
                     .distinct()
                     .toList());
         } catch (NexusClientException e) {
@@ -52,7 +54,10 @@ record ReleaseWarnings(List<SearchLease> leasesInUse) {
                         session.getBng().isEmpty() ? "unknown" : (session.getId() + " at " + session.getBng()).strip())
                 .distinct()
                 .collect(Collectors.joining(", "));
-        return lease.getAddress() + " had a RADIUS session (" + sessions
+        boolean isOnApi = lease.getSessionsList().stream()
+                .allMatch(session -> session.getState().equals("CLAIM"));
+        return lease.getAddress() + (isOnApi ? " had a session (" : " had a RADIUS session (")
+                + (sessions.isEmpty() ? "at " + lease.getGatewayId() : sessions)
                 + "). If it is still up, end it on the BNG now,"
                 + " because Nexus may give the address to another subscriber. Use `nexus disconnect` instead of a"
                 + " release while a subscriber is online.";

@@ -50,7 +50,8 @@ import picocli.CommandLine.Parameters;
             PoolDeleteCommand.class,
             PoolRepairCommands.Learn.class,
             PoolRepairCommands.Resume.class,
-            PoolRepairCommands.ReleaseSuspects.class
+            PoolRepairCommands.ReleaseSuspects.class,
+            PoolRepairCommands.ReleaseDeclined.class
         },
         footerHeading = "%nExamples:%n",
         footer = {"  nexus pool create homes --cidr 100.64.0.0/16", "  nexus pool show homes"})

@@ -23,7 +23,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Implements the subcommands of {@code nexus pool} that deal with lost writes and suspect addresses. */
+/** Implements the subcommands of {@code nexus pool} that deal with lost writes, and with suspect and declined addresses. */
 final class PoolRepairCommands {
     private PoolRepairCommands() {}
 
@@ -137,22 +137,48 @@ final class PoolRepairCommands {
         public Integer call() {
             // The shrink may finish between two calls, and the rest of the pool must keep its suspect addresses then.
             String action = current(server, id).hasShrinking() ? "release_outside" : "release_suspects";
-            int released = 0;
-            RepairPoolResponse response;
-            do {
-                response = send(server, request(id, action, ""));
-                released += response.getReleased();
-            } while (response.getReleased() > 0);
-            if (server.json()) {
-                server.show(response.toBuilder()
-                        .setChanged(released > 0)
-                        .setReleased(released)
-                        .build());
-            } else {
-                server.print("released " + released + (released == 1 ? " suspect address" : " suspect addresses"));
-            }
-            return 0;
+            return releaseAll(server, id, action, "suspect");
         }
+    }
+
+    @Command(
+            name = "release-declined",
+            description = {
+                "Free the addresses that clients have declined.",
+                "Use this after a faulty device has declined good addresses. A declined address may be in use elsewhere, so check that first."
+            },
+            footerHeading = "%nExamples:%n",
+            footer = {"  nexus pool release-declined homes"})
+    static final class ReleaseDeclined implements Callable<Integer> {
+        @Mixin
+        ServerOptions server = new ServerOptions();
+
+        @Parameters(paramLabel = "POOL", description = "Pool id.")
+        String id = "";
+
+        @Override
+        public Integer call() {
+            return releaseAll(server, id, "release_declined", "declined");
+        }
+    }
+
+    /** Repeats the action until nothing is left, because one call releases a limited number of addresses. */
+    private static int releaseAll(ServerOptions server, String id, String action, String adjective) {
+        int released = 0;
+        RepairPoolResponse response;
+        do {
+            response = send(server, request(id, action, ""));
+            released += response.getReleased();
+        } while (response.getReleased() > 0);
+        if (server.json()) {
+            server.show(response.toBuilder()
+                    .setChanged(released > 0)
+                    .setReleased(released)
+                    .build());
+        } else {
+            server.print("released " + released + " " + adjective + (released == 1 ? " address" : " addresses"));
+        }
+        return 0;
     }
 
     private static Pool current(ServerOptions server, String id) {

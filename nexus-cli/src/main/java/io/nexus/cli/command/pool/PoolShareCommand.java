@@ -2,6 +2,7 @@ package io.nexus.cli.command.pool;
 
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.client.ReadAt;
+import io.nexus.api.mapping.BngMapper;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.BngStatus;
 import io.nexus.api.v1.GetPoolRequest;
@@ -214,6 +215,7 @@ final class PoolShareCommand implements Callable<Integer> {
                                 .build()))
                         .getBngsList()
                         .stream())
+                .filter(bng -> !BngMapper.isOnApi(bng))
                 .filter(bng -> bng.getPoolsList().stream()
                         .anyMatch(each -> each.getPoolId().equals(id) && each.getLeases() > 0))
                 .toList();

@@ -3,6 +3,7 @@ package io.nexus.cli.transfer.export;
 import io.grpc.Status;
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.client.NexusClientException;
+import io.nexus.api.mapping.BngMapper;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.BngIdentity;
 import io.nexus.api.v1.ListBngsRequest;
@@ -47,8 +48,8 @@ public final class ReportedSessions {
         ReportedSessions reported = new ReportedSessions();
         List<Prefix> subnets = pools.stream().map(LeaseExport::subnet).toList();
         try {
-            Responses.await(client.listBngs(ListBngsRequest.getDefaultInstance()))
-                    .getBngsList()
+            Responses.await(client.listBngs(ListBngsRequest.getDefaultInstance())).getBngsList().stream()
+                    .filter(bng -> !BngMapper.isOnApi(bng))
                     .forEach(bng -> bng.getIdentitiesList().forEach(reported::addBng));
             ListRecordsRequest.Builder request = ListRecordsRequest.newBuilder().setLimit(PAGE_SIZE);
             ListSessionsResponse page;

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /**
  * Chooses the holders under which an export writes the suspect addresses of one pool. An address is <em>suspect</em> if
- * Nexus has only inferred the end of its lease, so that a RADIUS session may still use it.
+ * Nexus has only inferred the end of its lease, so that a session may still use it.
  *
  * <p>The last holder keeps the address, unless the reading system could confuse it with the holder of another row. For
  * example, if ann has the suspect 10.0.0.2 and a lease on 10.0.0.3, sqlippool could give her second line the address of the

@@ -137,14 +137,15 @@ final class AlertCommandsTest {
     }
 
     @Test
-    void releaseOfABngWithoutAccounting_freesItsAddresses() throws Exception {
+    void releaseOfABngThatCallsTheApi_needsTheGuardRemoved() throws Exception {
         post(
                 "allocations",
                 Map.of("subscriber_id", "gone", "pool_id", "-homes", "gateway_id", "-old bng's", "ip", "10.0.0.200"));
         Alert alert = BngAlerts.of(List.of(status(Bng.named("-old bng's"), BngStatus.State.SILENT)))
                 .get(0);
 
-        assertThat(ok(alert.getCommands(1))).contains("Released 1 allocation", "warning:");
+        assertThat(run(alert.getCommands(1)).output).contains("is not silent", "Nothing was released");
+        assertThat(ok(alert.getCommands(1).replace(" --if-silent", ""))).contains("Released 1 allocation", "warning:");
     }
 
     @Test

@@ -1,10 +1,11 @@
 package io.nexus.api.service.radius.disconnect;
 
 import io.nexus.api.config.SharedSecret;
+import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.model.Bng;
 import java.net.InetSocketAddress;
 
-/** The Disconnect-Request for one session, or the reason why Nexus may send none. */
+/** How Nexus tells a BNG to end one session, or the reason why it cannot. */
 public sealed interface DisconnectPlan {
     /**
      * The destination and the identification attributes of a request (RFC 5176, section 3). Empty ones are omitted.
@@ -21,6 +22,9 @@ public sealed interface DisconnectPlan {
             String framedIpAddress,
             Bng nas)
             implements DisconnectPlan {}
+
+    /** Nexus refuses the next renewal of a BNG on the API. The BNG need not renew a permanent allocation. */
+    record RefuseRenewal(ClaimCommand.Disconnect command, boolean isPermanent) implements DisconnectPlan {}
 
     /** Nexus sends nothing, for the reason that the sentence gives. */
     record Obstacle(String reason) implements DisconnectPlan {}

@@ -3,10 +3,14 @@ package io.nexus.api.service.radius.disconnect;
 import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
+import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.pool.PoolCommands;
 import io.nexus.api.service.radius.LogLimiter;
 import io.nexus.api.service.read.StoredUnit;
 import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.Reason;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -16,16 +20,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks BNGs to end sessions. It changes no lease: the address is in use until the BNG's Stop says otherwise.
+ * Asks BNGs to end sessions. It ends no lease: the address is in use until the BNG's Stop or release says otherwise.
  * Thread-safe; never blocks. Futures fail with a {@code ProblemException}.
  */
 public final class DisconnectService {
     private static final Logger LOG = LoggerFactory.getLogger(DisconnectService.class);
     private static final long BACKGROUND_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final Result SESSION_GONE = new Result(Status.GONE, "The lease no longer lists the session.", 0);
 
     private final SessionFinder finder;
     private final DisconnectPlanner planner;
     private final Sender sender;
+    private final CommandRouter router;
     private final LogLimiter unsentLog = new LogLimiter(Duration.ofSeconds(10));
 
     /** Exchanges a Disconnect-Request with a BNG. */
@@ -41,7 +47,9 @@ public final class DisconnectService {
         NAK,
         NO_RESPONSE,
         NOT_SENT,
-        GONE
+        GONE,
+        /** A BNG on the API learns of the order at its next renewal. */
+        SCHEDULED
     }
 
     /**
@@ -64,7 +72,8 @@ public final class DisconnectService {
     /** The result of a dry run; see {@link SessionFinder.Page}. */
     public record PlannedPage(List<Planned> sessions, long nextUnit) {}
 
-    public DisconnectService(SessionFinder finder, DisconnectPlanner planner, Sender sender) {
+    public DisconnectService(SessionFinder finder, DisconnectPlanner planner, Sender sender, CommandRouter router) {
+        this.router = router;
         this.finder = finder;
         this.planner = planner;
         this.sender = sender;
@@ -75,10 +84,21 @@ public final class DisconnectService {
         return find(selection, context)
                 .thenApply(page -> new PlannedPage(
                         page.sessions().stream()
-                                .map(session -> new Planned(session, planner.plan(session, context.scope())))
+                                .map(session -> new Planned(session, planFor(session, context)))
                                 .filter(Planned::isVisible)
                                 .toList(),
                         page.nextUnit()));
+    }
+
+    private DisconnectPlan planFor(LeaseSession session, CallContext context) {
+        if (session.onApi() == null) {
+            return planner.plan(session, context.scope());
+        }
+        return router.featureLevel() >= FeatureLevel.LEVEL_4
+                ? session.onApi()
+                : new DisconnectPlan.Obstacle(Problem.upgradeRequired(
+                                "Disconnecting a session on the API", FeatureLevel.LEVEL_4, router.featureLevel())
+                        .message());
     }
 
     private CompletableFuture<SessionFinder.Page> find(Selection selection, CallContext context) {
@@ -129,20 +149,33 @@ public final class DisconnectService {
     }
 
     private CompletableFuture<Result> send(List<LeaseSession> found, CallContext context) {
-        if (found.stream()
-                .noneMatch(listed -> new Planned(listed, planner.plan(listed, context.scope())).isVisible())) {
-            return CompletableFuture.completedFuture(
-                    new Result(Status.GONE, "The lease no longer lists the session.", 0));
+        if (found.stream().noneMatch(listed -> new Planned(listed, planFor(listed, context)).isVisible())) {
+            return CompletableFuture.completedFuture(SESSION_GONE);
         }
         // A login may be listed beside the open session that has its id.
         LeaseSession session = found.stream()
                 .filter(listed -> !listed.entry().isPending())
                 .findFirst()
                 .orElse(found.get(0));
-        DisconnectPlan plan = planner.plan(session, context.scope());
+        DisconnectPlan plan = planFor(session, context);
+        if (plan instanceof DisconnectPlan.RefuseRenewal refusal) {
+            return schedule(session.pool().spec().id(), refusal, context);
+        }
         return plan instanceof DisconnectPlan.Obstacle obstacle
                 ? CompletableFuture.completedFuture(new Result(Status.NOT_SENT, obstacle.reason(), 0))
                 : sender.send((DisconnectPlan.Request) plan, context.deadlineNanos());
+    }
+
+    private CompletableFuture<Result> schedule(String poolId, DisconnectPlan.RefuseRenewal plan, CallContext context) {
+        String detail = plan.isPermanent()
+                ? "The BNG learns of this only at a renewal, and a permanent allocation has none. End the session on the BNG."
+                : "The BNG learns of this at its next renewal.";
+        return Futures.either(
+                new PoolCommands(router).submit(poolId, context.ids().next(), pool -> plan.command(), context),
+                applied -> CompletableFuture.completedFuture(new Result(Status.SCHEDULED, detail, 0)),
+                problem -> problem.reason() == Reason.NO_SUCH_ALLOCATION
+                        ? CompletableFuture.completedFuture(SESSION_GONE)
+                        : CompletableFuture.failedFuture(problem.exception()));
     }
 
     private static Result log(LeaseSession.SessionKey key, Result result) {
@@ -154,7 +187,10 @@ public final class DisconnectService {
                     .addKeyValue("session", key.sessionId())
                     .addKeyValue("result", result.status)
                     .addKeyValue("detail", result.detail)
-                    .log("Sent a Disconnect-Request");
+                    .log(
+                            result.status == Status.SCHEDULED
+                                    ? "Scheduled the end of a session"
+                                    : "Sent a Disconnect-Request");
         }
         return result;
     }

@@ -58,7 +58,7 @@ public final class SessionFinder {
      */
     public record Page(List<LeaseSession> sessions, long nextUnit) {}
 
-    /** Returns each of the subscriber's sessions once, with its IPv4 lease if it has one. */
+    /** Returns each of the subscriber's sessions once, with its IPv4 lease if it has one. On the API, each lease is a session. */
     public CompletableFuture<Page> ofSubscriber(String subscriber, CallContext context) {
         return read(() -> context.directory().all().stream(), context, () -> {
             RequestValidator.throwIfInvalid("subscriber_id", Ids.subscriberProblem(subscriber));
@@ -90,11 +90,12 @@ public final class SessionFinder {
                 session -> session.isInConflict() || !session.subscriber().equals(subscriber));
         found.sort(Comparator.comparing(LeaseSession::address));
         Set<List<Object>> seen = new HashSet<>();
-        found.removeIf(session -> !seen.add(List.of(
-                session.entry().bng(),
-                session.entry().id().isEmpty()
-                        ? session.entry().login()
-                        : session.entry().id())));
+        found.removeIf(session -> session.onApi() == null
+                && !seen.add(List.of(
+                        session.entry().bng(),
+                        session.entry().id().isEmpty()
+                                ? session.entry().login()
+                                : session.entry().id())));
         return found;
     }
 
@@ -184,7 +185,7 @@ public final class SessionFinder {
             return List.of();
         }
         List<AccountingSession> entries = lease.usage().sessions();
-        return entries.stream()
+        Stream<LeaseSession> radius = entries.stream()
                 .filter(entry -> entry.state() != State.STOPPED && !endsWithParent(entry, entries))
                 .filter(entry -> !context.scope().hasForeignRealm(entry))
                 .map(entry -> new LeaseSession(
@@ -194,7 +195,8 @@ public final class SessionFinder {
                                 ? entry.related()
                                 : lease.holder().subscriber(),
                         entry,
-                        context.scope().allowsSession(entry, lease.holder().subscriber())))
+                        context.scope().allowsSession(entry, lease.holder().subscriber())));
+        return Stream.concat(radius, LeaseSession.ofApi(pool, AddressPlan.prefix(pool.spec(), unit), lease).stream())
                 .toList();
     }
 

@@ -11,6 +11,7 @@ import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.AllocationRow;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * has ended. The lease has the time of each session's latest report, whichever node received it. Reads the store.
  */
 final class ConflictClassifier {
+    /** A BNG does not confirm the end of a refused session, so that conflict counts for a fixed time. */
+    private static final long REFUSAL_MILLIS = Duration.ofMinutes(30).toMillis();
+
     private final UnitReader units;
     private final PoolDirectory directory;
     private final long nowMillis;
@@ -32,6 +36,8 @@ final class ConflictClassifier {
     /** The states in the order of their urgency. The names are part of the API. */
     enum State {
         LASTING,
+        /** Nexus has told a BNG on the API to end the second session. */
+        RECLAIM_REFUSED,
         HOLDER_SILENT,
         ENDED
     }
@@ -71,6 +77,9 @@ final class ConflictClassifier {
     }
 
     private State state(RadiusConflict conflict) {
+        if (conflict.getState().equals(State.RECLAIM_REFUSED.name())) {
+            return nowMillis - conflict.getLastMs() < REFUSAL_MILLIS ? State.RECLAIM_REFUSED : State.ENDED;
+        }
         AllocationRow lease = lease(conflict);
         if (lease == null
                 || !lease.holder().subscriber().equals(conflict.getHolder().getSubscriberId())) {

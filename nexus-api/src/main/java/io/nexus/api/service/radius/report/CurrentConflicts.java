@@ -39,7 +39,11 @@ public final class CurrentConflicts {
     private long latestNanos;
 
     /** A conflict that has not ended. It is <em>lasting</em> if both sessions have reported since it began. */
-    public record Conflict(PoolEntry pool, RadiusConflict report, boolean isLasting) {}
+    public record Conflict(PoolEntry pool, RadiusConflict report, boolean isLasting) {
+        public boolean isRefusedReclaim() {
+            return report.getState().equals(State.RECLAIM_REFUSED.name());
+        }
+    }
 
     /**
      * The conflicts at one time.
@@ -89,7 +93,7 @@ public final class CurrentConflicts {
             State state = State.valueOf(report.getState());
             PoolEntry pool = directory.byId(report.getPoolId());
             if (state != State.ENDED && pool != null && listed.add(List.of(report.getPoolId(), report.getAddress()))) {
-                conflicts.add(new Conflict(pool, report, state == State.LASTING));
+                conflicts.add(new Conflict(pool, report, state != State.HOLDER_SILENT));
             }
         }
         List<String> unreachable = nodes.stream()

@@ -65,7 +65,7 @@ public final class RadiusCounters {
 
     private record BlockKey(String bng, String space, RadiusAttribute attribute, Prefix firstUnit) {}
 
-    private record ConflictKey(String poolId, AddressConflict conflict) {}
+    private record ConflictKey(String poolId, AddressConflict conflict, boolean isRefusedReclaim) {}
 
     /**
      * Starts to count.
@@ -152,8 +152,17 @@ public final class RadiusCounters {
     }
 
     void conflict(String poolId, AddressConflict conflict) {
-        conflicts.update(new ConflictKey(poolId, conflict), clock.millis(), present -> {});
-        conflictListener.accept(poolId, conflict);
+        addConflict(new ConflictKey(poolId, conflict, false));
+    }
+
+    /** Records that a BNG on the API has tried to reclaim an address that another subscriber has. */
+    public void refusedReclaim(String poolId, AddressConflict conflict) {
+        addConflict(new ConflictKey(poolId, conflict, true));
+    }
+
+    private void addConflict(ConflictKey key) {
+        conflicts.update(key, clock.millis(), present -> {});
+        conflictListener.accept(key.poolId, key.conflict);
     }
 
     static String name(Bng bng) {
@@ -192,6 +201,7 @@ public final class RadiusCounters {
         conflicts.read(
                 since,
                 row -> result.addConflicts(RadiusConflict.newBuilder()
+                        .setState(row.key.isRefusedReclaim ? ConflictClassifier.State.RECLAIM_REFUSED.name() : "")
                         .setAddress(text(row.key.conflict.address()))
                         .setPoolId(row.key.poolId)
                         .setHolder(party(row.key.conflict.holder()))

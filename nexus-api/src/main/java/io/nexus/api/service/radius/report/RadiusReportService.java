@@ -88,7 +88,11 @@ public final class RadiusReportService {
             BngQueryService.Listing listing, String staleness, CallContext context) {
         return unmeasured
                 .overdue(context.directory())
-                .thenApply(overdue -> new CutOverCheck.Leases(listing.bngs(), overdue, staleness, bngs.showsCopies()));
+                .thenApply(overdue -> new CutOverCheck.Leases(
+                        listing.bngs().stream().filter(bng -> !bng.isOnApi()).toList(),
+                        overdue,
+                        staleness,
+                        bngs.showsCopies()));
     }
 
     private RadiusReport merge(

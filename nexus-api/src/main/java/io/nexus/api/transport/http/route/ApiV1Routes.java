@@ -250,7 +250,8 @@ public final class ApiV1Routes {
     }
 
     private void releaseAllocation(Exchange exchange) {
-        exchange.rejectParametersExcept("pool_id", "request_id", "generation", "gateway_id", "duid", "iaid", "all");
+        exchange.rejectParametersExcept(
+                "pool_id", "request_id", "generation", "gateway_id", "token", "duid", "iaid", "all");
         ReleaseRequest singleRelease = RequestParser.release(exchange);
         CallContext context = exchange.context();
         exchange.respond(

@@ -23,7 +23,7 @@ final class RequestParser {
     private static final long IAID_MAX = 0xffff_ffffL;
     /** Any of these parameters, even with the value 0, limits a release to a single allocation. */
     private static final List<String> SINGLE_RELEASE_PARAMETERS =
-            List.of("request_id", "generation", "gateway_id", "duid", "iaid");
+            List.of("request_id", "generation", "gateway_id", "token", "duid", "iaid");
 
     private RequestParser() {}
 
@@ -71,6 +71,7 @@ final class RequestParser {
                 .setIaid(iaid(body))
                 .setRequestId(body.text("request_id"))
                 .setGeneration(body.integer("generation"))
+                .setToken(body.text("token"))
                 .setGatewayId(body.text("gateway_id"))
                 .setRetryAgeMs(exchange.retryAgeMillis())
                 .build();
@@ -92,7 +93,7 @@ final class RequestParser {
         if (poolId == null) {
             throw Problem.field(
                             "pool_id",
-                            "is required with request_id, generation, gateway_id, duid or iaid; to release all"
+                            "is required with request_id, generation, gateway_id, token, duid or iaid; to release all"
                                     + " allocations under one request_id, add all=true")
                     .exception();
         }
@@ -103,6 +104,7 @@ final class RequestParser {
                 .setIaid(iaid(exchange))
                 .setRequestId(exchange.queryOrEmpty("request_id"))
                 .setGeneration(exchange.integer("generation"))
+                .setToken(exchange.queryOrEmpty("token"))
                 .setGatewayId(exchange.queryOrEmpty("gateway_id"))
                 .setRetryAgeMs(exchange.retryAgeMillis())
                 .build();

@@ -1,0 +1,123 @@
+package io.nexus.cli.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.local.EmbeddedNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the operator's commands against a node whose BNGs call the API. */
+final class ApiBngCommandsTest {
+    @TempDir
+    static Path dir;
+
+    private static EmbeddedNode node;
+    private static NodeCommands nexus;
+
+    @BeforeAll
+    static void start() throws IOException {
+        node = new EmbeddedNode(dir.resolve("data"));
+        nexus = NodeCommands.of(node.grpc());
+        nexus.ok("pool create homes --cidr 10.0.0.0/24 --ttl 3600");
+        nexus.ok("pool create fixed --cidr 10.1.0.0/24");
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    @Test
+    void releaseIfSilent_refusesUnlessTheBngIsKnownToBeSilent() {
+        nexus.ok("allocate amy --pool homes --gateway working");
+        nexus.ok("allocate amy --pool fixed --gateway idle");
+        String release = "release --if-silent --all-of-gateway";
+
+        assertThat(nexus.ok("bng list")).containsPattern("working +- +API +reporting");
+        assertThat(nexus.run(ExitCode.REFUSED, release, "working")).contains("at least 3600 s");
+        assertThat(nexus.run(ExitCode.REFUSED, release, "idle")).contains("no lease to renew");
+        assertThat(nexus.run(ExitCode.REFUSED, release, "unknown")).contains("cannot tell");
+    }
+
+    @Test
+    void addressOfASilentBng_delaysShrinkAndDeletionUntilTheBngIsReleased() {
+        nexus.ok("pool create brief --cidr 10.2.0.0/24 --ttl 2");
+        nexus.ok("allocate sam --pool brief --gateway gone --ip 10.2.0.200");
+        awaitOutput("explain 10.2.0.200", "while the BNG was silent");
+        awaitOutput("alerts", "BNG gone is silent");
+        awaitOutput("events", "its addresses become suspect");
+
+        assertThat(nexus.run(ExitCode.REFUSED, "pool delete brief")).contains("release-suspects");
+        nexus.ok("pool update brief --cidr 10.2.0.0/25");
+        assertThat(nexus.ok("pool show brief")).contains("no address outside is suspect");
+        nexus.ok("release --all-of-gateway gone --if-silent");
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(nexus.ok("pool show brief")).doesNotContain("shrinking"));
+        nexus.ok("pool delete brief");
+    }
+
+    @Test
+    void releaseUnderASession_warnsAndLeavesASuspectAddressThatAnExportCarries() throws IOException {
+        nexus.ok("pool create flats --cidr 10.3.0.0/24");
+        nexus.ok("allocate ann --pool flats --gateway bng-1");
+
+        assertThat(nexus.ok("release ann --pool flats")).contains("had a session (at bng-1)");
+        assertThat(nexus.ok("explain 10.3.0.2")).contains("possibly still used by ann at bng-1", "before the BNG did");
+        Path file = Files.write(
+                dir.resolve("flats.jsonl"),
+                nexus.ok("export --pool flats")
+                        .lines()
+                        .filter(line -> line.startsWith("{"))
+                        .toList());
+        nexus.ok("pool delete flats");
+        nexus.ok("pool create flats --cidr 10.3.0.0/24");
+        nexus.ok("import --apply", file);
+        assertThat(nexus.ok("explain 10.3.0.2")).contains("allocated to ann until");
+    }
+
+    @Test
+    void disconnect_refusesTheNextRenewalOfEachLease() {
+        nexus.ok("allocate bob --pool homes --gateway bng-1");
+        nexus.ok("allocate bob --pool homes --gateway bng-2");
+        nexus.ok("allocate bob --pool fixed --gateway bng-2");
+        assertThat(nexus.ok("explain bob")).contains("an earlier session at bng-1");
+        assertThat(nexus.ok("disconnect bob")).contains("dry run for 2 sessions");
+        nexus.ok("renew bob --pool homes --gateway bng-2");
+
+        assertThat(nexus.ok("disconnect bob --apply"))
+                .contains("at bng-2: SCHEDULED", "at its next renewal", "a permanent allocation has none");
+        assertThat(nexus.run(ExitCode.NOT_FOUND, "renew bob --pool homes --gateway bng-2"))
+                .contains("An operator has disconnected");
+        assertThat(nexus.ok("explain bob")).contains("allocated to bob until", "its next renewal fails");
+        nexus.ok("allocate bob --pool homes --gateway bng-2");
+        nexus.ok("renew bob --pool homes --gateway bng-2");
+    }
+
+    @Test
+    void poolThatDeclinesHaveEmptied_raisesAnAlertAndCanBeFreed() {
+        nexus.ok("pool create small --cidr 10.4.0.0/29 --ttl 3600");
+        for (int i = 0; i < 5; i++) {
+            nexus.ok("allocate --pool small --gateway bng-1", "router" + i);
+            nexus.ok("release --pool small --decline", "router" + i);
+        }
+
+        awaitOutput("alerts", "Pool small has only declined", "nexus pool release-declined small");
+        assertThat(nexus.run(ExitCode.NOT_FOUND, "explain eve --pool small")).contains("release-declined small");
+        assertThat(nexus.ok("pool release-declined small")).contains("released 5 declined addresses");
+        nexus.ok("allocate eve --pool small");
+    }
+
+    private static void awaitOutput(String command, String... texts) {
+        await().atMost(Duration.ofMinutes(2))
+                .pollInterval(Duration.ofMillis(500))
+                .untilAsserted(() -> assertThat(nexus.ok(command)).contains(texts));
+    }
+}
