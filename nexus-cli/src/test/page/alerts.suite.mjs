@@ -81,7 +81,7 @@ export function alertsSuite(shared) {
         assert.match(await tab.visit({ view: "shadow" }), /not safe to cut over[^]*lasting[^]*10\.72\.0\.9[^]*nexus pool create/);
         await tab.assertIntact();
         await tab.screenshot("shadow");
-        assert.match(await tab.visit({ view: "bng", id: "hull-api" }), /--all-of-gateway=hull-api[^]*10\.71\.0\.5\s+hull-server/);
+        assert.match(await tab.visit({ view: "bng", id: "hull-api" }), /reporting[^]*hull-api from API[^]*10\.71\.0\.5\s+hull-server/);
       } finally {
         await account("hull-bob", bng, "Stop", "10.71.0.5");
         await account("hull-ann", bng, "Stop", "10.71.0.6");
