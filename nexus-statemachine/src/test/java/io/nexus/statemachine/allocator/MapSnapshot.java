@@ -15,7 +15,7 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Rows in memory as an auditor reads them, at a position that they add up to; their index is the rule's. */
-record MapSnapshot(MapRows rows, Position position, IndexRule rule) implements SegmentStore.StoreSnapshot {
+public record MapSnapshot(MapRows rows, Position position, IndexRule rule) implements SegmentStore.StoreSnapshot {
     private static final byte[] ALL = {};
 
     @Override

@@ -1,11 +1,14 @@
 package io.nexus.statemachine.codec;
 
+import io.nexus.crdt.Token;
 import io.nexus.statemachine.command.Batch;
 import io.nexus.statemachine.command.BlockCommand.BindBlock;
 import io.nexus.statemachine.command.BlockCommand.ReleaseBlocks;
 import io.nexus.statemachine.command.CatalogueCommand;
+import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Envelope;
+import io.nexus.statemachine.command.LastResort;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.ShrinkPool;
 import io.nexus.statemachine.model.AddressRange;
@@ -51,8 +54,24 @@ public final class RandomModel {
         return new Batch(number(), list(20, () -> new Envelope(random.nextLong(), command())));
     }
 
+    private Command claimCall() {
+        Command step = switch (random.nextInt(3)) {
+            case 0 -> new Command.Offer(count(), identity(), mac(), maybe(this::prefix), number(), attachment());
+            case 1 -> new Command.Renew(count(), identity(), number(), generation(), attachment());
+            default -> new Command.Release(count(), identity(), maybe(this::prefix), generation(), text());
+        };
+        Command call = new ClaimCommand.Call(
+                step,
+                random.nextBoolean(),
+                maybe(() -> new Token(random.nextInt(256), 1 + random.nextInt(9), number())));
+        return random.nextBoolean() ? call : new LastResort(call);
+    }
+
     public Command command() {
-        return switch (random.nextInt(33)) {
+        return switch (random.nextInt(36)) {
+            case 33 -> claimCall();
+            case 34 -> new ClaimCommand.Disconnect(count(), identity(), generation());
+            case 35 -> new ClaimCommand.ReleaseDeclines(count());
             case 0 -> new Command.OpenPool(poolEntry());
             case 1 -> new Command.SealPool(count());
             case 2 ->

@@ -28,6 +28,9 @@ public final class CommandLogGenerator {
     static List<CommandLog> logs() {
         List<CommandLog> logs = new ArrayList<>();
         SeededWorkload.ALL.stream().flatMap(SeededWorkload::logs).forEach(logs::add);
+        if (HighestLevels.CLUSTER >= FeatureLevel.LEVEL_4) {
+            SeededWorkload.WITH_CLAIMS.stream().flatMap(SeededWorkload::logs).forEach(logs::add);
+        }
         LoginScenarios.logs().forEach(logs::add);
         ReportScenarios.logs().forEach(logs::add);
         TimingScenarios.logs().forEach(logs::add);
@@ -61,13 +64,17 @@ public final class CommandLogGenerator {
 
     /** Returns logs that store every rejection text, except those of size limits that a released log has reached. */
     static List<CommandLog> rejectionLogs() {
-        return List.of(
+        List<CommandLog> logs = new ArrayList<>(List.of(
                 segmentScript("segment-rejections", script -> new SegmentRejections(script).run()),
                 blockLog(),
                 metaScript("membership-rejections", script -> new MembershipRejections(script).run()),
                 metaScript("catalogue-rejections", script -> new CatalogueRejections(script).run()),
                 metaScript("credential-rejections", script -> new CredentialRejections(script).run()),
-                metaScript("grants", script -> new GrantScript(script).run()));
+                metaScript("grants", script -> new GrantScript(script).run())));
+        if (HighestLevels.CLUSTER >= FeatureLevel.LEVEL_4) {
+            logs.add(segmentScript("claim-rejections", script -> new ClaimRejections(script).run()));
+        }
+        return logs;
     }
 
     static CommandLog blockLog() {

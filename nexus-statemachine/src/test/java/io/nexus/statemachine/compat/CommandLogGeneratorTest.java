@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.ExpiryCommand;
+import io.nexus.statemachine.command.LastResort;
 import io.nexus.statemachine.model.FeatureLevel;
 import java.util.List;
 import java.util.Set;
@@ -48,7 +49,8 @@ class CommandLogGeneratorTest {
     void discovery_findsTheFormsOfAbsentFieldsAndOfWrappers() throws Exception {
         List<Command> older = ReleasedLogs.all().stream()
                 .flatMap(ReleasedLogs::acceptedCommands)
-                .filter(command -> command.requiredFeatureLevel() < FeatureLevel.LEVEL_3)
+                .filter(command ->
+                        command.requiredFeatureLevel() < FeatureLevel.LEVEL_3 || command instanceof LastResort)
                 .toList();
 
         assertThat(CommandForm.discover(older))

@@ -2,8 +2,11 @@ package io.nexus.statemachine.compat;
 
 import io.nexus.crdt.Digest;
 import io.nexus.crdt.Position;
+import io.nexus.statemachine.allocator.MapSnapshot;
 import io.nexus.statemachine.allocator.SegmentEngine;
 import io.nexus.statemachine.allocator.session.RuleListener;
+import io.nexus.statemachine.audit.AuditResult;
+import io.nexus.statemachine.audit.SegmentAudit;
 import io.nexus.statemachine.catalogue.CatalogueEngine;
 import io.nexus.statemachine.codec.BatchCodec;
 import io.nexus.statemachine.codec.OutcomeCodec;
@@ -83,6 +86,12 @@ public final class Replica {
     void restart() {
         engine = newEngine();
         engine.load(rows, Position.start(segment, incarnation, 0).atLog(1, entries.size(), clockMillis));
+    }
+
+    AuditResult audit() {
+        NexusIndexRule rule = new NexusIndexRule();
+        Position position = Position.start(segment, incarnation, 0).atLog(1, entries.size(), clockMillis);
+        return SegmentAudit.run(new MapSnapshot(rows, position, rule), rule, bytes -> {});
     }
 
     CommandLog.Entry lastEntry() {

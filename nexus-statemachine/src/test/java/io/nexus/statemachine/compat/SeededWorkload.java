@@ -47,6 +47,20 @@ record SeededWorkload(String name, int segment, ObjLongConsumer<Replica> steps) 
                     ClusterPlan.META_SEGMENT,
                     (replica, seed) -> new CatalogueWorkload(replica, seed).run()));
 
+    /** The workloads that need feature level 4. */
+    static final List<SeededWorkload> WITH_CLAIMS = List.of(
+            sessions("claims", List.of(ClaimEvents::new)),
+            sessions(
+                    "combined-claims",
+                    List.of(
+                            ClaimEvents::new,
+                            StaticEvents::new,
+                            OperatorEvents::new,
+                            SuspectEvents::new,
+                            ClaimEvents::new,
+                            LostWriteEvents::new,
+                            ClaimEvents::new)));
+
     Stream<CommandLog> logs() {
         Properties seeds = new Properties();
         try (InputStream in = SeededWorkload.class.getResourceAsStream(SEEDS)) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class StoredRejectionCoverageTest {
     private static final Path SOURCES = Path.of("src/main/java/io/nexus/statemachine");
     private static final Pattern CLASSES = Pattern.compile("(catalogue/\\w+"
-            + "|allocator/(Rejections|RenewHandler|ReserveHandler|RequestedLease|PoolGroupBindingHandler|BlockHandler)"
+            + "|allocator/\\w+/(Rejections|RenewHandler|ReserveHandler|RequestedLease|PoolGroupBindingHandler|BlockHandler)"
             + "|model/(IspRules|CredentialRules|Ids|Quoted|Claimant|AddressChangeValidator|AddressPlan|AddressText"
             + "|AddressRange|BlockLayout|Grants|Ipv4Text|Ipv6Text))\\.java");
 
@@ -63,6 +63,8 @@ class StoredRejectionCoverageTest {
             " The next address is available",
             " s.",
             "%s is on hold",
+            "%s may still be in use at a BNG",
+            "Subscriber %s has declined too many",
             "%s was released recently",
             "Subscriber %s has no such allocation",
             "The segment count is",
