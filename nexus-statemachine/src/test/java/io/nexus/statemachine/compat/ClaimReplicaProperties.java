@@ -30,8 +30,10 @@ final class ClaimReplicaProperties {
                 assertThat(replica.lastEntry()).as("%s: %s", log.name(), batch).isEqualTo(entry);
                 assertThat(replica.audit().violations())
                         .as("%s: %s", log.name(), batch)
-                        // The workload restores a pool beside its earlier instance.
-                        .filteredOn(violation -> violation.kind() != Violation.Kind.OVERLAP)
+                        // The workload restores a pool beside its earlier instance, and at revision 0 even during a
+                        // shrink.
+                        .filteredOn(violation -> violation.kind() != Violation.Kind.OVERLAP
+                                && violation.kind() != Violation.Kind.WITHHELD)
                         .isEmpty();
                 replica.rows()
                         .scan(

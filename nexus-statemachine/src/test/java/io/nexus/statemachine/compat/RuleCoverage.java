@@ -4,12 +4,17 @@ import io.nexus.statemachine.allocator.session.LineRule;
 import io.nexus.statemachine.allocator.session.LoginRule;
 import io.nexus.statemachine.allocator.session.ReportRule;
 import io.nexus.statemachine.allocator.session.RuleListener;
+import io.nexus.statemachine.allocator.session.RuleListener.SuspectEvent;
 import io.nexus.statemachine.command.Batch;
+import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.rows.Suspicion;
+import io.nexus.statemachine.rows.UnitRow;
+import io.nexus.statemachine.storage.Rows;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -65,7 +70,20 @@ final class RuleCoverage implements RuleListener {
                     .map(envelope -> DedupCommand.unwrap(envelope.command()))
                     .noneMatch(RuleCoverage::selectsOlderRules);
             replica.apply(batch);
+            if (batch.commands().stream().anyMatch(envelope -> ClaimCommand.Call.in(envelope.command()) != null)) {
+                noteStoredCauses(replica.rows());
+            }
         }
+    }
+
+    /** The listener does not hear of a probable end. */
+    private void noteStoredCauses(Rows rows) {
+        rows.scan(RowKeys.allOf(RowKeys.ALLOCATION), (key, value) -> {
+            Suspicion suspicion = UnitRow.decode(value).suspicion();
+            if (suspicion != null) {
+                missing.remove(suspicion.cause());
+            }
+        });
     }
 
     private static boolean selectsOlderRules(Command command) {
