@@ -3,6 +3,8 @@ package io.nexus.api.service.allocation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.raft.RaftGroupView;
+import io.nexus.api.raft.RaftGroupView.Condition;
+import io.nexus.api.raft.RaftGroupView.GroupState;
 import io.nexus.api.service.CommandIds;
 import io.nexus.api.service.GroupFixture;
 import io.nexus.statemachine.command.CatalogueCommand.RemoveGroup;
@@ -90,6 +92,25 @@ final class ClaimSweepTest {
         assertThat(claims()).as("remembered").isEqualTo(1);
         look(2 + 2 * LATER);
         assertThat(claims()).isZero();
+    }
+
+    @Test
+    void binding_staysWhileTheAddressOfAMovedLeaseIsSuspect() {
+        for (String bng : List.of("bng-1", "bng-2")) {
+            nexus.allocations
+                    .allocate(
+                            GroupFixture.ask("b", "g").toBuilder()
+                                    .setGatewayId(bng)
+                                    .build(),
+                            nexus.context())
+                    .join();
+        }
+        nexus.allocations
+                .release(GroupFixture.release("b", "g", ""), nexus.context())
+                .join();
+        look(1);
+        look(1 + LATER);
+        assertThat(claims()).isEqualTo(1);
     }
 
     @Test

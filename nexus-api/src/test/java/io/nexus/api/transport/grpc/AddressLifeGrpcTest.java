@@ -90,6 +90,7 @@ final class AddressLifeGrpcTest {
         cluster.passSeconds(10);
         client.release(ReleaseRequest.newBuilder()
                         .setSubscriberId("a")
+                        .setGatewayId("bng-1")
                         .setPoolId("p")
                         .build())
                 .join();

@@ -253,6 +253,17 @@ final class ClaimCasesTest {
         assertThat(nexus.fill(16)).hasSize(15).doesNotContain(ann.getIp());
     }
 
+    @ParameterizedTest
+    @MethodSource("setups")
+    void releaseWithoutAGatewayId_leavesASuspectAddress_thatCannotBeReclaimed(Layout layout, int level) {
+        nexus.create(layout, level);
+        Allocation ann = first.allocate("ann");
+
+        assertThat(nexus.anonymous.release(ann)).isEqualTo(OK);
+        assertThat(nexus.isSuspect(ann)).isEqualTo(nexus.byLevel(false, true));
+        assertThat(first.reclaim(ann)).isEqualTo(GONE);
+    }
+
     @Test
     void releaseGateway_sparesMorePermanentAddressesThanOneBatchHolds() {
         nexus.create(Layout.POOL, 4);

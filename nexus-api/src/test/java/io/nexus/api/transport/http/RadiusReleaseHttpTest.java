@@ -209,6 +209,7 @@ class RadiusReleaseHttpTest extends RadiusHttpTestBase {
                 .setSubscriberId("user1")
                 .setIp(ip)
                 .setGatewayId("bng-1")
+                .setImported(true)
                 .setRunningSession(isRunning)
                 .build();
         http.cluster.allocations.allocate(request, LocalCluster.deadline()).join();

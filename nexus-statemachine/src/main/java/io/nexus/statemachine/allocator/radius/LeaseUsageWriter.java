@@ -7,6 +7,9 @@ import io.nexus.statemachine.allocator.state.CommandDeduplicator;
 import io.nexus.statemachine.allocator.state.ReleasePolicy;
 import io.nexus.statemachine.allocator.state.UnitState;
 import io.nexus.statemachine.model.AllocType;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.Claim;
+import io.nexus.statemachine.model.Claims;
 import io.nexus.statemachine.model.EndReason;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.rows.AllocationRow;
@@ -32,6 +35,17 @@ public record LeaseUsageWriter(BatchTransaction transaction, CommandDeduplicator
         }
         transaction.replace(lease, row);
         transaction.claims().yieldToRadius(lease);
+    }
+
+    /** Applies a Stop to the claim that its BNG has made on the API. The Stop may be an earlier session's, so it is no proof. */
+    void endClaimsAt(UnitState lease, Bng bng) {
+        Claims claims = lease.row().claims();
+        Claims ended = claims.changing(
+                claim -> claim.is(Claim.State.ACTIVE) && bng.hasLabel(claim.gateway()),
+                claim -> claim.ended(Claim.End.UNPROVEN_RELEASE, transaction.clockMillis()));
+        if (!ended.equals(claims)) {
+            transaction.claims().write(lease, ended);
+        }
     }
 
     /** Ends the lease by this inference, or with null by proof. Returns true if it ended. */

@@ -243,6 +243,7 @@ public final class ReportHandler {
             Suspicion suspicion = suspects.afterStop(row, lease.row().usage(), reference);
             boolean isInUse = lease.row().usage().isInUse(sessions::isLive);
             if (wasInUse) {
+                context.writer.endClaimsAt(lease, report.bng());
                 context.writer.endIfUnused(lease, EndReason.RELEASED, suspicion);
             }
             matches.add(new LeaseMatch(subscriber, binding, login, result.previous() == null, isInUse, hasLoginAtBng));

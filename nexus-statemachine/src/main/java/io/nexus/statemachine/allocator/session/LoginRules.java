@@ -258,6 +258,15 @@ public class LoginRules {
         }
         boolean hasSameId = (isOnlyLine && line.hasSameDevice(login.line()))
                 || AccessLine.agree(line.agentCircuit(), login.line().agentCircuit());
+        if (rule == LineRule.UNUSED
+                && suspicion.isOfClaims()
+                && lease.usage().binding() != null
+                && !lease.claims().has(claim -> claim.otherHolder() != null)
+                && (hasSameId || (line.equals(login.line()) && (isOnlyLine || line.mac() != 0)))) {
+            return SuspectClaim
+                    .OWN_LINE; // the line has stopped, and only its earlier session on the API keeps the address
+            // suspect
+        }
         boolean isRelabelled = rule == LineRule.OTHER_PORT || rule == LineRule.OTHER_REMOTE_ID;
         return rule == LineRule.NO_PROOF || (isRelabelled && hasSameId)
                 ? SuspectClaim.POSSIBLY_OWN
