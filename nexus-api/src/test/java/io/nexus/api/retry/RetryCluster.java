@@ -182,6 +182,9 @@ final class RetryCluster implements AutoCloseable {
 
     /** False for rows that only track requests, cache a pool group's revision, or follow the clock of any entry. */
     static boolean isState(byte[] key) {
+        if (key[0] == RowKeys.BNG) {
+            return false; // even a refused call or a retry shows that its BNG is reachable
+        }
         byte kind = RowKeys.kind(key);
         return kind != RowKeys.RECENT
                 && kind != RowKeys.EXPIRY_GUARD

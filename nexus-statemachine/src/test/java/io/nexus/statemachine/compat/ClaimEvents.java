@@ -47,6 +47,7 @@ final class ClaimEvents implements EventSource {
                 this::call,
                 this::call,
                 this::moveOften,
+                this::stopRenewing,
                 session -> pool.expireAll(),
                 session -> script.apply(new ClaimCommand.ReleaseDeclines(pool.instance())));
     }
@@ -68,6 +69,18 @@ final class ClaimEvents implements EventSource {
     private void moveOften(RadiusSession session) {
         for (int bng = 0; bng <= Claims.MAX; bng++) {
             dial(session.holder, new Attachment("edge-" + bng, ""));
+        }
+    }
+
+    /** The BNG lets a lease expire while it calls for another subscriber. */
+    private void stopRenewing(RadiusSession session) {
+        Attachment at = someBng();
+        script.apply(HighestLevels.setLimits(600_000, 0, false));
+        dial(session.holder, at);
+        for (int minute = 0; minute < 4; minute++) {
+            script.advanceClock(61_000);
+            script.applyDue();
+            dial(Identity.of("bob"), at);
         }
     }
 
