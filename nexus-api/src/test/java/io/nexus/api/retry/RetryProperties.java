@@ -103,6 +103,8 @@ final class RetryProperties {
             "LeaveSeat",
             // Creates an allocation only after a restore or recovery. ReclaimTest repeats it.
             "Reclaim",
+            // Marks one generation of a lease, so a duplicate stores the same value.
+            "Disconnect",
             // RADIUS packets have no request id. RadiusSimulationProperties repeats packets and applies commands twice.
             "Login",
             "RollBackLogin",

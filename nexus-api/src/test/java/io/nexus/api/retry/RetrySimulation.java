@@ -7,6 +7,7 @@ import io.nexus.api.client.call.RetryFields;
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.local.LocalRouter;
 import io.nexus.statemachine.command.CatalogueCommand.GiveUpRemoval;
+import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.DedupCommand.Retry;
@@ -56,6 +57,8 @@ final class RetrySimulation implements AutoCloseable {
 
     /** A duplicate has restored the claim of an allocation that has ended. It gives nobody an address; any call may drop it. */
     private boolean hasLateClaim;
+    /** A BNG has called in this step. A learning pool counts any call as a report, also a retry. */
+    private boolean hasBngCalled;
 
     private static final class Call {
         final String rpc;
@@ -90,14 +93,19 @@ final class RetrySimulation implements AutoCloseable {
         Command command = entry.envelope().command();
         commandTypes.add(command.getClass().getSimpleName());
         commandTypes.add(DedupCommand.unwrap(command).getClass().getSimpleName());
-        boolean changedState =
-                entry.applied().updates().stream().anyMatch(update -> RetryCluster.isState(update.key()));
+        boolean isBngCall =
+                ClaimCommand.Call.in(command) != null || DedupCommand.unwrap(command) instanceof Command.Renew;
+        hasBngCalled |= isBngCall;
+        boolean changedState = entry.applied().updates().stream()
+                .anyMatch(update -> RetryCluster.isState(update.key())
+                        && !(isBngCall && RowKeys.kind(update.key()) == RowKeys.LEARNING));
         if (changedState && !(command instanceof Command.Expire)) {
             commands.add(entry);
         }
     }
 
     void step() {
+        hasBngCalled = false;
         int choice = random.nextInt(100);
         if (choice < 45 || history.isEmpty()) {
             newCall();
@@ -205,6 +213,10 @@ final class RetrySimulation implements AutoCloseable {
     }
 
     private void assertSame(Map<String, String> before, Map<String, String> after) {
+        if (hasBngCalled) {
+            String learning = "%02x".formatted(RowKeys.LEARNING);
+            List.of(before, after).forEach(state -> state.keySet().removeIf(key -> key.startsWith(learning)));
+        }
         if (hasLateClaim) {
             String claims = "%02x".formatted(RowKeys.SEAT);
             List.of(before, after).forEach(state -> state.keySet().removeIf(key -> key.startsWith(claims)));
@@ -238,10 +250,15 @@ final class RetrySimulation implements AutoCloseable {
                 .forEach(pool -> endDuePhase(pool, beforeMillis));
     }
 
-    /** Any entry ends a learning phase whose time has come. The leader's tick comes first here, so no retry takes the blame. */
+    /**
+     * Any entry ends a learning phase whose time has come, and updates the list of awaited BNGs. The leader's tick comes first
+     * here, so no retry takes the blame.
+     */
     private void endDuePhase(PoolEntry pool, long sinceMillis) {
         LearningRow row = cluster.directory.learning(pool.instance());
-        if (row != null && sinceMillis < row.untilMillis() && row.untilMillis() <= cluster.clockMillis.get()) {
+        if (row != null
+                && (row.phase() == LearningRow.Phase.LEARNING
+                        || (sinceMillis < row.untilMillis() && row.untilMillis() <= cluster.clockMillis.get()))) {
             cluster.router
                     .submit(pool.segment(), 0, new Command.Tick(), LocalCluster.deadlineNanos())
                     .join();
