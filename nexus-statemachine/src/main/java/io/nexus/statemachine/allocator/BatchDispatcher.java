@@ -177,7 +177,9 @@ final class BatchDispatcher {
             handOverDisputed();
         }
         Command checked = command instanceof Command.Foresee foresee ? foresee.wish() : step;
-        Rejected recovering = recovery.rejection(checked, transaction, pools);
+        Rejected recovering = wrapper == null
+                ? recovery.rejection(checked, transaction, pools)
+                : recovery.rejectionForBng(checked, transaction, pools);
         if (recovering != null) {
             return recovering;
         }

@@ -16,11 +16,13 @@ import io.nexus.api.service.bng.BngSurvey;
 import io.nexus.api.service.pool.PoolCommands;
 import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.crdt.Token;
+import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Command.ReleaseGateway;
 import io.nexus.statemachine.command.Outcome.ReleasedPart;
 import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
@@ -45,6 +47,7 @@ public final class BngReleaseService {
     /** The number of pools that one call releases concurrently in a segment, or in a pool group. */
     private static final int IN_FLIGHT_MAX = 16;
 
+    private final CommandRouter router;
     private final TargetPins pins;
     private final PoolCommands commands;
     private final InstantSource clock;
@@ -52,6 +55,7 @@ public final class BngReleaseService {
 
     /** @param clock the lease clock */
     public BngReleaseService(CommandRouter router, ReplicaFreshness replicas, InstantSource clock) {
+        this.router = router;
         this.replicas = replicas;
         this.clock = clock;
         this.pins = new TargetPins(router);
@@ -228,14 +232,19 @@ public final class BngReleaseService {
                         poolId, 0, (pool, from) -> new ReleaseGateway(pool.instance(), bngId, idleSinceMillis, from));
             }
             long commandId = context.ids().of("release gateway in " + poolId, bngId, idempotency.requestId());
-            return commands.submit(
-                            poolId, commandId, idempotency, pool -> new ReleaseGateway(pool.instance(), bngId), context)
+            return commands.submit(poolId, commandId, idempotency, this::releaseOfAll, context)
                     .thenCompose(result -> result.rawOutcome() instanceof ReleasedPart part
                             ? releaseInPool(poolId)
                                     .thenApply(rest -> rest.plus(new PoolRelease(poolId, part.count(), result.token())))
                             : endSilentSessions(
                                     result.pool(),
                                     new PoolRelease(poolId, result.accepted().count(), result.token())));
+        }
+
+        /** A segment that has just been restored may not know its level yet, so the command carries it. */
+        private Command releaseOfAll(PoolEntry pool) {
+            Command release = new ReleaseGateway(pool.instance(), bngId);
+            return router.featureLevel() >= FeatureLevel.LEVEL_4 ? new ClaimCommand.Call(release) : release;
         }
 
         /**

@@ -114,6 +114,7 @@ public record ClaimGrants(BatchTransaction transaction, RenewHandler renewHandle
                 terms,
                 Stage.ACTIVE,
                 latest != null && keepsLine ? latest.attachment().after(at) : at);
+        renewHandler.renewIfPermanent(lease);
         if (mac != 0 || (latest != null && keepsLine)) {
             followDevice(lease, mac == 0 && latest != null ? latest.mac() : mac);
         }
@@ -164,7 +165,11 @@ public record ClaimGrants(BatchTransaction transaction, RenewHandler renewHandle
     @Nullable
     Rejected renew(UnitState lease, RequestedLease terms, Attachment at, int generation) {
         Claims claims = claims().of(lease);
-        Claim latest = at.gateway().isEmpty() ? null : claims.newest(claim -> claim.isAt(at.gateway()));
+        // A standby may have an unused offer for the subscriber whose session it takes over.
+        boolean namesSession = generation != 0 && claims.has(Claim::mayContinue);
+        Claim latest = at.gateway().isEmpty()
+                ? null
+                : claims.newest(claim -> claim.isAt(at.gateway()) && !(namesSession && claim.is(State.OFFERED)));
         if (lease.row().stage().isOffer() || (latest != null && latest.is(State.OFFERED) && isLive(lease, latest))) {
             return confirm(lease, terms, at);
         }
@@ -200,10 +205,12 @@ public record ClaimGrants(BatchTransaction transaction, RenewHandler renewHandle
                                     claim -> LeaseClaims.renewed(
                                             claim.isAt(owner) ? claim.on(row.attachment(), 0) : claim, row)));
         } else if (!gateway.isEmpty()) {
+            // The release of the standby's unused offer has the same generation, and may still be under way.
+            boolean hadOffer = claims.has(claim -> claim.isAt(gateway) && claim.is(State.OFFERED));
             Claim.Grant grant = grant(
                     row.generation(),
                     session,
-                    session != null && session.grant().isRepeat());
+                    hadOffer || (session != null && session.grant().isRepeat()));
             boolean isOwnLease =
                     row.claims().isNone() && row.type() != AllocType.PERMANENT; // the BNG has allocated without its id
             claims().write(

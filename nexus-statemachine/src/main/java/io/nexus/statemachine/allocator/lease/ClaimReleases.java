@@ -132,7 +132,8 @@ record ClaimReleases(BatchTransaction transaction) {
 
     /**
      * The generation identifies the session unless its grant was a repeat. The token then decides, or else the age of the first
-     * attempt. That age omits the time in the network, so soon after a repeat such a release is no proof.
+     * attempt. That age omits the time in the network, so soon after a repeat such a release is no proof. Nor is a release from a
+     * period of lost writes, which may have had a repeat.
      */
     private Claims afterRelease(PoolState pool, Claims claims, String gateway, int generation) {
         long now = transaction.clockMillis();
@@ -147,9 +148,10 @@ record ClaimReleases(BatchTransaction transaction) {
                             ? !isNewer
                             : generation == grant.generation() && !(grant.isRepeat() && isNewer));
         };
-        Predicate<Claim> isProved = claim -> token != null
-                || !claim.grant().isRepeat()
-                || sentMillis - claim.grant().atMillis() >= RecentCommands.RETENTION_MILLIS;
+        Predicate<Claim> isProved = claim -> sentMillis >= pool.lostWrites().endedMillis()
+                && (token != null
+                        || !claim.grant().isRepeat()
+                        || sentMillis - claim.grant().atMillis() >= RecentCommands.RETENTION_MILLIS);
         return claims.without(isMeant.and(isProved))
                 .changing(isMeant, claim -> claim.ended(Claim.End.UNPROVEN_RELEASE, now));
     }

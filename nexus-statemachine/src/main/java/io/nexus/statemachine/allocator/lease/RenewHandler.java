@@ -200,6 +200,31 @@ public final class RenewHandler {
         return extendWithoutUse(unitState, requestedLease, stage, attachment);
     }
 
+    /** Sets the renewal time of a permanent allocation, which {@link #extend} leaves alone. After lost writes, that time orders the reclaims. */
+    public void renewIfPermanent(UnitState lease) {
+        AllocationRow permanent = lease.row();
+        if (permanent.type() == AllocType.PERMANENT) {
+            transaction.replace(
+                    lease,
+                    new AllocationRow(
+                            AllocType.PERMANENT,
+                            permanent.generation(),
+                            transaction.incarnation(),
+                            transaction.seq(),
+                            permanent.commandId(),
+                            permanent.holder(),
+                            permanent.mac(),
+                            permanent.allocatedAtMillis(),
+                            Math.max(permanent.renewedAtMillis(), transaction.clockMillis()),
+                            0,
+                            Stage.ACTIVE,
+                            permanent.attachment(),
+                            permanent.attachedAtMillis(),
+                            0,
+                            permanent.usage()));
+        }
+    }
+
     /** Records the holder's first request for an imported allocation. */
     void noteUse(UnitState unitState) {
         AllocationRow row = unitState.row();

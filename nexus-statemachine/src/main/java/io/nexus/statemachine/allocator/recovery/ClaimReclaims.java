@@ -62,13 +62,14 @@ record ClaimReclaims(
         RequestedLease terms = RequestedLease.ofRenewal(
                 target.row(), inUse.ttlSeconds(), target.pool().ttlSeconds());
         Claim newest = claims.newest(claim -> claim.is(State.ACTIVE) || claim.is(State.DISCONNECTED));
-        boolean isKnown = claims.has(claim ->
-                claim.mayContinue() && (mayBeLost ? claim.isAt(gateway) : claim.mayKnow(command.generation())));
+        Predicate<Claim> isRestoredHere = claim -> mayBeLost && claim.mayContinue() && claim.isAt(gateway);
+        boolean isKnown =
+                claims.has(isRestoredHere.or(claim -> claim.mayContinue() && claim.mayKnow(command.generation())));
         // Without a generation, only its own claim tells an earlier session from a standby.
         boolean isEarlier =
                 command.generation() == 0 && claims.has(claim -> claim.isAt(gateway) && claim.is(State.DISPLACED));
         if (mayBeLost
-                && !isKnown
+                && !claims.has(isRestoredHere.and(claim -> claim.is(State.ACTIVE)))
                 && (newest == null
                         ? target.pool().lostWrites().isUnverified(target.row())
                         : newest.is(State.ACTIVE) && isAfter(newest, claims))) {
@@ -81,16 +82,42 @@ record ClaimReclaims(
                                         && (!mayBeLost
                                                 || target.row().attachment().mayBeAt(gateway))))
                 ? Rejections.generationChanged(target.pool(), inUse.holder(), command.generation())
-                : renewHandler.grants().extend(target, claims, terms, inUse.attachment());
+                : renewHandler
+                        .grants()
+                        .extend(target, claims.changing(isRestoredHere, this::redated), terms, inUse.attachment());
         return refused != null ? refused : Accepted.of(true, target.allocation());
+    }
+
+    /** Lost writes may have moved the subscriber away and back. The session in between must not seem newer than the caller's. */
+    private Claim redated(Claim claim) {
+        Claim.Grant old = claim.grant();
+        return claim.with(new Claim.Grant(
+                old.firstGeneration(),
+                old.generation(),
+                old.incarnation(),
+                old.seq(),
+                Math.max(old.atMillis(), renewedMillis()),
+                old.isRepeat()));
     }
 
     /** True if the caller's last renewal followed the grant of this claim, so that the move to the caller was lost. */
     private boolean isAfter(Claim newest, Claims claims) {
         long grantedSeconds = TimeUnit.MILLISECONDS.toSeconds(newest.grant().atMillis());
-        return claims.has(claim -> claim.isAt(command.inUse().attachment().gateway()))
+        return claims.has(claim -> claim.isAt(command.inUse().attachment().gateway()) && !claim.is(State.OFFERED))
                 ? command.renewedAtSeconds() > grantedSeconds
                 : command.renewedAtSeconds() >= grantedSeconds;
+    }
+
+    /** True if the address is suspect for another session of the holder, which began after the lost writes. */
+    boolean hasSessionSinceLoss() {
+        FormerRow former = target.former();
+        return former != null
+                && former.holder().equals(command.inUse().holder())
+                && former.claims()
+                        .has(claim -> claim.is(State.ACTIVE)
+                                && !claim.mayKnow(command.generation())
+                                && claim.grant().atMillis()
+                                        > target.pool().lostWrites().endedMillis());
     }
 
     /** Decides on an address for which the holder has no lease. */

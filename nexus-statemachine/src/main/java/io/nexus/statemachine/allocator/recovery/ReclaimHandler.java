@@ -22,13 +22,16 @@ import io.nexus.statemachine.command.Reclaim;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.Claimant;
+import io.nexus.statemachine.model.Claims;
 import io.nexus.statemachine.model.EndReason;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.Stage;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.Suspicion;
+import io.nexus.statemachine.rows.UnitRow;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -83,10 +86,8 @@ public record ReclaimHandler(
         ClaimReclaims claims = new ClaimReclaims(transaction, deduplicator, renewHandler, command, target);
         if (isOwn && isFromBng) {
             Outcome renewed = claims.renew(mayBeLost);
-            if (renewed instanceof Accepted
-                    && target.row().type() == AllocType.PERMANENT
-                    && pool.lostWrites().isUnverified(target.row())) {
-                transaction.replace(target, verified(target.row()));
+            if (renewed instanceof Accepted && pool.lostWrites().isUnverified(target.row())) {
+                renewHandler.renewIfPermanent(target);
                 return Accepted.of(true, target.allocation());
             }
             return renewed;
@@ -97,6 +98,9 @@ public record ReclaimHandler(
             return isFromBng && deduplicator.find(leaseId) == null
                     ? claims.resume(leaseId)
                     : Rejections.noAllocation(pool, inUse.holder(), inUse.requested());
+        }
+        if (isFromBng && claims.hasSessionSinceLoss()) {
+            return Rejections.noAllocation(pool, inUse.holder(), inUse.requested());
         }
         UnitState own = transaction.subscribers().findIncludingHold(pool, inUse.holder());
         Rejected conflict = conflict(command, target, own);
@@ -114,14 +118,33 @@ public record ReclaimHandler(
         long renewedAt = TimeUnit.SECONDS.toMillis(command.renewedAtSeconds());
         return lost.isAvoiding()
                 && renewedAt <= lost.endedMillis()
-                && (renewedAt == 0
-                        || !transaction
-                                .history()
-                                .isReleasedSince(
-                                        target.pool(),
-                                        target.unit(),
-                                        command.inUse().holder(),
-                                        renewedAt));
+                && (renewedAt == 0 || !isReleasedSince(command.inUse(), target, renewedAt));
+    }
+
+    /** Only an operator or the session's own BNG ends a BNG's session. Any other release was that of an earlier session. */
+    private boolean isReleasedSince(Command.Allocate inUse, UnitState target, long millis) {
+        String gateway = inUse.attachment().gateway();
+        UnitRow row = target.currentRow();
+        Claims own = row == null
+                ? Claims.NONE
+                : row.claims()
+                        .without(claim ->
+                                claim.moved(row.holder(), inUse.holder()).otherHolder() != null);
+        boolean countsAny = !transaction.call().tracksClaims()
+                || gateway.isEmpty()
+                || own.has(claim -> claim.end() == Claim.End.RELEASED);
+        boolean isUnproven = own.has(claim -> claim.end() == Claim.End.UNPROVEN_RELEASE);
+        return transaction
+                .history()
+                .isReleasedSince(
+                        target.pool(),
+                        target.unit(),
+                        inUse.holder(),
+                        millis,
+                        entry -> countsAny
+                                || (!isUnproven
+                                        && entry.reason() != EndReason.GATEWAY_RELEASED
+                                        && entry.attachment().mayBeAt(gateway)));
     }
 
     private static boolean isOutdated(UnitState lease, Reclaim command) {
@@ -144,9 +167,7 @@ public record ReclaimHandler(
         }
         if (mayBeLost && isOutdated(lease, command)) {
             renewHandler.extend(lease, requestedLease(inUse, lease.pool()), Stage.ACTIVE, inUse.attachment());
-            if (lease.row().type() == AllocType.PERMANENT) {
-                transaction.replace(lease, verified(lease.row()));
-            }
+            renewHandler.renewIfPermanent(lease);
             return Accepted.of(true, lease.allocation());
         }
         // The caller may have missed the response that told it the new generation.
@@ -158,26 +179,6 @@ public record ReclaimHandler(
         RequestedLease renewal = RequestedLease.ofRenewal(
                 lease.row(), inUse.ttlSeconds(), lease.pool().ttlSeconds());
         return Accepted.of(renewHandler.extend(lease, renewal, Stage.ACTIVE, Attachment.NONE), lease.allocation());
-    }
-
-    /** An ordinary renewal leaves a permanent allocation unchanged, and so unverified. */
-    private AllocationRow verified(AllocationRow permanent) {
-        return new AllocationRow(
-                AllocType.PERMANENT,
-                permanent.generation(),
-                transaction.incarnation(),
-                transaction.seq(),
-                permanent.commandId(),
-                permanent.holder(),
-                permanent.mac(),
-                permanent.allocatedAtMillis(),
-                Math.max(permanent.renewedAtMillis(), transaction.clockMillis()),
-                0,
-                Stage.ACTIVE,
-                permanent.attachment(),
-                permanent.attachedAtMillis(),
-                0,
-                permanent.usage());
     }
 
     private @Nullable Rejected conflict(Reclaim command, UnitState target, @Nullable UnitState own) {

@@ -170,7 +170,8 @@ public record RecoveryHandler(RecoveryProgress progress) {
         return isLearned
                 || transaction
                         .history()
-                        .isReleasedSince(lease.pool(), lease.unit(), orphan.holder(), orphan.renewedAtMillis());
+                        .isReleasedSince(
+                                lease.pool(), lease.unit(), orphan.holder(), orphan.renewedAtMillis(), entry -> true);
     }
 
     private static boolean isQuarantinedLongEnough(FormerRow former, AllocationRow imported) {

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -133,19 +134,20 @@ public final class HistoryUpdates {
      * expiry does not count, because the lease may have been renewed at the source.
      */
     public boolean isReleasedSince(PoolState pool, long unit, AllocationRow imported) {
-        return isReleasedSince(pool, unit, imported.holder(), imported.attachedAtMillis());
+        return isReleasedSince(pool, unit, imported.holder(), imported.attachedAtMillis(), entry -> true);
     }
 
-    public boolean isReleasedSince(PoolState pool, long unit, Identity holder, long millis) {
+    public boolean isReleasedSince(
+            PoolState pool, long unit, Identity holder, long millis, Predicate<HistoryRow> counts) {
         Entry next = firstAfter(pool, unit, millis);
-        while (next != null && !isRelease(HistoryRow.decode(next.value), holder)) {
+        while (next != null && !isRelease(HistoryRow.decode(next.value), holder, counts)) {
             next = firstAfter(pool, unit, next.endedMillis());
         }
         return next != null;
     }
 
-    private static boolean isRelease(HistoryRow entry, Identity holder) {
-        return RELEASE_REASONS.contains(entry.reason()) && entry.holder().equals(holder);
+    private static boolean isRelease(HistoryRow entry, Identity holder, Predicate<HistoryRow> counts) {
+        return RELEASE_REASONS.contains(entry.reason()) && entry.holder().equals(holder) && counts.test(entry);
     }
 
     /** Returns true if the history shows a reservation of the unit that ended after this time. */

@@ -114,6 +114,17 @@ public final class RecoveryProgress {
         return mustWait ? recovering() : restoreProgress.rejection(command, transaction, pools);
     }
 
+    /** Like {@link #rejection}, for a BNG on the API. It begins no session on a lease whose address lost writes may have given away. */
+    public @Nullable Rejected rejectionForBng(
+            Command command, BatchTransaction transaction, Map<Integer, PoolState> pools) {
+        boolean beginsSession = command instanceof Command.Allocate
+                || command instanceof Command.Offer
+                || command instanceof Command.Confirm
+                || command instanceof TakeSeat
+                || command instanceof KeepSeat;
+        return beginsSession && row != null && !row.settled() ? recovering() : rejection(command, transaction, pools);
+    }
+
     /** Why a command that needs all of the pool's leases has to wait; null if it need not. */
     public @Nullable Rejected rejectionForPool(int instance) {
         RecoveryRow now = row;
