@@ -1,6 +1,8 @@
 package io.nexus.statemachine.storage;
 
 import io.nexus.crdt.Position;
+import io.nexus.statemachine.rows.NexusIndexRule;
+import io.nexus.statemachine.rows.RowKeys;
 import java.util.Arrays;
 import java.util.IdentityHashMap;
 import java.util.Map;
@@ -46,7 +48,11 @@ final class HeapRows {
 
     synchronized Map<byte[], byte[]> held(IndexRule rule, long hash) {
         TreeMap<byte[], byte[]> found = new TreeMap<>(Arrays::compareUnsigned);
-        rows.forEach((key, value) -> {
+        // Simulations spend a fifth of their time here if the search includes the history and the receipts.
+        Map<byte[], byte[]> candidates = rule instanceof NexusIndexRule
+                ? rows.subMap(new byte[] {RowKeys.ALLOCATION}, new byte[] {RowKeys.ALLOCATION + 1})
+                : rows;
+        candidates.forEach((key, value) -> {
             OptionalLong actual = hashes.computeIfAbsent(value, decoded -> new IdentityHashMap<>(1))
                     .computeIfAbsent(key, first -> rule.subscriberHash(key, value));
             if (actual.isPresent() && actual.getAsLong() == hash) {

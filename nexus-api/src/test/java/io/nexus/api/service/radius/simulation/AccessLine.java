@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One subscriber line and its device, which dials, stays online, hangs up or fails, and dials again. */
-final class AccessLine {
+final class AccessLine implements Line {
     static final String SHARED_USER = "cpe";
 
     private final Run run;

@@ -10,7 +10,7 @@ final class EventLoop {
     static final long START_MILLIS = 1_790_000_000_000L;
 
     private record Event(
-            long atMillis, long order, @Nullable Packet cause, Runnable task) {}
+            long atMillis, long order, @Nullable Message cause, Runnable task) {}
 
     /** Thread-safe, because the writer thread of a record store may schedule a task; see {@link LockstepRecords}. */
     private final Queue<Event> events = new PriorityBlockingQueue<>(
@@ -18,7 +18,7 @@ final class EventLoop {
 
     private long nowMillis = START_MILLIS;
     private long order;
-    private @Nullable Packet cause;
+    private @Nullable Message cause;
 
     long now() {
         return nowMillis;
@@ -27,6 +27,12 @@ final class EventLoop {
     /** The packet that the cluster is processing in the current task, or null. */
     @Nullable
     Packet cause() {
+        return cause instanceof Packet packet ? packet : null;
+    }
+
+    /** Like {@link #cause}, for both protocols. */
+    @Nullable
+    Message message() {
         return cause;
     }
 
@@ -35,7 +41,7 @@ final class EventLoop {
         after(millis, cause, task);
     }
 
-    void after(long millis, @Nullable Packet newCause, Runnable task) {
+    void after(long millis, @Nullable Message newCause, Runnable task) {
         events.add(new Event(nowMillis + millis, order++, newCause, task));
     }
 

@@ -43,6 +43,12 @@ enum Exemption {
     APPARENT_MOVE(Category.SAFETY, Population.ORDINARY),
     /** The history has the user name of the reports, or for an unreported static address the MAC address of the name's previous login. */
     REPORTED_IDENTITY(Category.SAFETY),
+    /** A request that its BNG has given up was under way for so long that it seems newer than the session at another BNG. */
+    LATE_REQUEST(Category.SAFETY),
+    /** Lost writes had the generation that tells two sessions of one subscriber apart. */
+    FORGOTTEN_MOVE(Category.SAFETY),
+    /** A standby BNG has not named itself for a session, so Nexus takes the failed BNG's calls for the standby's. */
+    UNNAMED_STANDBY(Category.SAFETY),
 
     /** Leases whose end Nexus cannot prove fill the pools, for up to {@code leases.silent_bng_max}. */
     POOL_AWAITS_EVIDENCE(Category.RECOVERY),

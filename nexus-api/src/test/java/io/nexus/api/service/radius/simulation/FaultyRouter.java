@@ -52,18 +52,18 @@ final class FaultyRouter implements CommandRouter {
             CommandResult decided = apply.get();
             loop.after(latency(), () -> answer.complete(decided));
         };
-        Packet packet = loop.cause();
-        double rate = packet == null || packet.reliable() ? 0 : run.faults().commandFailure() / 3;
+        Message message = loop.message();
+        double rate = message == null || message.reliable() ? 0 : run.faults().commandFailure() / 3;
         if (isUnreachable.test(segment)) {
             fail(answer, Reason.NO_LEADER);
-        } else if (run.injects(random, rate, packet, Scenario.COMMAND_FAILED)) {
+        } else if (run.injects(random, rate, message, Scenario.COMMAND_FAILED)) {
             log(command, "fails");
             fail(answer, Reason.NO_LEADER);
-        } else if (run.injects(random, rate, packet, Scenario.COMMAND_UNANSWERED)) {
+        } else if (run.injects(random, rate, message, Scenario.COMMAND_UNANSWERED)) {
             log(command, "is applied without an answer");
             loop.after(latency(), applyOnly);
             fail(answer, Reason.OUTCOME_UNKNOWN);
-        } else if (run.injects(random, rate, packet, Scenario.COMMAND_REPLAYED)) {
+        } else if (run.injects(random, rate, message, Scenario.COMMAND_REPLAYED)) {
             log(command, "is applied twice");
             loop.after(latency(), () -> {
                 applyOnly.run();
@@ -71,8 +71,8 @@ final class FaultyRouter implements CommandRouter {
             });
         } else {
             int latency = latency();
-            if (packet != null && command instanceof RollBackLogin && latency > USUAL_LATENCY_MILLIS_MAX) {
-                packet.noteFault(); // the Access-Reject may not wait for it
+            if (message != null && command instanceof RollBackLogin && latency > USUAL_LATENCY_MILLIS_MAX) {
+                message.noteFault(); // the Access-Reject may not wait for it
             }
             loop.after(latency, applyAndAnswer);
         }
@@ -95,6 +95,6 @@ final class FaultyRouter implements CommandRouter {
     }
 
     private void log(Command command, String fault) {
-        run.trace().log(loop.cause().line(), () -> "  " + command.getClass().getSimpleName() + " " + fault);
+        run.trace().log(loop.message().line(), () -> "  " + command.getClass().getSimpleName() + " " + fault);
     }
 }

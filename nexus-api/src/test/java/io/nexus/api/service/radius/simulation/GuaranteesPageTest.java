@@ -6,6 +6,7 @@ import io.nexus.api.service.radius.simulation.Violation.Category;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -29,7 +30,8 @@ class GuaranteesPageTest {
 
     @Test
     void eachExemptionFromSafetyOrRecovery_linksToItsLimitInTheManual() throws IOException {
-        List<String> rows = Files.readAllLines(Path.of("../docs/development/radius-simulation.md"));
+        List<String> rows = new ArrayList<>(Files.readAllLines(Path.of("../docs/development/radius-simulation.md")));
+        rows.addAll(Files.readAllLines(Path.of("../docs/development/api-simulation.md")));
 
         for (Exemption exemption : Exemption.values()) {
             if (exemption.category != Category.QUALITY) {

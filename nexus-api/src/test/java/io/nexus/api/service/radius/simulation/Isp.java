@@ -70,7 +70,8 @@ record Isp(
         cluster.await(RadiusEndpoint.putIsp(cluster.nodes().get(0), this, sources));
     }
 
-    private static String source(
+    /** Creates the pools of one address family, and returns the id of the only pool or of their group. */
+    static String source(
             Run run,
             SimulatedCluster cluster,
             PoolSettings settings,

@@ -74,7 +74,7 @@ final class Leases implements Observer {
         }
     }
 
-    private static String describe(@Nullable UnitRow row) {
+    static String describe(@Nullable UnitRow row) {
         if (!(row instanceof FormerRow former)) {
             return "free";
         }

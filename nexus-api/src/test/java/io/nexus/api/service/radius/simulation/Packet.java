@@ -17,7 +17,8 @@ record Packet(
         Map<String, String> attributes,
         String source,
         Delivery delivery,
-        boolean prompt) {
+        boolean prompt)
+        implements Message {
     /** Separates the values of an attribute that occurs more than once. */
     static final String NEXT_VALUE = " & ";
 
@@ -31,8 +32,8 @@ record Packet(
         ESSENTIAL
     }
 
-    /** True if no random fault of the network or the cluster may lose this transmission. */
-    boolean reliable() {
+    @Override
+    public boolean reliable() {
         return delivery != Delivery.UNRELIABLE;
     }
 
@@ -66,7 +67,8 @@ record Packet(
     }
 
     /** Notes at the line that a fault has hit the packet. */
-    void noteFault() {
+    @Override
+    public void noteFault() {
         if (line != null) {
             line.doubt(Exemption.FAULT);
         }

@@ -67,7 +67,7 @@ final class RadiusSimulation {
             List<Violation> failures,
             Map<Kind, Integer> counts,
             Map<Verdict.Excuse, Integer> excused,
-            Set<Scenario> scenarios,
+            Set<Enum<?>> scenarios,
             int logins,
             long tasks) {}
 

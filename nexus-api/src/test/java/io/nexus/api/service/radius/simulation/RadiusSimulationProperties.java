@@ -74,8 +74,10 @@ class RadiusSimulationProperties {
         boolean isFixed = first == 1 && runs == FIXED_SEEDS;
         LongStream seeds = LongStream.range(first, first + runs);
 
-        Tally tally =
-                Tally.of(runs > FIXED_SEEDS ? seeds.parallel() : seeds, seed -> Setup.of(seed, level, population));
+        Tally tally = Tally.of(
+                runs > FIXED_SEEDS ? seeds.parallel() : seeds,
+                seed -> Setup.of(seed, level, population),
+                RadiusSimulation::run);
 
         System.out.println(population + " at level " + level + " from seed " + first + ": " + tally.summary());
         tally.requireNoCrash();
@@ -91,7 +93,7 @@ class RadiusSimulationProperties {
         }
     }
 
-    private static long property(String name, long fallback, long min, long max) {
+    static long property(String name, long fallback, long min, long max) {
         String text = System.getProperty(name, "");
         if (text.isEmpty()) { // the POM passes an unset property as empty
             return fallback;

@@ -112,23 +112,27 @@ final class Run {
         faults = new Faults(0, 0, 0, 0, faults.lagMillisMax(), faults.recordsReplicate());
     }
 
+    boolean isHealed() {
+        return isHealed;
+    }
+
     /** Draws whether a hazard occurs now. A run without the hazard draws nothing. */
     boolean meets(RandomStream random, Hazard hazard, double probability) {
         return !isHealed && model.has(hazard) && random.chance(probability);
     }
 
-    /** Draws whether a fault hits the packet, and notes that at the packet's line. */
-    boolean injects(RandomStream random, double rate, @Nullable Packet packet, Scenario fault) {
-        if (packet == null || !random.chance(rate)) {
+    /** Draws whether a fault hits the message, and notes that at its line. */
+    boolean injects(RandomStream random, double rate, @Nullable Message message, Scenario fault) {
+        if (message == null || !random.chance(rate)) {
             return false;
         }
         trace.reached(fault);
-        packet.noteFault();
+        message.noteFault();
         return true;
     }
 
     /** Begins the judgement of a wrong result that has just occurred. */
-    Verdict.Finding finding(Violation.Kind kind, @Nullable AccessLine line, @Nullable String address) {
+    Verdict.Finding finding(Violation.Kind kind, @Nullable Line line, @Nullable String address) {
         return verdict.new Finding(kind, line, address, loop.now());
     }
 }

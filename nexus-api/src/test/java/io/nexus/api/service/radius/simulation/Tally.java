@@ -4,13 +4,14 @@ import io.nexus.api.service.radius.simulation.Violation.Kind;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
-import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -20,7 +21,7 @@ final class Tally {
     private final Map<Kind, Integer> counts = new EnumMap<>(Kind.class);
     private final Map<Kind, Integer> affectedRuns = new EnumMap<>(Kind.class);
     private final Map<Exemption, Map<Kind, Integer>> excused = new EnumMap<>(Exemption.class);
-    private final Set<Scenario> scenarios = EnumSet.noneOf(Scenario.class);
+    private final Set<Enum<?>> scenarios = new HashSet<>();
     private final NavigableMap<Long, RadiusSimulation.Result> failed = new TreeMap<>();
     private final List<AssertionError> crashes = Collections.synchronizedList(new ArrayList<>());
     private int runs;
@@ -29,11 +30,12 @@ final class Tally {
     private Tally() {}
 
     /** Runs the simulation for each seed. */
-    static Tally of(LongStream seeds, LongFunction<Setup> setupOfSeed) {
+    static Tally of(
+            LongStream seeds, LongFunction<Setup> setupOfSeed, Function<Setup, RadiusSimulation.Result> simulation) {
         Tally tally = new Tally();
         seeds.mapToObj(setupOfSeed).forEach(setup -> {
             try {
-                tally.add(setup, RadiusSimulation.run(setup));
+                tally.add(setup, simulation.apply(setup));
             } catch (RuntimeException crash) {
                 System.out.println("Failing seed: " + setup.options() + " " + crash);
                 tally.crashes.add(new AssertionError(setup.options() + " has crashed", crash));
@@ -68,7 +70,7 @@ final class Tally {
         return 1_000.0 * counts.getOrDefault(kind, 0) / logins;
     }
 
-    synchronized Set<Scenario> scenarios() {
+    synchronized Set<Enum<?>> scenarios() {
         return Set.copyOf(scenarios);
     }
 
@@ -104,13 +106,9 @@ final class Tally {
                     rate(kind)));
         }
         text.append(String.format(Locale.ROOT, "%-37s %s\n", "exemption", "excused results"));
-        for (Exemption exemption : Exemption.values()) {
+        for (Exemption exemption : excused.keySet()) {
             text.append(String.format(
-                    Locale.ROOT,
-                    "%-9s %-27s %s\n",
-                    exemption.category,
-                    exemption,
-                    excused.getOrDefault(exemption, Map.of())));
+                    Locale.ROOT, "%-9s %-27s %s\n", exemption.category, exemption, excused.get(exemption)));
         }
         return text.toString();
     }

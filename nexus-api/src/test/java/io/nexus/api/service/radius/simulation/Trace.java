@@ -2,7 +2,7 @@ package io.nexus.api.service.radius.simulation;
 
 import io.nexus.statemachine.model.LeaseUsage;
 import java.util.ArrayList;
-import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -18,11 +18,11 @@ final class Trace {
     private static final int EVENTS_SHOWN = Integer.getInteger("nexus.events", 70);
 
     /** @param isGlobal the event concerns every line */
-    private record Entry(long atMillis, @Nullable AccessLine line, boolean isGlobal, Supplier<String> text) {}
+    private record Entry(long atMillis, @Nullable Line line, boolean isGlobal, Supplier<String> text) {}
 
     private final EventLoop loop;
     private final List<Entry> entries = new ArrayList<>();
-    private final Set<Scenario> scenarios = EnumSet.noneOf(Scenario.class);
+    private final Set<Enum<?>> scenarios = new HashSet<>();
 
     private final Map<String, LeaseUsage> stored = new TreeMap<>();
 
@@ -31,12 +31,12 @@ final class Trace {
     }
 
     /** @param line null if the event concerns every line */
-    void log(@Nullable AccessLine line, Supplier<String> text) {
+    void log(@Nullable Line line, Supplier<String> text) {
         entries.add(new Entry(loop.now(), line, line == null, text));
     }
 
     /** Logs the change of a row, whose line may be unknown. */
-    void logRow(@Nullable AccessLine line, Supplier<String> text) {
+    void logRow(@Nullable Line line, Supplier<String> text) {
         entries.add(new Entry(loop.now(), line, false, text));
     }
 
@@ -45,12 +45,13 @@ final class Trace {
         stored.put(address, usage);
     }
 
-    void reached(Scenario scenario) {
+    /** Notes a {@link Scenario} or an {@link ApiScenario}. */
+    void reached(Enum<?> scenario) {
         scenarios.add(scenario);
     }
 
     /** Describes a violation with the latest events of its line and its address. */
-    String describe(String what, @Nullable AccessLine line, @Nullable String address, long atMillis) {
+    String describe(String what, @Nullable Line line, @Nullable String address, long atMillis) {
         Pattern named = Pattern.compile(address == null ? "(?!)" : Pattern.quote(address) + "\\b");
         List<String> events = entries.stream()
                 .filter(entry -> entry.atMillis() <= atMillis + Bng.DRAIN_MILLIS)
@@ -75,7 +76,7 @@ final class Trace {
         return String.format(Locale.ROOT, "%8.3f", (millis - EventLoop.START_MILLIS) / 1_000.0);
     }
 
-    Set<Scenario> scenarios() {
+    Set<Enum<?>> scenarios() {
         return scenarios;
     }
 

@@ -16,12 +16,12 @@ final class Verdict {
     /** A wrong result under judgement. The first exemption that applies to it and to the population excuses it. */
     final class Finding {
         private final Kind kind;
-        private final @Nullable AccessLine line;
+        private final @Nullable Line line;
         private final @Nullable String address;
         private final long atMillis;
         private @Nullable Exemption excuse;
 
-        Finding(Kind kind, @Nullable AccessLine line, @Nullable String address, long atMillis) {
+        Finding(Kind kind, @Nullable Line line, @Nullable String address, long atMillis) {
             this.kind = kind;
             this.line = line;
             this.address = address;

@@ -22,6 +22,12 @@ record Violation(Kind kind, String description) {
         HISTORY_WRONG(Category.SAFETY),
         /** An internal error, or an answer that contradicts the ISP's configuration. */
         UNEXPECTED_ANSWER(Category.SAFETY),
+        /** Nexus has refused the renewal and the reclaim of a subscriber's newest session on the API. */
+        RUNNING_SESSION_ENDED(Category.SAFETY),
+        /** A session has renewed its address after a newer session of the subscriber came up on it. */
+        DISPLACED_SESSION_RENEWED(Category.SAFETY),
+        /** The allocation that billing made has ended, or its subscriber has got another address. */
+        PERMANENT_ADDRESS_LOST(Category.SAFETY),
 
         LOCKED_OUT(Category.RECOVERY),
         POOL_DID_NOT_RESUME(Category.RECOVERY),

@@ -1,0 +1,194 @@
+package io.nexus.api.service.radius.simulation;
+
+import io.nexus.api.v1.Allocation;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+
+/** A BNG on the API, and its session table. Its {@link LeaseKeeper} keeps the addresses. */
+final class ApiBng {
+    static final int DIAL_MILLIS = 10_000;
+    static final int RELEASE_MILLIS = 30_000;
+
+    /**
+     * The choices that the API leaves to a BNG.
+     *
+     * @param endsAtDeadline false if the BNG keeps a session that it cannot renew, and reclaims its address later
+     * @param namesItself renewals have a gateway id, as all other requests do
+     * @param quotesToken releases have the token of the session's latest reply
+     */
+    record Profile(boolean endsAtDeadline, boolean namesItself, boolean quotesToken) {
+        static Profile random(RandomStream random) {
+            return new Profile(random.chance(0.3), random.chance(0.6), random.chance(0.5));
+        }
+    }
+
+    final String id;
+    final Profile profile;
+    final ApiChannel channel;
+    private final Run run;
+    private final String source;
+    private final List<ApiObserver> observers;
+    private final LeaseKeeper keeper;
+    private final Map<ApiSubscriber, ApiSession> table = new LinkedHashMap<>();
+    private boolean isUp = true;
+
+    /** @param source the id of the pool or pool group */
+    ApiBng(Run run, SimulatedCluster cluster, String id, String source, List<ApiObserver> observers) {
+        this.run = run;
+        this.id = id;
+        this.source = source;
+        this.observers = observers;
+        profile = Profile.random(run.setupRandom());
+        channel = new ApiChannel(run, cluster, id);
+        keeper = new RenewalLoop(run, this);
+    }
+
+    boolean isUp() {
+        return isUp;
+    }
+
+    List<ApiSession> sessions() {
+        return List.copyOf(table.values());
+    }
+
+    /** Serves a PPP client for as long as it waits. */
+    void allocate(ApiSubscriber subscriber, BooleanSupplier waits) {
+        noteDial(subscriber);
+        begin(subscriber, ApiRequest.allocate(subscriber.name, source, id), waits);
+    }
+
+    /** Serves a DHCP client, which accepts the offer unless it has another BNG's. */
+    void offer(ApiSubscriber subscriber, BooleanSupplier waits, BooleanSupplier accepts) {
+        noteDial(subscriber);
+        channel.send(subscriber, ApiRequest.offer(subscriber.name, source, id), DIAL_MILLIS, waits, offer -> {
+            if (offer.refusal() != null) {
+                subscriber.refused(offer.refusal());
+            } else if (accepts.getAsBoolean()) {
+                begin(subscriber, ApiRequest.confirm(offer.allocation(), source, id), waits);
+            } else if (run.random(id).chance(0.7)) {
+                release(subscriber, offer);
+            }
+        });
+    }
+
+    /** A new dial shows that the subscriber's session here is stale. The BNG ends it with or without a release. */
+    private void noteDial(ApiSubscriber subscriber) {
+        ApiSession stale = table.get(subscriber);
+        if (stale != null && run.random(id).chance(0.5)) {
+            hangUp(stale);
+        } else if (stale != null) {
+            drop(stale);
+        }
+        observers.forEach(observer -> observer.dialled(subscriber, this));
+    }
+
+    private void begin(ApiSubscriber subscriber, ApiRequest request, BooleanSupplier waits) {
+        long sentMillis = run.loop().now();
+        channel.send(subscriber, request, DIAL_MILLIS, waits, reply -> {
+            if (reply.refusal() != null) {
+                subscriber.refused(reply.refusal());
+                return;
+            }
+            ApiSession session = new ApiSession(subscriber, this, reply, sentMillis);
+            table.put(subscriber, session);
+            run.trace().log(subscriber, () -> "session begins on " + session.address + " at " + id);
+            subscriber.connected(session);
+            observers.forEach(observer -> observer.began(session));
+            keeper.keep(session);
+        });
+    }
+
+    void store(ApiSession session, ApiReply renewal, long sentMillis) {
+        session.stored = renewal;
+        session.renewedMillis = sentMillis;
+        observers.forEach(observer -> observer.renewed(session));
+        keeper.keep(session);
+    }
+
+    void endOnRefusal(ApiSession session, ApiReply reply) {
+        observers.forEach(observer -> observer.refused(session, reply));
+        if (run.random(id).chance(0.5)) {
+            hangUp(session);
+        } else {
+            drop(session);
+        }
+    }
+
+    /** Ends the session, and releases its address. */
+    void hangUp(ApiSession session) {
+        if (isUp && !session.hasEnded) {
+            release(session.subscriber, session.stored);
+        }
+        drop(session);
+    }
+
+    private void release(ApiSubscriber subscriber, ApiReply grant) {
+        Allocation stored = grant.allocation();
+        channel.send(
+                subscriber,
+                ApiRequest.release(stored, stored.getPoolId(), id, profile.quotesToken ? grant.token() : ""),
+                RELEASE_MILLIS,
+                () -> true,
+                reply -> {});
+    }
+
+    /** Ends the session without a call. */
+    void drop(ApiSession session) {
+        if (table.remove(session.subscriber, session)) {
+            session.hasEnded = true;
+            run.trace().log(session.subscriber, () -> "session ends on " + session.address + " at " + id);
+            observers.forEach(observer -> observer.ended(session));
+            session.subscriber.disconnected(session);
+        }
+    }
+
+    /** The BNG's process dies. The sessions in its table still use their addresses. */
+    void fail() {
+        isUp = false;
+        channel.abandonRequests();
+    }
+
+    void restartWithTable() {
+        isUp = true;
+        sessions().forEach(keeper::verify);
+    }
+
+    /** The BNG has lost its table, and serves nobody until it has released all its leases. */
+    void restartEmpty() {
+        channel.send(null, ApiRequest.releaseGateway(id, source), RELEASE_MILLIS, () -> true, reply -> {
+            if (reply.refusal() == null) {
+                isUp = true;
+            } else {
+                run.loop().after(1_000, this::restartEmpty);
+            }
+        });
+    }
+
+    /** Takes the sessions of a failed BNG, except those of subscribers that it serves itself or that are dialling. */
+    void takeOver(ApiBng failed) {
+        for (ApiSession session : failed.sessions()) {
+            if (!table.containsKey(session.subscriber)
+                    && !session.subscriber.isDialling()
+                    && !(profile.endsAtDeadline
+                            && session.deadlineMillis() <= run.loop().now())) {
+                run.trace().reached(ApiScenario.STANDBY_TAKEOVER);
+                failed.table.remove(session.subscriber);
+                table.put(session.subscriber, session);
+                session.bng = this;
+                keeper.verify(session);
+            }
+        }
+    }
+
+    /** Permanent allocations have no renewals, so the BNG reclaims them after every outage. */
+    void outageEnded() {
+        sessions().stream().filter(ApiSession::isPermanent).forEach(keeper::verify);
+    }
+
+    @Override
+    public String toString() {
+        return id + " " + profile;
+    }
+}

@@ -1,0 +1,201 @@
+package io.nexus.api.service.radius.simulation;
+
+import io.nexus.statemachine.model.Claim;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.UnitRow;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Decides whether a limit of docs/concepts/guarantees.md excuses a wrong result on the API. Each {@code of} method returns null if none does. */
+final class ApiLimits implements ApiObserver {
+    /** A subscriber has got an address that was not its own. */
+    private record Reuse(
+            String address,
+            String subscriber,
+            long atMillis,
+            @Nullable UnitRow before,
+            boolean isLastResort) {}
+
+    /** An Allocate or Confirm has changed a row. Its retry age dated it to {@code apparentMillis}. */
+    private record Grant(ApiChannel.Attempt attempt, long apparentMillis) {}
+
+    private final EventLoop loop;
+    private final SimulatedCluster cluster;
+    private final ApiTopology topology;
+    private final SpareAddresses spare;
+    private final Map<String, UnitRow> rows = new HashMap<>();
+    private final List<Reuse> reuses = new ArrayList<>();
+    private final List<Grant> grants = new ArrayList<>();
+
+    /** The sessions on a standby whose subscriber has dialled at the BNG that Nexus still takes for theirs. */
+    private final Set<ApiSession> mistaken = new HashSet<>();
+
+    /** The sessions that the restored rows do not show. */
+    private final Set<ApiSession> withLostGrant = new HashSet<>();
+
+    /** Those of them that have not renewed since. */
+    private final Set<ApiSession> forgotten = new HashSet<>();
+
+    private Map<String, UnitRow> backup = Map.of();
+    private boolean hasEndedWait;
+
+    ApiLimits(Run run, SimulatedCluster cluster, ApiTopology topology, SpareAddresses spare) {
+        this.loop = run.loop();
+        this.cluster = cluster;
+        this.topology = topology;
+        this.spare = spare;
+    }
+
+    /** Must hear of a change before {@link SpareAddresses} does. */
+    void rowChanged(String address, @Nullable UnitRow row) {
+        UnitRow before = row == null ? rows.remove(address) : rows.put(address, row);
+        if (!(row instanceof AllocationRow) || !(loop.message() instanceof ApiChannel.Attempt attempt)) {
+            return;
+        }
+        if (attempt.request().beginsSession()) {
+            grants.add(new Grant(attempt, loop.now() - attempt.ageMillis()));
+        }
+        if (!(before instanceof AllocationRow) || !before.holder().equals(row.holder())) {
+            boolean wasSuspect = before instanceof AllocationRow lease
+                    ? lease.endedBy(loop.now())
+                    : before != null && before.suspicion() != null;
+            reuses.add(new Reuse(
+                    address,
+                    row.holder().subscriber(),
+                    loop.now(),
+                    before,
+                    wasSuspect
+                            && !spare.hasSpareSince(
+                                    Answer.attributeOf(address),
+                                    attempt.sentMillis() + attempt.ageMillis(),
+                                    Set.of())));
+        }
+    }
+
+    @Override
+    public void dialled(ApiSubscriber subscriber, ApiBng bng) {
+        topology.sessions()
+                .filter(session -> session.subscriber.equals(subscriber)
+                        && session.allocation().getGatewayId().equals(bng.id))
+                .forEach(mistaken::add);
+    }
+
+    @Override
+    public void renewed(ApiSession session) {
+        forgotten.remove(session);
+    }
+
+    void backedUp() {
+        backup = Map.copyOf(rows);
+    }
+
+    void writesLost() {
+        topology.sessions()
+                .filter(session -> !(backup.get(session.address) instanceof AllocationRow lease
+                        && !lease.stage().isOffer()
+                        && lease.generation() == session.allocation().getGeneration()
+                        && lease.holder().subscriber().equals(session.subscriber.name)
+                        && lease.attachment()
+                                .gateway()
+                                .equals(session.allocation().getGatewayId())))
+                .forEach(withLostGrant::add);
+        forgotten.addAll(withLostGrant);
+    }
+
+    /** The operator resumes the learning pools. */
+    void waitEnded() {
+        hasEndedWait = true;
+    }
+
+    @Nullable
+    Exemption ofDuplicate(ApiSession earlier, ApiSession later) {
+        if (lastResortsOf(earlier).anyMatch(reuse -> reuse.subscriber.equals(later.subscriber.name))
+                || lastResortsOf(later).anyMatch(reuse -> reuse.subscriber.equals(earlier.subscriber.name))) {
+            return Exemption.FULL_POOL;
+        }
+        return isForgottenAndNotAwaited(earlier) ? Exemption.FORGOTTEN_ADDRESS : ofStandby(earlier);
+    }
+
+    @Nullable
+    Exemption ofUnprotected(ApiSession session) {
+        return forgotten.contains(session) ? Exemption.FORGOTTEN_ADDRESS : ofStandby(session);
+    }
+
+    @Nullable
+    Exemption ofRefusal(ApiSession session) {
+        if (lastResortsOf(session).findAny().isPresent()) {
+            return Exemption.FULL_POOL;
+        }
+        if (isForgottenAndNotAwaited(session)
+                && (reusesOf(session).findAny().isPresent()
+                        || (rows.get(session.address) instanceof AllocationRow lease
+                                && !lease.holder().subscriber().equals(session.subscriber.name)))) {
+            return Exemption.FORGOTTEN_ADDRESS;
+        }
+        return isOvertaken(session) ? Exemption.LATE_REQUEST : null;
+    }
+
+    @Nullable
+    Exemption ofDisplaced(ApiSession stale, ApiSession newer) {
+        return withLostGrant.contains(newer) || withLostGrant.contains(stale)
+                ? Exemption.FORGOTTEN_MOVE
+                : isOvertaken(newer) ? Exemption.LATE_REQUEST : ofStandby(stale);
+    }
+
+    private @Nullable Exemption ofStandby(ApiSession session) {
+        boolean isOverdue = !session.bng.profile.namesItself()
+                && !session.allocation().getGatewayId().equals(session.bng.id)
+                && loop.now() - session.deadlineMillis() >= ApiSimulation.LEASE_SECONDS * 1_000;
+        return isOverdue || mistaken.contains(session) ? Exemption.UNNAMED_STANDBY : null;
+    }
+
+    /** Returns the grants of the session's address to others since its last renewal. */
+    private Stream<Reuse> reusesOf(ApiSession session) {
+        return reuses.stream()
+                .filter(reuse -> reuse.address.equals(session.address)
+                        && !reuse.subscriber.equals(session.subscriber.name)
+                        && reuse.atMillis >= session.renewedMillis);
+    }
+
+    /** Even a full pool must wait for the session's deadline, unless a release has ended its claim or the claim is lost. */
+    private Stream<Reuse> lastResortsOf(ApiSession session) {
+        return reusesOf(session)
+                .filter(reuse -> reuse.isLastResort
+                        && (reuse.atMillis >= session.deadlineMillis()
+                                || forgotten.contains(session)
+                                || reuse.before
+                                        .claims()
+                                        .has(claim -> claim.end() != Claim.End.NONE
+                                                && claim.gateway()
+                                                        .equals(session.allocation()
+                                                                .getGatewayId()))));
+    }
+
+    private boolean isOvertaken(ApiSession session) {
+        return grants.stream()
+                .anyMatch(grant -> session.subscriber.equals(grant.attempt.line())
+                        && !grant.attempt.gateway().equals(session.allocation().getGatewayId())
+                        && grant.attempt.sentMillis() < session.requestedMillis
+                        && session.requestedMillis <= grant.apparentMillis);
+    }
+
+    /** A restored pool must await each BNG that has a lease to renew in the backup. */
+    private boolean isForgottenAndNotAwaited(ApiSession session) {
+        PoolEntry pool = cluster.poolOf(session.address);
+        return forgotten.contains(session)
+                && (hasEndedWait
+                        || backup.entrySet().stream()
+                                .noneMatch(entry -> entry.getValue() instanceof AllocationRow lease
+                                        && !lease.stage().isOffer()
+                                        && lease.expiresAtMillis() != 0
+                                        && lease.attachment().gateway().equals(session.bng.id)
+                                        && cluster.poolOf(entry.getKey()).equals(pool)));
+    }
+}

@@ -1,0 +1,126 @@
+package io.nexus.api.service.radius.simulation;
+
+import io.nexus.api.error.Problems;
+import io.nexus.api.v1.AllocType;
+import io.nexus.api.v1.AllocateRequest;
+import io.nexus.api.v1.Allocation;
+import io.nexus.api.v1.ConfirmRequest;
+import io.nexus.api.v1.ReleaseRequest;
+import io.nexus.api.v1.RenewRequest;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A request to the services behind gRPC and HTTP, without its request id and retry age.
+ *
+ * @param name describes the request in a trace
+ * @param beginsSession the request is an Allocate or a Confirm
+ */
+record ApiRequest(String name, boolean beginsSession, Call call) {
+    /** Serves one attempt. */
+    interface Call {
+        CompletableFuture<ApiReply> at(SimulatedNode node, String requestId, int ageMillis);
+    }
+
+    static ApiRequest allocate(String subscriber, String pool, String gateway) {
+        return allocate(allocation(subscriber, pool, gateway));
+    }
+
+    private static ApiRequest allocate(AllocateRequest.Builder request) {
+        return new ApiRequest(
+                "Allocate",
+                true,
+                (node, id, age) -> node.allocations
+                        .allocate(request.setRequestId(id).setRetryAgeMs(age).build(), node.context())
+                        .thenApply(granted -> ApiReply.of(granted.view(), granted.token())));
+    }
+
+    /** Billing gives the subscriber a permanent address. */
+    static ApiRequest provision(String subscriber, String pool) {
+        return allocate(allocation(subscriber, pool, "").setAllocType(AllocType.ALLOC_TYPE_PERMANENT));
+    }
+
+    static ApiRequest offer(String subscriber, String pool, String gateway) {
+        AllocateRequest.Builder request = allocation(subscriber, pool, gateway);
+        return new ApiRequest(
+                "Offer",
+                false,
+                (node, id, age) -> node.allocations
+                        .offer(request.setRequestId(id).setRetryAgeMs(age).build(), node.context())
+                        .thenApply(granted -> ApiReply.of(granted.view(), granted.token())));
+    }
+
+    private static AllocateRequest.Builder allocation(String subscriber, String pool, String gateway) {
+        return AllocateRequest.newBuilder()
+                .setSubscriberId(subscriber)
+                .setPoolId(pool)
+                .setGatewayId(gateway);
+    }
+
+    static ApiRequest confirm(Allocation offer, String pool, String gateway) {
+        ConfirmRequest.Builder request = ConfirmRequest.newBuilder()
+                .setSubscriberId(offer.getSubscriberId())
+                .setPoolId(pool)
+                .setIp(offer.getIp())
+                .setGatewayId(gateway);
+        return new ApiRequest(
+                "Confirm",
+                true,
+                (node, id, age) -> node.allocations
+                        .confirm(request.setRequestId(id).setRetryAgeMs(age).build(), node.context())
+                        .thenApply(renewed -> ApiReply.of(renewed.view(), renewed.token())));
+    }
+
+    static ApiRequest renew(Allocation stored, String pool, String gateway) {
+        return renewal("Renew", stored, gateway, RenewRequest.newBuilder().setPoolId(pool));
+    }
+
+    static ApiRequest reclaim(Allocation stored, String gateway) {
+        return renewal(
+                "Reclaim",
+                stored,
+                gateway,
+                RenewRequest.newBuilder().setPoolId(stored.getPoolId()).setInUse(stored));
+    }
+
+    private static ApiRequest renewal(String name, Allocation stored, String gateway, RenewRequest.Builder request) {
+        request.setSubscriberId(stored.getSubscriberId())
+                .setGeneration(stored.getGeneration())
+                .setGatewayId(gateway);
+        return new ApiRequest(
+                name + " g" + stored.getGeneration() + (gateway.isEmpty() ? " unnamed" : ""),
+                false,
+                (node, id, age) -> node.allocations
+                        .renew(request.setRequestId(id).setRetryAgeMs(age).build(), node.context())
+                        .thenApply(renewed -> ApiReply.of(renewed.view(), renewed.token())));
+    }
+
+    static ApiRequest release(Allocation stored, String pool, String gateway, String token) {
+        ReleaseRequest.Builder request = ReleaseRequest.newBuilder()
+                .setSubscriberId(stored.getSubscriberId())
+                .setPoolId(pool)
+                .setGeneration(stored.getGeneration())
+                .setGatewayId(gateway)
+                .setToken(token);
+        return new ApiRequest(
+                "Release g" + stored.getGeneration() + (token.isEmpty() ? "" : " with token"),
+                false,
+                (node, id, age) -> node.allocations
+                        .release(request.setRequestId(id).setRetryAgeMs(age).build(), node.context())
+                        .thenApply(released -> ApiReply.DONE));
+    }
+
+    static ApiRequest releaseGateway(String gateway, String pool) {
+        return new ApiRequest(
+                "ReleaseGateway",
+                false,
+                (node, id, age) -> node.gateways
+                        .release(gateway, pool, id, age, node.context())
+                        .thenApply(released -> ApiReply.DONE));
+    }
+
+    /** Serves one attempt, and turns its failure into a refusal. */
+    CompletableFuture<ApiReply> serve(SimulatedNode node, String requestId, int ageMillis) {
+        return call.at(node, requestId, ageMillis)
+                .exceptionally(thrown -> ApiReply.refused(Problems.of(thrown).reason()));
+    }
+}

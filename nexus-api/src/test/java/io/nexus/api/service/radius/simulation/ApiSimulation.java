@@ -1,0 +1,85 @@
+package io.nexus.api.service.radius.simulation;
+
+import java.util.List;
+import java.util.Set;
+
+/**
+ * One seeded run: two or three BNGs call the API of three nodes, under the faults of an {@link ApiSchedule}. {@link ApiSafetyChecker}
+ * and {@link ApiRecovery} judge the run. See docs/development/api-simulation.md for the model and its bounds.
+ */
+final class ApiSimulation {
+    static final int LEASE_SECONDS = 120;
+
+    private ApiSimulation() {}
+
+    /** Every third seed has roomy pools, and every fourth loses writes. */
+    static Setup setup(long seed, int featureLevel) {
+        boolean losesWrites = seed % 4 == 0;
+        // Both of these models spare the nodes the session records of RADIUS.
+        Model model = new Model(true, !losesWrites, losesWrites, Set.of(), false, false);
+        return new Setup(
+                seed,
+                featureLevel,
+                Population.IDENTIFIED,
+                seed % 3 == 0 ? PoolSize.ROOMY : PoolSize.SMALL,
+                random -> model,
+                Faults::random);
+    }
+
+    static RadiusSimulation.Result run(Setup setup) {
+        Run run = new Run(setup);
+        Outages outages = new Outages(run);
+        PoolSettings settings = PoolSettings.random(run.setupRandom());
+        try (SimulatedCluster cluster = new SimulatedCluster(run, outages)) {
+            cluster.detectFailures();
+            String source = createPools(run, cluster, settings);
+            ApiTopology topology = new ApiTopology(run, cluster, source);
+            SpareAddresses spare = new SpareAddresses(run.loop(), cluster.capacities());
+            ApiLimits limits = new ApiLimits(run, cluster, topology, spare);
+            ApiSafetyChecker safety = new ApiSafetyChecker(run, cluster, topology, limits);
+            topology.observers.addAll(List.of(limits, safety));
+            cluster.listenToRows(limits::rowChanged);
+            cluster.listenToRows(spare::rowChanged);
+            cluster.listenToRows(safety::rowChanged);
+            if (run.setupRandom().chance(0.5)) {
+                ApiSubscriber customer = topology.subscribers.get(0);
+                customer.permanentAddress = cluster.await(ApiRequest.provision(customer.name, source)
+                                .serve(cluster.nodes().get(0), "billing", 0))
+                        .address();
+            }
+
+            new ApiSchedule(run, cluster, outages, topology, limits).run();
+            new ApiRecovery(run, cluster, topology, limits, spare).check();
+
+            List<String> pools = cluster.pools().stream()
+                    .map(pool -> pool.spec().cidr() + " ttl " + pool.spec().defaultTtlSeconds() + " in segment "
+                            + pool.segment())
+                    .toList();
+            Verdict verdict = run.verdict();
+            return new RadiusSimulation.Result(
+                    pools + "\n" + run.faults() + "\n" + settings + "\n" + topology.bngs,
+                    verdict.failures,
+                    verdict.counts,
+                    verdict.excused,
+                    run.trace().scenarios(),
+                    safety.logins(),
+                    run.loop().tasks());
+        }
+    }
+
+    /** The API serves each address family by itself, so a run has one. Returns the id of the pool or pool group. */
+    private static String createPools(Run run, SimulatedCluster cluster, PoolSettings settings) {
+        int ttlSeconds = run.setupRandom().chance(0.2) ? 0 : LEASE_SECONDS;
+        if (ttlSeconds == 0) {
+            run.trace().reached(ApiScenario.POOL_WITHOUT_TTL);
+        }
+        if (settings.hasBlocks()) {
+            run.trace().reached(ApiScenario.BLOCKS);
+        }
+        if (run.isp().ipv6().isEmpty() || run.setupRandom().chance(0.5)) {
+            return Isp.source(run, cluster, settings, "v4", run.isp().ipv4(), 0, ttlSeconds);
+        }
+        run.trace().reached(ApiScenario.PREFIXES);
+        return Isp.source(run, cluster, settings, "v6", run.isp().ipv6(), 56, ttlSeconds);
+    }
+}
