@@ -374,6 +374,7 @@
                       <exclude>io.nexus.statemachine.allocator.recovery</exclude>
                       <exclude>io.nexus.statemachine.allocator.select</exclude>
                       <exclude>io.nexus.statemachine.allocator.state</exclude>
+                      <exclude>io.nexus.statemachine.allocator.sync</exclude>
                       <exclude>io.nexus.statemachine.allocator.session</exclude>
                     </excludes>
                   </parameter>

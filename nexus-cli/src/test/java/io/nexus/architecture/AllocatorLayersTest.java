@@ -19,7 +19,7 @@ class AllocatorLayersTest {
 
     /** Each package may use only itself and those before it. The last is the allocator's own. */
     private static final List<String> LAYERS =
-            List.of("session", "legacy", "index", "state", "select", "lease", "recovery", "radius", "");
+            List.of("session", "legacy", "index", "state", "select", "lease", "recovery", "sync", "radius", "");
 
     private static final Pattern LAYER_USE = Pattern.compile("statemachine\\.allocator\\.([a-z]*)");
 

@@ -13,6 +13,7 @@ import io.nexus.api.common.Warning;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.raft.RaftGroupView;
+import io.nexus.api.raft.RaftGroupView.GroupState;
 import io.nexus.api.replication.FeedMetrics;
 import io.nexus.api.replication.FollowState;
 import io.nexus.api.replication.ReplicaStates;
@@ -37,6 +38,7 @@ import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.allocation.BngReleaseService;
 import io.nexus.api.service.bng.BngMonitor;
 import io.nexus.api.service.bng.BngQueryService;
+import io.nexus.api.service.bng.SyncService;
 import io.nexus.api.service.cluster.ClusterService;
 import io.nexus.api.service.cluster.MembershipService;
 import io.nexus.api.service.directory.CatalogueDirectory;
@@ -150,6 +152,7 @@ public final class LocalCluster implements AutoCloseable {
     public final Keyspace keyspace;
     public final AllocationQueryService queries;
     public final BngReleaseService gateways;
+    public final SyncService sync;
     public final BngQueryService bngs;
     public final RadiusCounters radiusCounters;
     public final RadiusReportService radiusReports;
@@ -299,6 +302,7 @@ public final class LocalCluster implements AutoCloseable {
         watches = new Watches(
                 new Watches.Sources(changes, new SteadyCluster(NODE, plan()), recordSubtrees), WATCHERS_MAX, meters);
         gateways = new BngReleaseService(router, ages, () -> Instant.ofEpochMilli(clockMillis.get()));
+        sync = new SyncService(router, () -> Instant.ofEpochMilli(clockMillis.get()));
         List<Subtree> subtrees = new ArrayList<>(List.of(
                 new PoolsSubtree(store, directory),
                 new AllocationsSubtree(store, directory, SEGMENTS),

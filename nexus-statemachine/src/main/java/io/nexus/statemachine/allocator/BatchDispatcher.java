@@ -34,6 +34,7 @@ import io.nexus.statemachine.allocator.state.RecoveryProgress;
 import io.nexus.statemachine.allocator.state.Rejections;
 import io.nexus.statemachine.allocator.state.RestartQueue;
 import io.nexus.statemachine.allocator.state.SegmentState;
+import io.nexus.statemachine.allocator.sync.SyncHandler;
 import io.nexus.statemachine.command.BlockCommand;
 import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Command;
@@ -54,6 +55,7 @@ import io.nexus.statemachine.command.SeatCommand;
 import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.command.ShrinkPool;
 import io.nexus.statemachine.command.StaticCommand;
+import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.AllocPolicy;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
@@ -101,6 +103,7 @@ final class BatchDispatcher {
     private final ReportHandler.Context reports;
     private final BngRestartHandler restarts;
     private final LearningHandler learning;
+    private final SyncHandler sync;
 
     BatchDispatcher(
             SegmentState state,
@@ -137,6 +140,8 @@ final class BatchDispatcher {
                 pools, transaction, deduplicator, state.recent.windowMillis(transaction.clockMillis()));
         LeaseUsageWriter usages = new LeaseUsageWriter(transaction, deduplicator);
         learning = new LearningHandler(state, transaction);
+        sync = new SyncHandler(
+                state, stored, learning, new SyncHandler.Context(transaction, deduplicator, bngReleases, renewHandler));
         logins = new LoginHandler(pools, transaction, suspectSelector, bngReleases, usages, learning, listener);
         reports = new ReportHandler.Context(
                 transaction,
@@ -155,6 +160,8 @@ final class BatchDispatcher {
     /** Begins the batch, given the time of the one before. */
     void advance(long previousMillis) {
         learning.advance(previousMillis);
+        sync.advance(previousMillis);
+        handOverDisputed();
     }
 
     Outcome apply(long commandId, Command proposed) {
@@ -184,8 +191,13 @@ final class BatchDispatcher {
             return recovering;
         }
         suspectSelector.beginCommand(checked instanceof Command.Allocate || LastResort.isIn(proposed));
+        ClaimCommand.Caller caller = wrapper == null ? ClaimCommand.Caller.PLAIN : wrapper.caller();
+        if (wrapper != null
+                && command instanceof Command.ReleaseGateway release) { // a BNG that still runs gets its leases back
+            sync.apply(commandId, new SyncCommand.RequestTable(release.gateway(), caller.tenant()));
+        }
         ApiCall call = transaction.rules().tracksClaims() && !(command instanceof SessionCommand)
-                ? new ApiCall(proposed)
+                ? new ApiCall(proposed, (pool, gateway) -> sync.onRequest(pool, gateway, caller))
                 : ApiCall.NONE;
         if (!state.poolsWithLosses.isEmpty()
                 && call.tracksClaims()
@@ -236,6 +248,8 @@ final class BatchDispatcher {
             return renewHandler.grants().disconnect(disconnect, pools.get(disconnect.instance()));
         } else if (command instanceof ClaimCommand.ReleaseDeclines release) {
             return releaseHandler.releaseDeclines(release, pools.get(release.instance()));
+        } else if (command instanceof SyncCommand call) {
+            return sync.apply(commandId, call);
         } else if (command instanceof Command.Expire expire) {
             return releaseHandler.expire(expire, pools.get(expire.instance()));
         } else if (command instanceof Command.Reserve reserve) {
@@ -418,6 +432,7 @@ final class BatchDispatcher {
         state.restarts.write(updates);
         updates.addAll(bindings.updates());
         collisions.write(updates);
+        updates.addAll(sync.updates());
         if (!updates.isEmpty() || deduplicator.hasNewEntries()) {
             deduplicator.write(transaction.clockMillis(), transaction.seq(), updates);
         }

@@ -25,7 +25,7 @@ public record LeaseHold(int instance, long unit, AllocationRow lease, long until
      */
     public static LeaseHold of(int instance, long unit, AllocationRow lease, long endedAtMillis) {
         long until;
-        if (lease.expiresAtMillis() == 0) {
+        if (lease.expiresAtMillis() == 0 || lease.isSynchronized()) {
             until = endedAtMillis + RecoveryHandler.QUARANTINE_MILLIS_MAX;
         } else if (lease.endedBy(endedAtMillis)) {
             until = endedAtMillis + Math.min(lease.leaseMillis(), RecoveryHandler.QUARANTINE_MILLIS_MAX);

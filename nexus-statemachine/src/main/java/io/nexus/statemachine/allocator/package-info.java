@@ -5,7 +5,7 @@
  *
  * <p>This package has only the entry point and the released types. It may use all its subpackages, and each of those uses only
  * the ones before it: {@code session}, {@code legacy}, {@code index}, {@code state}, {@code select}, {@code lease},
- * {@code recovery}, {@code radius}. A value that follows from one row alone, such as the end of a hold, is a method of that
+ * {@code recovery}, {@code sync}, {@code radius}. A value that follows from one row alone, such as the end of a hold, is a method of that
  * row in {@code io.nexus.statemachine.rows}.
  *
  * <p>A unit is the index of an address or prefix in its pool. A unit is free (it has no row), allocated (it has an

@@ -19,6 +19,8 @@ import io.nexus.statemachine.rows.PoolRow;
 import io.nexus.statemachine.rows.RecentRow;
 import io.nexus.statemachine.rows.ReservationRow;
 import io.nexus.statemachine.rows.RowKeys;
+import io.nexus.statemachine.rows.SyncRow;
+import io.nexus.statemachine.rows.TablePageRow;
 import io.nexus.statemachine.rows.UnitRow;
 import io.nexus.statemachine.storage.IndexRule;
 import io.nexus.statemachine.storage.SegmentStore.StoreSnapshot;
@@ -101,6 +103,8 @@ final class RowAudit {
                     pool.blocks().summary(BlockSummaryRow.decode(value));
                 }
             }
+            case RowKeys.SYNC -> SyncRow.decode(value);
+            case RowKeys.TABLE_PAGE -> TablePageRow.decode(value);
             case RowKeys.LEARNING -> LearningRow.decode(value);
             case RowKeys.BNG -> BngRow.decode(value);
             case RowKeys.EXPIRY_GUARD -> ExpiryGuardRow.decode(value);

@@ -19,6 +19,7 @@ final class ClaimCommandCodec {
             if (token != null) {
                 writer.vint31(token.stream()).vint31(token.incarnation()).vint(token.seq());
             }
+            writer.svint(call.caller().tenant()).bool(call.caller().synchronizes());
             CommandCodec.write(writer, call.step());
         } else if (command instanceof ClaimCommand.Disconnect disconnect) {
             IdentityCodec.write(writer.u8(DISCONNECT).vint31(disconnect.instance()), disconnect.holder());
@@ -40,12 +41,13 @@ final class ClaimCommandCodec {
     private static Command readCall(ByteReader reader) {
         boolean hasBindingGeneration = reader.bool();
         Token token = reader.bool() ? new Token(reader.vint31(), reader.vint31(), reader.vint()) : null;
+        ClaimCommand.Caller caller = new ClaimCommand.Caller(reader.svint(), reader.bool());
         int inner = reader.u8();
         if (DedupCodec.isWrapper(inner)
                 || inner == CALL
                 || SessionCommandCodec.isLogin(inner)) { // bounds the recursion
             throw reader.malformed("Call cannot wrap type " + inner);
         }
-        return new ClaimCommand.Call(CommandCodec.read(inner, reader), hasBindingGeneration, token);
+        return new ClaimCommand.Call(CommandCodec.read(inner, reader), hasBindingGeneration, token, caller);
     }
 }

@@ -37,6 +37,7 @@ import io.nexus.statemachine.command.RecordBackup;
 import io.nexus.statemachine.command.ReleaseUnused;
 import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.command.StaticCommand;
+import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Identity;
@@ -97,8 +98,9 @@ public final class CommandCodec {
             writeAllocate(writer.u8(IMPORT_ALLOCATION), imported.step());
             writer.bool(imported.isSession());
         } else if (command instanceof Reclaim reclaim) {
-            writeAllocate(writer.u8(RECLAIM), reclaim.inUse());
-            writer.vint31(reclaim.generation()).vint(reclaim.renewedAtSeconds());
+            writeReclaim(writer.u8(RECLAIM), reclaim);
+        } else if (command instanceof SyncCommand sync) {
+            SyncCodec.write(writer, sync);
         } else if (command instanceof Renew renew) {
             RenewalCodec.write(writer, renew);
         } else if (command instanceof ReleaseUnused unused) {
@@ -255,7 +257,8 @@ public final class CommandCodec {
             case SEAL_POOL -> new SealPool(reader.vint31());
             case ALLOCATE -> readAllocate(reader);
             case IMPORT_ALLOCATION -> new ImportAllocation(readAllocate(reader), reader.bool());
-            case RECLAIM -> new Reclaim(readAllocate(reader), reader.vint31(), reader.vint());
+            case RECLAIM -> readReclaim(reader);
+            case SyncCodec.CALL, SyncCodec.REQUEST_TABLE, SyncCodec.WAIVE -> SyncCodec.read(type, reader);
             case FORESEE -> new Foresee(readAllocate(reader));
             case ReleaseCodec.RELEASE,
                     ReleaseCodec.RELEASE_UNUSED,
@@ -320,6 +323,15 @@ public final class CommandCodec {
             throw reader.malformed("The command type requires at least one node");
         }
         return new CreatePool(spec, nodes);
+    }
+
+    static void writeReclaim(ByteWriter writer, Reclaim reclaim) {
+        writeAllocate(writer, reclaim.inUse());
+        writer.vint31(reclaim.generation()).vint(reclaim.renewedAtSeconds());
+    }
+
+    static Reclaim readReclaim(ByteReader reader) {
+        return new Reclaim(readAllocate(reader), reader.vint31(), reader.vint());
     }
 
     private static void writeAllocate(ByteWriter writer, Allocate allocate) {

@@ -32,6 +32,7 @@ public final class OutcomeCodec {
     private static final int BNGS_FOUND = 101;
     private static final int REPORTED_HEARTBEAT = 102;
     private static final int CREDENTIAL_ACCEPTED = 110;
+    private static final int SYNCHRONIZED = 154;
 
     private OutcomeCodec() {}
 
@@ -59,6 +60,8 @@ public final class OutcomeCodec {
             writer.u8(RELEASED_PART).vint(part.count()).vint(part.nextUnit());
         } else if (outcome instanceof Outcome.Replayed replayed) {
             write(writer.u8(REPLAYED), replayed.first());
+        } else if (outcome instanceof Outcome.Synchronized answer) {
+            SyncCodec.writeOutcome(writer.u8(SYNCHRONIZED), answer);
         } else if (outcome instanceof Outcome.Pinned pinned) {
             DedupCodec.writeTargets(writer.u8(PINNED), pinned.targets());
         } else if (outcome instanceof Outcome.Reported reported) {
@@ -80,6 +83,7 @@ public final class OutcomeCodec {
 
     private static Outcome read(int type, ByteReader reader) {
         return switch (type) {
+            case SYNCHRONIZED -> SyncCodec.readOutcome(reader);
             case PINNED -> new Outcome.Pinned(DedupCodec.readTargets(reader));
             case REPORTED, REPORTED_HEARTBEAT -> SessionOutcomeCodec.read(reader, type == REPORTED_HEARTBEAT);
             case BNGS_FOUND -> new Outcome.BngsFound(ListCodec.read(reader, 1, LeaseUsageCodec::readBng));

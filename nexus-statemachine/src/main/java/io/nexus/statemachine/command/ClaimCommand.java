@@ -24,7 +24,8 @@ public sealed interface ClaimCommand extends Command.Further {
     record Call(
             Command step,
             boolean hasBindingGeneration,
-            @Nullable Token token) implements ClaimCommand {
+            @Nullable Token token,
+            Caller caller) implements ClaimCommand {
         public Call {
             if (!(step instanceof Command.Allocate
                     || step instanceof Command.Offer
@@ -42,7 +43,15 @@ public sealed interface ClaimCommand extends Command.Further {
         }
 
         public Call(Command step) {
-            this(step, false, null);
+            this(step, Caller.PLAIN);
+        }
+
+        public Call(Command step, Caller caller) {
+            this(step, false, null, caller);
+        }
+
+        public Call(Command step, boolean hasBindingGeneration, @Nullable Token token) {
+            this(step, hasBindingGeneration, token, Caller.PLAIN);
         }
 
         /** Returns this wrapper if the command has it. */
@@ -52,6 +61,16 @@ public sealed interface ClaimCommand extends Command.Further {
             inner = inner instanceof LastResort last ? last.command() : inner;
             return inner instanceof Call call ? call : null;
         }
+    }
+
+    /**
+     * Decides whether a grant has a deadline.
+     *
+     * @param tenant as in {@link SyncCommand.Call}
+     * @param synchronizes the request says that its BNG synchronizes
+     */
+    record Caller(long tenant, boolean synchronizes) {
+        public static final Caller PLAIN = new Caller(0, false);
     }
 
     /** Refuses the further renewals of the holder's session, so that its BNG ends it. The lease stays until then. */

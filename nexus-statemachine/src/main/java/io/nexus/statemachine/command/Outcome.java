@@ -15,6 +15,7 @@ import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Prospect;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.Restoration;
+import io.nexus.statemachine.model.TableToken;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -114,6 +115,30 @@ public sealed interface Outcome {
     record Pinned(List<Long> targets) implements Outcome {
         public Pinned {
             targets = List.copyOf(targets);
+        }
+    }
+
+    /**
+     * A segment's answer to a {@link SyncCommand.Call}.
+     *
+     * @param hasBacklog the segment has work left, which the next call continues
+     * @param asked the addresses about which the segment is in doubt
+     * @param conflicts the listed sessions that this call has found on the address of another subscriber
+     */
+    @Internal
+    record Synchronized(
+            TableToken token,
+            boolean wantsTable,
+            boolean hasBacklog,
+            SyncCommand.PageResult page,
+            List<SyncCommand.Ending> endings,
+            List<Prefix> asked,
+            List<SyncCommand.Ending> conflicts)
+            implements Outcome {
+        public Synchronized {
+            endings = List.copyOf(endings);
+            asked = List.copyOf(asked);
+            conflicts = List.copyOf(conflicts);
         }
     }
 

@@ -9,7 +9,7 @@ package io.nexus.statemachine.model;
  * @param mac six octets, or empty
  * @param allocatedAtMillis the time of the allocation
  * @param renewedAtMillis the time of the last renewal; equal to {@code allocatedAtMillis} before the first one
- * @param expiresAtMillis the deadline of the lease or offer; 0 for a permanent allocation
+ * @param expiresAtMillis the deadline of the lease or offer; 0 for a permanent allocation, or while its BNG synchronizes
  * @param causalLength the allocation generation, an odd number that distinguishes successive allocations of the address
  * @param incarnation the segment's incarnation at the last change
  * @param seq the sequence number of the change set that last changed the allocation

@@ -28,6 +28,9 @@ public record Claim(
         End end) {
     public static final long NEVER = Long.MAX_VALUE;
 
+    /** The deadline of the claim and the lease of a BNG that synchronizes. Only the BNG, an operator or a long silence ends them. */
+    public static final long SYNCHRONIZED = Expiry.MILLIS_MAX - 999;
+
     /** The order is part of the durable format. */
     public enum State {
         /** The BNG has an offer, and uses the address only after it has confirmed that. */
@@ -39,7 +42,9 @@ public record Claim(
         /** A newer session has the address, so the BNG has to end its own. */
         DISPLACED,
         /** An operator has ordered the end of the session. */
-        DISCONNECTED
+        DISCONNECTED,
+        /** Another BNG was granted the address, and has yet to show that its session came up. Only for a BNG that synchronizes. */
+        CONTESTED
     }
 
     /** How the claim has ended without proof. The order is part of the durable format. */
@@ -47,6 +52,8 @@ public record Claim(
         NONE,
         /** The BNG's release may have been that of an earlier session. */
         UNPROVEN_RELEASE,
+        /** The BNG's session table lacks the address. */
+        UNLISTED,
         /** All leases of the BNG were released. */
         GATEWAY_RELEASED,
         /** Somebody other than the BNG has released the lease, so the BNG cannot reclaim it. */
@@ -123,6 +130,23 @@ public record Claim(
         return generation == 0 || (grant.firstGeneration <= generation && generation <= grant.generation);
     }
 
+    public boolean hasToEnd() {
+        return state == State.DISPLACED || state == State.DISCONNECTED;
+    }
+
+    public boolean isSynchronized() {
+        return expiresAtMillis == SYNCHRONIZED;
+    }
+
+    public Claim synchronize() {
+        return new Claim(state, attachment, mac, otherHolder, grant, leaseMillis, SYNCHRONIZED, End.NONE);
+    }
+
+    /** Returns a claim that keeps no lease, but keeps others out until its BNG has said whether it has the session. */
+    public Claim inQuestion() {
+        return new Claim(state, attachment, mac, otherHolder, grant, leaseMillis, SYNCHRONIZED, End.UNPROVEN_RELEASE);
+    }
+
     public Claim in(State next) {
         return new Claim(next, attachment, mac, otherHolder, grant, leaseMillis, expiresAtMillis, end);
     }
@@ -159,12 +183,15 @@ public record Claim(
                 otherHolder,
                 grant,
                 state == State.OFFERED ? 0 : Math.min(grantedMillis, PoolRules.TTL_SECONDS_MAX * 1_000),
-                deadlineMillis == 0 ? NEVER : deadlineMillis,
+                isSynchronized() ? SYNCHRONIZED : deadlineMillis == 0 ? NEVER : deadlineMillis,
                 End.NONE);
     }
 
-    /** Returns the claim as ended by this time. The later constant of two ends prevails. */
+    /** Returns the claim as ended by this time. The later constant of two ends prevails. A BNG that synchronizes is asked about a release instead. */
     public Claim ended(End how, long byMillis) {
+        if (isSynchronized() && (how == End.UNPROVEN_RELEASE || how == End.RELEASED)) {
+            return how == End.RELEASED ? in(State.DISCONNECTED) : inQuestion();
+        }
         return new Claim(
                 state,
                 attachment,

@@ -67,6 +67,15 @@ public record Claims(List<Claim> all, int firstGeneration, boolean isProvisioned
         return withAll(next);
     }
 
+    /** Returns the claims after the newest session has shown itself, so that the earlier ones have to end. */
+    public Claims afterSessionCameUp() {
+        return changing(claim -> claim.is(Claim.State.CONTESTED), claim -> claim.in(Claim.State.DISPLACED));
+    }
+
+    public boolean mayHaveNewestSession() {
+        return has(claim -> claim.is(Claim.State.ACTIVE) && claim.end() != Claim.End.UNLISTED);
+    }
+
     public Claims withAll(List<Claim> next) {
         return new Claims(next, firstGeneration, isProvisioned);
     }

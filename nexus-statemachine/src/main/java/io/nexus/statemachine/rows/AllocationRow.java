@@ -8,6 +8,7 @@ import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.Claims;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
@@ -180,6 +181,32 @@ public record AllocationRow(
     @Internal
     public Claims claims() {
         return usage.claims();
+    }
+
+    /** True if the lease has no deadline because its BNG synchronizes. */
+    @Internal
+    public boolean isSynchronized() {
+        return expiresAtMillis == Claim.SYNCHRONIZED && !claims().isNone();
+    }
+
+    @Internal
+    public AllocationRow withDeadline(long millis) {
+        return new AllocationRow(
+                type,
+                causalLength,
+                incarnation,
+                seq,
+                commandId,
+                owner,
+                mac,
+                allocatedAtMillis,
+                renewedAtMillis,
+                Math.max(millis, renewedAtMillis),
+                stage,
+                attachment,
+                attachedAtMillis,
+                leaseMillis,
+                usage);
     }
 
     @Internal
@@ -418,7 +445,7 @@ public record AllocationRow(
                 type,
                 allocatedAtMillis,
                 renewedAtMillis,
-                expiresAtMillis,
+                isSynchronized() ? 0 : expiresAtMillis,
                 causalLength,
                 incarnation,
                 seq,

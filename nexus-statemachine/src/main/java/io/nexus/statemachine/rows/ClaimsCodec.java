@@ -14,18 +14,18 @@ import java.util.List;
  *
  * <pre>
  * claims | first generation | is provisioned: bool | count | claims... |        numbers are vints
- * claim  | flags: u8 | first generation | generation | incarnation | seq | granted - allocated: svint |
+ * claim  | flags | first generation | generation | incarnation | seq | granted - allocated: svint |
  *        | [gateway | circuit | mac | lease time | expires at] | [subscriber | duid | iaid: u32] |
- *        flags: bits 0-2 state, bits 3-4 end, bit 5 is a repeat, bit 6 differs from the row, bit 7 has another holder
+ *        flags: bits 0-2 state, bits 3-5 end, bit 6 is a repeat, bit 7 differs from the row, bit 8 has another holder
  * </pre>
  */
 final class ClaimsCodec {
     private static final int STATE_MASK = 0x07;
     private static final int END_SHIFT = 3;
-    private static final int END_MASK = 0x03;
-    private static final int IS_REPEAT = 0x20;
-    private static final int DIFFERS = 0x40;
-    private static final int HAS_HOLDER = 0x80;
+    private static final int END_MASK = 0x07;
+    private static final int IS_REPEAT = 0x40;
+    private static final int DIFFERS = 0x80;
+    private static final int HAS_HOLDER = 0x100;
     private static final Claim.State[] STATES = Claim.State.values();
     private static final Claim.End[] ENDS = Claim.End.values();
 
@@ -43,7 +43,7 @@ final class ClaimsCodec {
                     || claim.mac() != Claim.macOf(row.mac())
                     || claim.leaseMillis() != row.leaseMillis()
                     || claim.expiresAtMillis() != deadline(row);
-            out.u8(claim.state().ordinal()
+            out.vint(claim.state().ordinal()
                     | claim.end().ordinal() << END_SHIFT
                     | (grant.isRepeat() ? IS_REPEAT : 0)
                     | (differs ? DIFFERS : 0)
@@ -72,8 +72,8 @@ final class ClaimsCodec {
     }
 
     private static Claim readClaim(ByteReader in, AllocationRow row) {
-        int flags = in.u8();
-        if ((flags & STATE_MASK) >= STATES.length) {
+        int flags = in.vint(2 * HAS_HOLDER - 1);
+        if ((flags & STATE_MASK) >= STATES.length || (flags >> END_SHIFT & END_MASK) >= ENDS.length) {
             throw in.malformed("a claim has unknown flags " + flags);
         }
         Claim.Grant grant = new Claim.Grant(

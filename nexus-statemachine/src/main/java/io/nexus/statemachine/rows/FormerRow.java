@@ -3,6 +3,7 @@ package io.nexus.statemachine.rows;
 import io.nexus.crdt.Internal;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
+import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.Identity;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -155,6 +156,9 @@ public record FormerRow(
     @Internal
     public long reusableAtMillis() {
         Suspicion known = Objects.requireNonNull(suspicion);
+        if (claims().has(Claim::isSynchronized)) {
+            return Claim.SYNCHRONIZED;
+        }
         return Math.max(
                 known.hasStrictHold() ? withoutSuspicion().freeAtMillis() : restedAtMillis(),
                 saturatedAdd(endedAtMillis, known.reservedMillis()));

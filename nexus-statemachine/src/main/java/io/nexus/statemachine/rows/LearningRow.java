@@ -4,6 +4,7 @@ import io.nexus.crdt.Internal;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.codec.LeaseUsageCodec;
+import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.Bng;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,13 +57,22 @@ public record LearningRow(Loss loss, Phase phase, long untilMillis, List<BngProg
             return intervalMillis + intervalMillis / 2;
         }
 
+        /** True for a BNG that synchronizes. The first time is then that of its latest call, and the last that of its table or a waiver. */
+        public boolean awaitsTable() {
+            return intervalMillis == 0;
+        }
+
         public boolean isDone() {
-            return lastMillis - firstMillis >= neededMillis();
+            return awaitsTable() ? lastMillis != 0 : lastMillis - firstMillis >= neededMillis();
         }
 
         /** True if the period has not begun, or has been interrupted. */
         public boolean isSilent(long nowMillis) {
-            return !isDone() && (firstMillis == 0 || nowMillis - lastMillis > neededMillis());
+            return !isDone()
+                    && (firstMillis == 0
+                            || (awaitsTable()
+                                    ? nowMillis - firstMillis > SyncCommand.OUTAGE_MILLIS
+                                    : nowMillis - lastMillis > neededMillis()));
         }
     }
 

@@ -31,6 +31,11 @@ public final class RowKeys {
     public static final byte BLOCK_SUMMARY = 0x1B;
     public static final byte LEARNING = 0x1C;
     public static final byte HISTORY_NOTE = 0x1D;
+    /** See {@link SyncRow.Key}. */
+    public static final byte SYNC = 0x0E;
+
+    public static final byte TABLE_PAGE = 0x0F;
+
     /** Pool group bindings, see {@link SeatKeys}. */
     public static final byte SEAT = 0x13;
 

@@ -6,6 +6,7 @@ import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.codec.LeaseUsageCodec;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.Claims;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.SessionTiming;
@@ -55,17 +56,21 @@ public record Suspicion(
         /** All leases of a BNG on the API were released. */
         GATEWAY_RELEASED,
         /** The lease expired while its BNG on the API was silent. */
-        SILENT_BNG;
+        SILENT_BNG,
+        /** The BNG's session table lacks the address. */
+        UNLISTED;
 
         /** True if the use has probably ended. Such an address goes before one whose end is only inferred, and its history has no warning. */
         public boolean isProbable() {
-            return this == CLAIM_REMAINS || this == NOT_RENEWED || this == UNPROVEN_RELEASE;
+            return this == CLAIM_REMAINS || this == NOT_RENEWED || this == UNPROVEN_RELEASE || this == UNLISTED;
         }
     }
 
     /** True if the deletion or shrink of the pool has to wait. */
     public boolean isAwaited() {
-        return reservedMillis > 0 || !(isFromRelease() || cause == Cause.GATEWAY_RELEASED || cause.isProbable());
+        return reservedMillis > 0
+                || lease.claims().has(Claim::isSynchronized)
+                || !(isFromRelease() || cause == Cause.GATEWAY_RELEASED || cause.isProbable());
     }
 
     /** True if nothing but claims makes the address suspect. */

@@ -30,6 +30,8 @@
  * | 0x18 |                                EXPIRY_GUARD {@link io.nexus.statemachine.rows.ExpiryGuardRow}
  * | 0x1E |                                CLOCK       {@link io.nexus.statemachine.rows.ClockRow}
  * | 0x10 |                                RESTARTS    {@link io.nexus.statemachine.codec.RestartCodec}
+ * | 0x0E | tenant u64 | gateway id |                   SYNC         {@link io.nexus.statemachine.rows.SyncRow}
+ * | 0x0F | tenant u64 | gateway id | number u32 |      TABLE_PAGE   {@link io.nexus.statemachine.rows.TablePageRow}
  * +------+---------------+-----------+
  * | 0x19 | instance u32  | unit u32  |    BLOCK       {@link io.nexus.statemachine.rows.BlockRow}
  * +------+---------------+-----------+

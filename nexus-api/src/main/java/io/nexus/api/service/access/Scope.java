@@ -8,6 +8,7 @@ import io.nexus.api.service.directory.IspPools;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.directory.PoolSet;
+import io.nexus.crdt.Digest;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.GroupEntry;
@@ -17,6 +18,7 @@ import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.SplitMarks;
+import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -70,6 +72,16 @@ public final class Scope {
 
     public boolean isUnlimited() {
         return limited == null;
+    }
+
+    /** Returns a number that is equal for credentials with equal limits; 0 for an unlimited one. */
+    public long tenant() {
+        return limited == null
+                ? 0
+                : Digest.of(limited.namespace().getBytes(StandardCharsets.UTF_8), new byte[0])
+                                        .lo()
+                                >>> 2
+                        | 1;
     }
 
     /** Returns whether the scope has the pool with this id and address space, which need not exist. */

@@ -191,7 +191,13 @@ public final class AllocationService {
         return silentLeases
                 .explain(
                         request.getPoolId(),
-                        guarded(() -> allocate(AllocationSpec.of(request, isOffer, router.featureLevel()), context)),
+                        guarded(() -> allocate(
+                                AllocationSpec.of(
+                                        request,
+                                        isOffer,
+                                        router.featureLevel(),
+                                        context.scope().tenant()),
+                                context)),
                         context)
                 .thenApply(granted -> granted.requestedAs(request.getSubscriberId()))
                 .whenComplete((granted, thrown) -> {
@@ -242,12 +248,18 @@ public final class AllocationService {
     }
 
     public CompletableFuture<Renewed> confirm(ConfirmRequest request, CallContext context) {
-        return guarded(() -> renew(RenewalSpec.of(request, router.featureLevel()), context));
+        return guarded(() -> renew(
+                RenewalSpec.of(request, router.featureLevel(), context.scope().tenant()), context));
     }
 
     public CompletableFuture<Renewed> renew(RenewRequest request, CallContext context) {
         return reclaimConflicts.observe(
-                request, guarded(() -> renew(RenewalSpec.of(request, router.featureLevel()), context)), context);
+                request,
+                guarded(() -> renew(
+                        RenewalSpec.of(
+                                request, router.featureLevel(), context.scope().tenant()),
+                        context)),
+                context);
     }
 
     private CompletableFuture<Renewed> renew(RenewalSpec spec, CallContext context) {

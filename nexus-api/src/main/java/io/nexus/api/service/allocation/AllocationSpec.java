@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param login the RADIUS login that each command is checked against and recorded for; null for an API call
  * @param isImport the command is an {@link ImportAllocation}
  * @param importsSession a running session uses the imported address
- * @param makesClaim the request comes from a BNG on the API, at feature level 4
+ * @param caller null unless the request comes from a BNG on the API, at feature level 4
  */
 @SuppressWarnings("ArrayRecordComponent")
 record AllocationSpec(
@@ -53,12 +53,12 @@ record AllocationSpec(
         @Nullable LoginAttempt login,
         boolean isImport,
         boolean importsSession,
-        boolean makesClaim) {
+        ClaimCommand.@Nullable Caller caller) {
     /** Lifetime of a provisional offer, within which the home segment must record the claim and the pool confirm it. */
     private static final long PROVISIONAL_OFFER_SECONDS = 30;
 
     /** Throws a {@code ProblemException} for the first invalid field. Clients can observe the order of the checks. */
-    static AllocationSpec of(AllocateRequest request, boolean isOffer, int featureLevel) {
+    static AllocationSpec of(AllocateRequest request, boolean isOffer, int featureLevel, long tenant) {
         AllocType type = RequestValidator.type(request.getAllocType());
         long ttl = request.getTtlSeconds();
         return new AllocationSpec(
@@ -78,7 +78,9 @@ record AllocationSpec(
                         && !request.getIp().isEmpty()
                         && featureLevel >= FeatureLevel.LEVEL_3,
                 request.getRunningSession(),
-                !request.getGatewayId().isEmpty() && featureLevel >= FeatureLevel.LEVEL_4);
+                !request.getGatewayId().isEmpty() && featureLevel >= FeatureLevel.LEVEL_4
+                        ? new ClaimCommand.Caller(tenant, request.getSynchronizes())
+                        : null);
     }
 
     /** Returns the same request for the stored spelling of the subscriber id. */
@@ -97,12 +99,16 @@ record AllocationSpec(
                 login,
                 isImport,
                 importsSession,
-                makesClaim);
+                caller);
     }
 
     /** The kind of request. It is hashed into the command id, so it must never change. */
     String kind() {
         return isOffer ? "offer" : "allocate";
+    }
+
+    boolean makesClaim() {
+        return caller != null;
     }
 
     boolean acceptsAnyAddress() {
@@ -159,8 +165,8 @@ record AllocationSpec(
     }
 
     private Command wrapped(Command command) {
-        return makesClaim
-                ? new ClaimCommand.Call(command)
+        return caller != null
+                ? new ClaimCommand.Call(command, caller)
                 : login == null ? command : new SessionCommand.Login(command, login);
     }
 

@@ -244,7 +244,10 @@ public final class BngReleaseService {
         /** A segment that has just been restored may not know its level yet, so the command carries it. */
         private Command releaseOfAll(PoolEntry pool) {
             Command release = new ReleaseGateway(pool.instance(), bngId);
-            return router.featureLevel() >= FeatureLevel.LEVEL_4 ? new ClaimCommand.Call(release) : release;
+            return router.featureLevel() >= FeatureLevel.LEVEL_4
+                    ? new ClaimCommand.Call(
+                            release, new ClaimCommand.Caller(context.scope().tenant(), false))
+                    : release;
         }
 
         /**

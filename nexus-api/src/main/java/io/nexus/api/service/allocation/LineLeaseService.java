@@ -193,7 +193,7 @@ public final class LineLeaseService {
                 request.attempt,
                 false,
                 false,
-                false);
+                null);
         long commandId = context.ids().next();
         CompletableFuture<Granted> granted = group.isPresent()
                 ? PoolGroupAllocator.allocate(access, group.get(), spec, request.firstPoolId, commandId, context)

@@ -65,7 +65,9 @@ final class PoolGroupCalls {
                     spec.type(),
                     spec.ttlSeconds(),
                     spec.attachment());
-            return spec.hasClaims() && !spec.attachment().gateway().isEmpty() ? new ClaimCommand.Call(keep) : keep;
+            return spec.hasClaims() && !spec.attachment().gateway().isEmpty()
+                    ? new ClaimCommand.Call(keep, spec.caller())
+                    : keep;
         };
         CallIds ids = new CallIds(spec.idempotency(), commandId, CommandIds.after(commandId), false);
         return apply(group, holder, ids, factory, context);

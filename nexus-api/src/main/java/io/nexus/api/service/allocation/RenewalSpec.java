@@ -41,8 +41,9 @@ record RenewalSpec(
         Attachment attachment,
         Idempotency idempotency,
         @Nullable Allocation inUse,
-        boolean hasClaims) {
-    static RenewalSpec of(ConfirmRequest request, int featureLevel) {
+        boolean hasClaims,
+        ClaimCommand.Caller caller) {
+    static RenewalSpec of(ConfirmRequest request, int featureLevel, long tenant) {
         AllocType type = RequestValidator.type(request.getAllocType());
         return new RenewalSpec(
                 RequestValidator.identity(
@@ -56,10 +57,11 @@ record RenewalSpec(
                 RequestValidator.attachment(request.getGatewayId(), request.getCircuitId()),
                 Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
                 null,
-                featureLevel >= FeatureLevel.LEVEL_4);
+                featureLevel >= FeatureLevel.LEVEL_4,
+                new ClaimCommand.Caller(tenant, request.getSynchronizes()));
     }
 
-    static RenewalSpec of(RenewRequest request, int featureLevel) {
+    static RenewalSpec of(RenewRequest request, int featureLevel, long tenant) {
         return new RenewalSpec(
                 RequestValidator.identity(
                         request.getSubscriberId(), request.getDuid(), request.getIaid(), featureLevel),
@@ -72,7 +74,8 @@ record RenewalSpec(
                 RequestValidator.attachment(request.getGatewayId(), request.getCircuitId()),
                 Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
                 request.hasInUse() && featureLevel >= FeatureLevel.LEVEL_3 ? request.getInUse() : null,
-                featureLevel >= FeatureLevel.LEVEL_4);
+                featureLevel >= FeatureLevel.LEVEL_4,
+                new ClaimCommand.Caller(tenant, false));
     }
 
     /** The kind of request. It is hashed into the command id, so it must never change. */
@@ -93,7 +96,7 @@ record RenewalSpec(
                         && (inUse != null
                                 || hasBindingGeneration
                                 || !attachment.gateway().isEmpty())
-                ? new ClaimCommand.Call(step, hasBindingGeneration, null)
+                ? new ClaimCommand.Call(step, hasBindingGeneration, null, caller)
                 : step;
     }
 

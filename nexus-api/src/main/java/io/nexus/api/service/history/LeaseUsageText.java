@@ -53,7 +53,7 @@ final class LeaseUsageText {
             case OFFERED -> "offer" + where;
             case ACTIVE -> "session" + where;
             case HANDED_OVER -> "a standby has taken over the session" + where;
-            case DISPLACED -> "an earlier session" + where + " has not been released";
+            case DISPLACED, CONTESTED -> "an earlier session" + where + " has not been released";
             case DISCONNECTED -> "an operator has disconnected the session" + where + ", so its next renewal fails";
         };
     }

@@ -344,6 +344,7 @@ public final class UnitReader {
             case NOT_RENEWED -> "the BNG neither renewed nor released it";
             case UNPROVEN_RELEASE -> "a release without a token came, which may have been that of an earlier session";
             case GATEWAY_RELEASED -> "all leases of the BNG were released";
+            case UNLISTED -> "the BNG's session table lacks it";
             case SILENT_BNG -> "it expired while the BNG was silent";
         };
         String explanation = "possibly still used by " + former.holder().subscriber()

@@ -1,6 +1,7 @@
 package io.nexus.statemachine.allocator.index;
 
 import io.nexus.crdt.Internal;
+import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.LeaseUsage;
@@ -28,6 +29,9 @@ public final class ClaimIndex {
 
         /** Suspect addresses, and leases on which the claim is that of an earlier session. */
         final RoaringBitmap others = new RoaringBitmap();
+
+        final RoaringBitmap synchronizedUnits = new RoaringBitmap();
+        final RoaringBitmap open = new RoaringBitmap();
 
         /** Counts the claims for which renewals are due, by their lease time in seconds. */
         final NavigableMap<Long, Integer> leaseTimes = new TreeMap<>();
@@ -65,19 +69,63 @@ public final class ClaimIndex {
                             && claim.isAt(lease.attachment().gateway())
                     ? bng.leases
                     : bng.others;
-            if (by > 0) {
-                units.add(unit);
-            } else {
-                units.remove(unit);
+            set(units, unit, by);
+            long leaseMillis =
+                    claim.state() == Claim.State.ACTIVE && claim.end() == Claim.End.NONE ? claim.leaseMillis() : 0;
+            if (claim.isSynchronized()) {
+                leaseMillis = 2 * SyncCommand.OUTAGE_MILLIS; // the BNG counts as silent after this time
+                set(bng.synchronizedUnits, unit, by);
+                if (isOpen(claim, row)) {
+                    set(bng.open, unit, by);
+                }
             }
-            if (claim.state() == Claim.State.ACTIVE && claim.end() == Claim.End.NONE && claim.leaseMillis() > 0) {
+            if (leaseMillis > 0) {
                 bng.leaseTimes.merge(
-                        (claim.leaseMillis() + 999) / 1_000,
-                        by,
-                        (count, more) -> count + more == 0 ? null : count + more);
+                        (leaseMillis + 999) / 1_000, by, (count, more) -> count + more == 0 ? null : count + more);
             }
         }
         return claims.size();
+    }
+
+    private static void set(RoaringBitmap units, int unit, int by) {
+        if (by > 0) {
+            units.add(unit);
+        } else {
+            units.remove(unit);
+        }
+    }
+
+    /** True if the session has to end, has no lease, or has yet to show that it came up after a move. */
+    private static boolean isOpen(Claim claim, @Nullable UnitRow row) {
+        return !(row instanceof AllocationRow lease)
+                || lease.stage().isOffer()
+                || lease.attachment().gateway().isEmpty()
+                || claim.otherHolder() != null
+                || claim.hasToEnd()
+                || claim.end() != Claim.End.NONE
+                || (claim.is(Claim.State.ACTIVE) && lease.claims().has(other -> other.is(Claim.State.CONTESTED)));
+    }
+
+    /** Returns the units about which a BNG that synchronizes has to be asked. The caller must not modify them. */
+    public RoaringBitmap openOf(String gateway) {
+        return bngs.getOrDefault(gateway, EMPTY).open;
+    }
+
+    /** Returns the units on which the BNG's claim has no deadline. The caller must not modify them. */
+    public RoaringBitmap synchronizedOf(String gateway) {
+        return bngs.getOrDefault(gateway, EMPTY).synchronizedUnits;
+    }
+
+    public boolean synchronizes(String gateway) {
+        return !synchronizedOf(gateway).isEmpty();
+    }
+
+    public List<String> synchronizing() {
+        return bngs.keySet().stream().filter(this::synchronizes).sorted().toList();
+    }
+
+    public RoaringBitmap unitsOf(String gateway) {
+        return RoaringBitmap.or(leasesOf(gateway), bngs.getOrDefault(gateway, EMPTY).others);
     }
 
     /** True for a lease that may outlast the release of its BNG. */

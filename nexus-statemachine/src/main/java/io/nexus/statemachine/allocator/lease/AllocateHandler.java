@@ -271,7 +271,7 @@ public final class AllocateHandler {
                     row.usage().withImportState(LeaseUsage.ImportState.UNUSED), row.incarnation(), row.seq());
         }
         if (makesClaim) {
-            row = LeaseClaims.claimed(row, transaction.clockMillis());
+            row = transaction.claims().synchronize(LeaseClaims.claimed(row, transaction.clockMillis()));
         }
         if (selected.bindsBlock()) {
             pool.blocks().bind(selected.unit(), request.attachment.gateway());

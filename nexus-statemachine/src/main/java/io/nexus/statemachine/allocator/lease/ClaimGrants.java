@@ -40,6 +40,8 @@ import org.jspecify.annotations.Nullable;
  *                      another BNG       HANDED_OVER               stays
  * </pre>
  *
+ * <p>The claim of a BNG that synchronizes is CONTESTED instead of DISPLACED, until the newer session renews or is listed.
+ *
  * <p>A BNG with a displaced or disconnected claim gets the lease only for a new session, by Offer or Allocate.
  */
 @Internal
@@ -96,7 +98,9 @@ public record ClaimGrants(BatchTransaction transaction, RenewHandler renewHandle
         Claims others = claims.without(claim -> claim.isAt(gateway));
         Claim latest = claims.newest(claim -> claim.isAt(gateway));
         Claim session = claims.newest(claim -> claim.isAt(gateway) && claim.is(State.ACTIVE) && claim.mayContinue());
-        boolean moves = session == null && others.has(claim -> claim.mayContinue() || claim.is(State.DISCONNECTED));
+        boolean moves = session == null
+                && others.has(
+                        claim -> claim.mayContinue() || claim.is(State.DISCONNECTED) || claim.is(State.CONTESTED));
         int generation = moves ? claims().nextGeneration(lease) : lease.row().generation();
         boolean isRepeat = claims.has(claim -> claim.isAt(gateway)
                 && claim.grant().generation() == generation
@@ -200,10 +204,11 @@ public record ClaimGrants(BatchTransaction transaction, RenewHandler renewHandle
         if (claims.has(isSender)) {
             claims().write(
                             lease,
-                            claims.changing(
-                                    isSender,
-                                    claim -> LeaseClaims.renewed(
-                                            claim.isAt(owner) ? claim.on(row.attachment(), 0) : claim, row)));
+                            claims.afterSessionCameUp()
+                                    .changing(
+                                            isSender,
+                                            claim -> LeaseClaims.renewed(
+                                                    claim.isAt(owner) ? claim.on(row.attachment(), 0) : claim, row)));
         } else if (!gateway.isEmpty()) {
             // The release of the standby's unused offer has the same generation, and may still be under way.
             boolean hadOffer = claims.has(claim -> claim.isAt(gateway) && claim.is(State.OFFERED));
@@ -242,7 +247,7 @@ public record ClaimGrants(BatchTransaction transaction, RenewHandler renewHandle
 
     private static @Nullable Rejected refusal(UnitState lease, Claim claim) {
         return switch (claim.state()) {
-            case DISPLACED ->
+            case DISPLACED, CONTESTED ->
                 Rejections.newerSession(
                         Reason.GENERATION_CHANGED, lease.pool(), lease.row().holder());
             case DISCONNECTED -> Rejections.disconnected(lease.row().holder());

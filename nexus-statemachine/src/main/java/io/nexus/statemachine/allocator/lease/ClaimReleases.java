@@ -1,5 +1,6 @@
 package io.nexus.statemachine.allocator.lease;
 
+import io.nexus.crdt.Internal;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.allocator.index.ClaimIndex;
 import io.nexus.statemachine.allocator.index.RecentCommands;
@@ -29,13 +30,14 @@ import org.jspecify.annotations.Nullable;
  * <p>If that BNG owned the lease, the first rule that applies decides:
  *
  * <ol>
- *   <li>The lease passes to another BNG that has an active claim.
+ *   <li>The lease passes to another BNG that has an active claim, or returns to one that has not been told to end its session.
  *   <li>A provisioned lease stays, without a BNG.
  *   <li>The lease becomes the offer of another BNG that has one.
  *   <li>The lease ends, and its other claims leave the address suspect.
  * </ol>
  */
-record ClaimReleases(BatchTransaction transaction) {
+@Internal
+public record ClaimReleases(BatchTransaction transaction) {
     /** What a BNG's release has done to a lease. */
     enum Result {
         /** The BNG does not own the lease. Its claim for an earlier session, if any, is gone. */
@@ -138,26 +140,44 @@ record ClaimReleases(BatchTransaction transaction) {
     private Claims afterRelease(PoolState pool, Claims claims, String gateway, int generation) {
         long now = transaction.clockMillis();
         long sentMillis = now - transaction.call().ageMillis();
-        Token token =
-                pool.lostWrites().isAvoiding() ? null : transaction.call().token(); // it may be one of the lost log
+        Token quoted = transaction.call().token();
+        // A token may be one of the lost log. A BNG that synchronizes has no claim with a position for such a session.
+        boolean mayBeLost = pool.lostWrites().isAvoiding()
+                && (sentMillis - pool.lostWrites().endedMillis() < RecentCommands.RETENTION_MILLIS
+                        || !claims.has(claim -> claim.isAt(gateway) && claim.isSynchronized()));
+        Token token = mayBeLost ? null : quoted;
         Predicate<Claim> isMeant = claim -> {
             Claim.Grant grant = claim.grant();
             boolean isNewer = token == null ? grant.atMillis() > sentMillis : grant.isAfter(token);
+            if (claim.isSynchronized() && (token != null || grant.seq() == 0)) {
+                return claim.isAt(gateway) && !isNewer && (claim.mayKnow(generation) || grant.generation() == 0);
+            }
             return claim.isAt(gateway)
                     && (generation == 0
                             ? !isNewer
                             : generation == grant.generation() && !(grant.isRepeat() && isNewer));
         };
-        Predicate<Claim> isProved = claim -> sentMillis >= pool.lostWrites().endedMillis()
-                && (token != null
-                        || !claim.grant().isRepeat()
-                        || sentMillis - claim.grant().atMillis() >= RecentCommands.RETENTION_MILLIS);
+        Predicate<Claim> isProved = claim -> claim.isSynchronized()
+                ? claim.grant().seq() != 0
+                        && !mayBeLost
+                        && (token != null || (generation != 0 && !claim.grant().isRepeat()))
+                : sentMillis >= pool.lostWrites().endedMillis()
+                        && (token != null
+                                || !claim.grant().isRepeat()
+                                || sentMillis - claim.grant().atMillis() >= RecentCommands.RETENTION_MILLIS);
         return claims.without(isMeant.and(isProved))
                 .changing(isMeant, claim -> claim.ended(Claim.End.UNPROVEN_RELEASE, now));
     }
 
     /** Stores the claims that remain after a release of this BNG. Returns false if the caller has to end the lease. */
-    boolean stays(UnitState lease, Claims rest, String gateway) {
+    public boolean stays(UnitState lease, Claims remaining, String gateway) {
+        Claim earlier = lease.row().stage().isOffer()
+                        || !lease.row().attachment().gateway().equals(gateway)
+                        || remaining.mayHaveNewestSession()
+                ? null
+                : remaining.newest(claim -> claim.is(State.CONTESTED) && claim.end() == Claim.End.NONE);
+        Claims rest =
+                earlier == null ? remaining : remaining.without(earlier::equals).plus(earlier.in(State.ACTIVE));
         AllocationRow row = lease.row();
         ClaimLiveness liveness = transaction.claims().liveness(lease.pool());
         if (row.attachment().gateway().equals(gateway)) {

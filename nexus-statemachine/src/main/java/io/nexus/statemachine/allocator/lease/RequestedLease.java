@@ -107,7 +107,9 @@ public record RequestedLease(AllocType type, long ttlMillis, boolean isByDefault
         long extended = isUsed
                 ? saturatedAdd(clockMillis, keepsLeaseTime ? row.leaseMillis() : ttlMillis)
                 : row.expiresAtMillis();
-        long deadline = isPermanent ? 0 : Math.max(row.expiresAtMillis(), extended);
+        boolean leavesBng = row.isSynchronized()
+                && !newAttachment.gateway().equals(row.attachment().gateway());
+        long deadline = isPermanent ? 0 : leavesBng ? extended : Math.max(row.expiresAtMillis(), extended);
         boolean isRenewed = isPermanent ? row.expiresAtMillis() != 0 : isUsed;
         long renewed = isRenewed ? clockMillis : row.renewedAtMillis();
         if (strongest == row.type()

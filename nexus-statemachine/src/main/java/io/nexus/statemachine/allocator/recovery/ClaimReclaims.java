@@ -1,5 +1,6 @@
 package io.nexus.statemachine.allocator.recovery;
 
+import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.lease.RenewHandler;
 import io.nexus.statemachine.allocator.lease.RequestedLease;
 import io.nexus.statemachine.allocator.session.ClaimLiveness;
@@ -48,7 +49,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>The session gets its lease back.
  * </ol>
  */
-record ClaimReclaims(
+@Internal
+public record ClaimReclaims(
         BatchTransaction transaction,
         CommandDeduplicator deduplicator,
         RenewHandler renewHandler,
@@ -141,8 +143,8 @@ record ClaimReclaims(
                 && target.row().stage().isOffer()
                 && target.row().usage().sessions().isEmpty();
         if ((target.isAllocated() && !isOnlyOffered)
-                || claims.has(
-                        each -> each.otherHolder() != null && each.state() != State.OFFERED && liveness.isLive(each))) {
+                || claims.has(each ->
+                        each.otherHolder() != null && each.state() != State.OFFERED && liveness.keepsOthersOut(each))) {
             return conflict();
         }
         Rejected refused = claim != null && !claim.mayContinue()
@@ -252,9 +254,16 @@ record ClaimReclaims(
         } else {
             transaction.claims().rejudge(target, next);
         }
-        noteUse(lastOwnEntry(), now);
-        transaction.guard().called(target.pool(), Bng.ofApi(gateway), 1);
+        recordConflict();
         return Rejections.conflict(target.pool(), target.unit());
+    }
+
+    /** Adds the conflict to the history and to the BNG's row. */
+    public void recordConflict() {
+        noteUse(lastOwnEntry(), transaction.clockMillis());
+        transaction
+                .guard()
+                .called(target.pool(), Bng.ofApi(command.inUse().attachment().gateway()), 1);
     }
 
     /** Adds the time in which the session had no lease to the history. */

@@ -68,7 +68,9 @@ final class FutureRows {
                 lease.mac(),
                 Math.min(lease.allocatedAtMillis(), now),
                 now,
-                lease.expiresAtMillis() == 0 ? 0 : lease.expiresAtMillis() - lead,
+                lease.expiresAtMillis() == 0 || lease.isSynchronized()
+                        ? lease.expiresAtMillis()
+                        : lease.expiresAtMillis() - lead,
                 lease.stage(),
                 lease.attachment(),
                 Math.min(lease.attachedAtMillis(), now),
@@ -80,7 +82,7 @@ final class FutureRows {
                         usage.importState(),
                         usage.claims()
                                 .changing(
-                                        claim -> claim.expiresAtMillis() != Claim.NEVER,
+                                        claim -> claim.expiresAtMillis() < Claim.SYNCHRONIZED,
                                         claim -> claim.ended(Claim.End.NONE, now + claim.leaseMillis()))));
     }
 

@@ -17,6 +17,7 @@ import io.nexus.statemachine.allocator.state.UnitState;
 import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.Doubt;
@@ -25,12 +26,14 @@ import io.nexus.statemachine.rows.LearningRow.BngProgress;
 import io.nexus.statemachine.rows.LearningRow.Loss;
 import io.nexus.statemachine.rows.LearningRow.Phase;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +52,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>For a BNG on the API, a claim counts as a session, any call as a report, and half a lease time as the interval.
+ * For one that synchronizes, the pool waits for a complete table instead.
  *
  * <p>A pool of the API without a lease time stays AVOIDING, because its lost allocations never end. A pool with a shared range
  * stays LEARNING until End, because a lost write may have given further addresses to the other allocator.
@@ -207,7 +211,8 @@ public final class LearningHandler {
     /** A BNG with few sessions may send nothing between 1.5 and 2 intervals. A whole interval of reports then has to do. */
     private boolean isHeardEnough(BngProgress bng) {
         return bng.isDone()
-                || (bng.lastMillis() - bng.firstMillis() >= bng.intervalMillis()
+                || (!bng.awaitsTable()
+                        && bng.lastMillis() - bng.firstMillis() >= bng.intervalMillis()
                         && now - bng.firstMillis() > 2 * bng.intervalMillis()
                         && bng.firstMillis() >= outageEndedMillis());
     }
@@ -236,6 +241,51 @@ public final class LearningHandler {
                 && pool.bngs().all().isEmpty()) {
             learn(pool, now + TimeUnit.SECONDS.toMillis(pool.ttlSeconds()) * 3 / 4, List.of());
         }
+    }
+
+    /** Notes a call of a BNG that synchronizes. The first gives the BNGs that the pool does not know three call intervals. */
+    public void onSync(PoolState pool, String gateway, boolean usesPool) {
+        LearningRow row = pool.lostWrites().row();
+        if (!isListening(pool)
+                || !(usesPool || any(row.bngs(), each -> each.bng().isOnApi()))) {
+            return;
+        }
+        Bng bng = Bng.ofApi(gateway);
+        List<BngProgress> bngs = new ArrayList<>(row.bngs());
+        boolean isFirst = !any(bngs, each -> each.awaitsTable() && each.firstMillis() != 0);
+        bngs.removeIf(each -> each.bng().equals(bng)
+                && !(each.awaitsTable() && (each.isDone() || now - each.firstMillis() < BngRow.PRECISION_MILLIS)));
+        if (!any(bngs, each -> each.bng().equals(bng)) && bngs.size() < LearningRow.BNGS_MAX) {
+            bngs.add(new BngProgress(bng, 0, now, 0));
+            bngs.sort(Comparator.comparing(BngProgress::bng));
+            learn(
+                    pool,
+                    Math.max(
+                            row.phase() == Phase.WATCHING ? 0 : row.untilMillis(),
+                            isFirst ? now + SyncCommand.OUTAGE_MILLIS : 0),
+                    bngs);
+        }
+    }
+
+    public boolean awaitsTable(PoolState pool, String gateway) {
+        return any(
+                pool.lostWrites().row().bngs(),
+                each -> each.awaitsTable() && !each.isDone() && each.bng().equals(Bng.ofApi(gateway)));
+    }
+
+    /** Notes a complete table of these BNGs, or the operator's waiver. Returns false if the pool awaits none of them. */
+    public boolean stopAwaiting(PoolState pool, Predicate<Bng> isMeant) {
+        LearningRow row = pool.lostWrites().row();
+        List<BngProgress> bngs = new ArrayList<>(row.bngs());
+        bngs.replaceAll(each -> !each.isDone() && isMeant.test(each.bng())
+                ? new BngProgress(each.bng(), 0, each.awaitsTable() ? each.firstMillis() : 0, now)
+                : each);
+        if (bngs.equals(row.bngs())) {
+            return false;
+        }
+        learn(pool, row.untilMillis(), bngs);
+        advance(pool);
+        return true;
     }
 
     /** Notes a login or report, which shows that RADIUS uses the pool. */
@@ -271,7 +321,8 @@ public final class LearningHandler {
         long interval = sentAtMillis - intervalMillis < pool.lostWrites().endedMillis() ? 0 : intervalMillis;
         for (int i = 0; i < bngs.size(); i++) {
             BngProgress each = bngs.get(i);
-            if (identities.contains(each.bng()) || each.bng().mayBeSenderOf(bng)) {
+            if (!each.awaitsTable()
+                    && (identities.contains(each.bng()) || each.bng().mayBeSenderOf(bng))) {
                 until = Math.max(until, endAfterPause(pool, each, sentAtMillis));
                 bngs.set(i, heard(each, sentAtMillis, interval));
             }
@@ -330,7 +381,7 @@ public final class LearningHandler {
         Map<Bng, BngProgress> bngs = new TreeMap<>();
         long until = row.untilMillis();
         for (BngProgress each : row.bngs()) {
-            if (each.isDone() || pool.bngs().hasReports(each.bng())) {
+            if (each.isDone() || pool.bngs().hasReports(each.bng()) || (each.awaitsTable() && !each.isSilent(now))) {
                 bngs.put(each.bng(), each);
             } else { // its unknown sessions still need time to report
                 long from = each.isSilent(now) ? now : each.firstMillis();
@@ -340,7 +391,10 @@ public final class LearningHandler {
         for (Bng bng : pool.bngs().all()) {
             if (!bngs.containsKey(bng) && bngs.size() < LearningRow.BNGS_MAX) {
                 long interval = pool.bngs().longestIntervalMillis(bng);
-                if (pool.bngs().hasReports(bng)) {
+                if (bng.isOnApi() && pool.bngs().claims().synchronizes(bng.name())) {
+                    bngs.put(bng, new BngProgress(bng, 0, 0, 0));
+                    until = Math.max(until, row.loss().endedMillis() + SyncCommand.OUTAGE_MILLIS);
+                } else if (pool.bngs().hasReports(bng)) {
                     bngs.put(bng, new BngProgress(bng, interval, 0, 0));
                 } else if (!bng.isOnApi()
                         || pool.ttlSeconds() == 0) { // only logins, which may have come by another path than reports do

@@ -247,6 +247,7 @@ public record ReclaimHandler(
                 lease.ttlMillis());
         if (isFromBng) {
             row = LeaseClaims.claimed(row, TimeUnit.SECONDS.toMillis(command.renewedAtSeconds()));
+            row = transaction.claims().synchronize(row);
             // Unless the pool makes every allocation permanent, this one is probably billing's.
             row = row.withClaims(
                     row.claims().provisioned(lease.type() == AllocType.PERMANENT && pool.ttlSeconds() > 0));

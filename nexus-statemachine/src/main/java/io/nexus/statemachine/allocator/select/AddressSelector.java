@@ -354,7 +354,7 @@ public final class AddressSelector {
                 && former.claims()
                         .has(claim -> claim.moved(former.holder(), holder).otherHolder() != null
                                 && (countsLapsed
-                                        || transaction.claims().liveness(pool).isLive(claim)));
+                                        || transaction.claims().liveness(pool).keepsOthersOut(claim)));
     }
 
     /**

@@ -13,6 +13,7 @@ import io.nexus.statemachine.allocator.state.PoolState;
 import io.nexus.statemachine.allocator.state.SuspectAddresses;
 import io.nexus.statemachine.allocator.state.UnitState;
 import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.LeaseUsage;
@@ -81,7 +82,7 @@ public final class SuspectSelector {
             return false;
         }
         ClaimLiveness liveness = transaction.claims().liveness(unit.pool());
-        if (lease.claims().has(claim -> claim.otherHolder() != null && liveness.isLive(claim))) {
+        if (lease.claims().has(claim -> claim.otherHolder() != null && liveness.keepsOthersOut(claim))) {
             return false;
         }
         if (suspicion.isFromRelease() || lease.claims().has(claim -> claim.otherHolder() != null)) {
@@ -129,6 +130,7 @@ public final class SuspectSelector {
         return Stream.of(first(pool, true), first(pool, false))
                 .filter(Objects::nonNull)
                 .mapToLong(unit -> former(unit).reusableAtMillis())
+                .filter(millis -> millis != Claim.SYNCHRONIZED)
                 .min()
                 .orElse(Long.MAX_VALUE);
     }

@@ -28,6 +28,11 @@ public record ClaimLiveness(long nowMillis, long silenceMillis, Function<Bng, @N
         return claim.end() == Claim.End.NONE && nowMillis < claim.expiresAtMillis();
     }
 
+    /** A BNG that synchronizes can be asked, so its claim counts even after a release that was no proof. */
+    public boolean keepsOthersOut(Claim claim) {
+        return claim.isSynchronized() || isLive(claim);
+    }
+
     public boolean isSettled(Claim claim) {
         if (isLive(claim)) {
             return false;
@@ -36,6 +41,7 @@ public record ClaimLiveness(long nowMillis, long silenceMillis, Function<Bng, @N
         boolean mayBeProbable = claim.end() == Claim.End.NONE || claim.end() == Claim.End.UNPROVEN_RELEASE;
         return claim.state() == Claim.State.OFFERED
                 || lapsedMillis >= silenceMillis
+                || (claim.end() == Claim.End.UNLISTED && lapsedMillis >= leaseMillis(claim))
                 || (mayBeProbable && lapsedMillis >= leaseMillis(claim) && couldReclaim(claim));
     }
 
@@ -53,16 +59,18 @@ public record ClaimLiveness(long nowMillis, long silenceMillis, Function<Bng, @N
         return bng != null && nowMillis - bng.reportedAtMillis() < leaseMillis(claim) / 2;
     }
 
-    /** Returns how long the claim keeps others out even in a full pool. Its BNG was told the deadline in whole seconds. */
+    /** Returns how long a claim with a deadline keeps others out even in a full pool. Its BNG was told the deadline in whole seconds. */
     public long remainingLiveMillis(Claim claim) {
-        return isLive(claim)
+        return isLive(claim) && !claim.isSynchronized()
                 ? Math.min(claim.expiresAtMillis() - nowMillis, Math.max(claim.leaseMillis(), silenceMillis)) + 1_000
                 : 0;
     }
 
     /** Returns the time after which an unsettled claim is judged again. */
     public long remainingSuspectMillis(Claim claim) {
-        if (isLive(claim)) {
+        if (claim.isSynchronized()) {
+            return Math.max(silenceMillis, leaseMillis(claim));
+        } else if (isLive(claim)) {
             return remainingLiveMillis(claim) + leaseMillis(claim);
         }
         long limit = silenceMillis - (nowMillis - claim.expiresAtMillis());

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 public enum EndEvidence {
     /** No session can still use the address. */
     PROOF(null),
+    /** The BNG's session table lacks the address. */
+    UNLISTED(Cause.UNLISTED),
     /** A BNG on the API has let the lease expire while it kept calling. */
     NOT_RENEWED(Cause.NOT_RENEWED),
     /** The BNG's release may have been that of an earlier session. */
@@ -99,6 +101,7 @@ public enum EndEvidence {
         }
         return switch (claim.end()) {
             case NONE -> liveness.isLive(claim) ? CLAIM_REMAINS : liveness.isCalling(claim) ? NOT_RENEWED : SILENT_BNG;
+            case UNLISTED -> UNLISTED;
             case UNPROVEN_RELEASE -> UNPROVEN_RELEASE;
             case GATEWAY_RELEASED -> GATEWAY_RELEASED;
             case RELEASED -> RELEASED_IN_USE;

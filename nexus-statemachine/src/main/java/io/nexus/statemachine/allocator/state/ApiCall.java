@@ -7,22 +7,25 @@ import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Bng;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** What the wrappers of a command say about its caller, and which BNG has turned out to have sent it. Lives for one command. */
 @Internal
 public final class ApiCall {
     /** A command that makes no claims, such as a RADIUS login or any command below feature level 4. */
-    public static final ApiCall NONE = new ApiCall(null);
+    public static final ApiCall NONE = new ApiCall(null, (pool, gateway) -> false);
 
     private final @Nullable Command proposed;
+    private final BiPredicate<PoolState, String> synchronizes;
     private @Nullable Sender sender;
 
     /** A BNG, and the pool that it has called. */
-    public record Sender(PoolState pool, Bng bng) {}
+    public record Sender(PoolState pool, Bng bng, boolean synchronizes) {}
 
-    public ApiCall(@Nullable Command proposed) {
+    public ApiCall(@Nullable Command proposed, BiPredicate<PoolState, String> synchronizes) {
         this.proposed = proposed;
+        this.synchronizes = synchronizes;
     }
 
     public boolean tracksClaims() {
@@ -34,7 +37,7 @@ public final class ApiCall {
         if (proposed == null || gateway.isEmpty() || !new Attachment(gateway, "").isPossible()) {
             return false;
         }
-        sender = new Sender(pool, Bng.ofApi(gateway));
+        sender = new Sender(pool, Bng.ofApi(gateway), synchronizes.test(pool, gateway));
         return true;
     }
 

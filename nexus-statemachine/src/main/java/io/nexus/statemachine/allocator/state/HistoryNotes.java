@@ -27,10 +27,11 @@ public final class HistoryNotes {
 
     private final Rows rows;
     private final long nowMillis;
-    private final NavigableMap<byte[], RowUpdate> updates = new TreeMap<>(Arrays::compareUnsigned);
+    private final RowOverlay overlay;
 
     HistoryNotes(Rows rows, long nowMillis) {
         this.rows = rows;
+        this.overlay = new RowOverlay(rows);
         this.nowMillis = nowMillis;
     }
 
@@ -58,10 +59,10 @@ public final class HistoryNotes {
 
     private void changeDoubts(PoolState pool, Consumer<List<Doubt>> change) {
         byte[] key = RowKeys.poolNote(pool.instance());
-        List<Doubt> doubts = new ArrayList<>(HistoryNoteRow.doubtsIn(get(key)));
+        List<Doubt> doubts = new ArrayList<>(HistoryNoteRow.doubtsIn(overlay.get(key)));
         change.accept(doubts);
         HistoryNoteRow note = HistoryNoteRow.covering(doubts);
-        put(key, note.doubts().isEmpty() ? null : note.encode());
+        overlay.put(key, note.doubts().isEmpty() ? null : note.encode());
     }
 
     /* --------------- the notes of a unit --------------- */
@@ -93,9 +94,9 @@ public final class HistoryNotes {
         byte[] value = note.encode();
         for (long millis = note.endMillis(); ; millis++) {
             byte[] key = RowKeys.unitNote(pool.instance(), unit, millis);
-            byte[] existing = get(key);
+            byte[] existing = overlay.get(key);
             if (existing == null || Arrays.equals(existing, value)) {
-                put(key, value);
+                overlay.put(key, value);
                 return;
             }
         }
@@ -104,9 +105,9 @@ public final class HistoryNotes {
     /** Deletes the note with this time in its key. Returns false if there is none. */
     public boolean delete(PoolState pool, long unit, long keyMillis) {
         byte[] key = RowKeys.unitNote(pool.instance(), unit, keyMillis);
-        boolean exists = get(key) != null;
+        boolean exists = overlay.get(key) != null;
         if (exists) {
-            put(key, null);
+            overlay.put(key, null);
         }
         return exists;
     }
@@ -119,7 +120,8 @@ public final class HistoryNotes {
             collect(key, value, found);
             return found.size() < READ_MAX;
         });
-        updates.subMap(first, RowKeys.endingAt(first, Long.MAX_VALUE))
+        overlay.updates()
+                .subMap(first, RowKeys.endingAt(first, Long.MAX_VALUE))
                 .forEach((key, update) -> collect(key, update.after(), found));
         return found;
     }
@@ -131,20 +133,7 @@ public final class HistoryNotes {
                         value == null ? null : HistoryNoteRow.decode(value).session());
     }
 
-    private byte @Nullable [] get(byte[] key) {
-        RowUpdate update = updates.get(key);
-        return update == null ? rows.get(key) : update.after();
-    }
-
-    private void put(byte[] key, byte @Nullable [] value) {
-        RowUpdate earlier = updates.remove(key);
-        byte[] stored = earlier == null ? rows.get(key) : earlier.before();
-        if (!Arrays.equals(stored, value)) {
-            updates.put(key, new RowUpdate(key, stored, value));
-        }
-    }
-
     Collection<RowUpdate> updates() {
-        return updates.values();
+        return overlay.updates().values();
     }
 }

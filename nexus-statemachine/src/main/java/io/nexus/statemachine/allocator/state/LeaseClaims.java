@@ -7,6 +7,7 @@ import io.nexus.statemachine.allocator.index.BngIndex;
 import io.nexus.statemachine.allocator.index.ClaimIndex;
 import io.nexus.statemachine.allocator.session.ClaimLiveness;
 import io.nexus.statemachine.allocator.session.EndEvidence;
+import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Bng;
@@ -15,6 +16,7 @@ import io.nexus.statemachine.model.Claim.State;
 import io.nexus.statemachine.model.Claims;
 import io.nexus.statemachine.model.EndReason;
 import io.nexus.statemachine.model.LeaseUsage;
+import io.nexus.statemachine.model.PoolRules;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.HistoryRow;
@@ -46,6 +48,7 @@ public record LeaseClaims(BatchTransaction transaction) {
                     .changing(
                             claim -> claim.is(State.ACTIVE)
                                     && claim.isAt(gateway)
+                                    && !claim.isSynchronized()
                                     && claim.end() == Claim.End.NONE
                                     && !row.stage().isOffer(),
                             claim -> renewed(claim, row));
@@ -55,6 +58,20 @@ public record LeaseClaims(BatchTransaction transaction) {
                 ? claims
                 : claims.plus(claimOf(
                         row, new Claim.Grant(row.generation(), row.generation(), 0, 0, row.attachedAtMillis(), false)));
+    }
+
+    /** Returns the claims of a lease or a suspect address, and none for any other unit. */
+    public Claims ofAny(UnitState unit) {
+        FormerRow former = unit.former();
+        return unit.isAllocated() ? of(unit) : former == null ? Claims.NONE : former.claims();
+    }
+
+    public void writeAny(UnitState unit, Claims claims) {
+        if (unit.isAllocated()) {
+            write(unit, claims);
+        } else {
+            rejudge(unit, claims);
+        }
     }
 
     /** An imported lease stands for a session. If the history does not show who created a permanent allocation, it stays. */
@@ -117,7 +134,8 @@ public record LeaseClaims(BatchTransaction transaction) {
     public Claims displaced(Claims claims) {
         return claims.changing(
                 claim -> claim.otherHolder() == null && claim.state() != State.OFFERED,
-                claim -> demoted(claim, State.DISPLACED));
+                claim -> demoted(
+                        claim, claim.isSynchronized() && !claim.hasToEnd() ? State.CONTESTED : State.DISPLACED));
     }
 
     /** Returns a generation that the lease has not had, so that the renewals of its earlier sessions fail. */
@@ -133,12 +151,43 @@ public record LeaseClaims(BatchTransaction transaction) {
 
     public void write(UnitState lease, Claims claims, int generation) {
         AllocationRow row = lease.row();
-        Claims next = fitted(lease.pool(), claims);
-        if (!next.equals(row.claims())) {
-            transaction.replace(
-                    lease,
-                    row.with(generation, row.usage().withClaims(next), transaction.incarnation(), transaction.seq()));
+        AllocationRow next = synchronize(row.with(
+                generation,
+                row.usage().withClaims(fitted(lease.pool(), claims)),
+                transaction.incarnation(),
+                transaction.seq()));
+        if (!next.claims().equals(row.claims()) || next.expiresAtMillis() != row.expiresAtMillis()) {
+            transaction.replace(lease, next);
         }
+    }
+
+    /** Takes the deadline from the claim of a caller that synchronizes. A lease has none for as long as its owner's claim has none. */
+    public AllocationRow synchronize(AllocationRow lease) {
+        ApiCall.Sender sender = transaction.call().sender();
+        AllocationRow row = sender == null || !sender.synchronizes()
+                ? lease
+                : lease.withClaims(lease.claims()
+                        .changing(
+                                claim -> claim.is(State.ACTIVE)
+                                        && claim.isAt(sender.bng().name())
+                                        && claim.end() == Claim.End.NONE,
+                                Claim::synchronize));
+        Claim owner = row.claims()
+                .newest(claim -> claim.isAt(row.attachment().gateway())
+                        && claim.end() == Claim.End.NONE
+                        && !claim.is(State.OFFERED));
+        boolean isSynchronized =
+                owner != null && owner.isSynchronized() && !row.stage().isOffer();
+        if (row.type() == AllocType.PERMANENT || isSynchronized == row.isSynchronized()) {
+            return row;
+        }
+        return row.withDeadline(
+                isSynchronized
+                        ? Claim.SYNCHRONIZED
+                        : transaction.clockMillis()
+                                + Math.min(
+                                        Math.max(row.leaseMillis(), owner == null ? 1 : owner.leaseMillis()),
+                                        PoolRules.TTL_SECONDS_MAX * 1_000));
     }
 
     /** Drops the settled claims. If too many remain, a claim without a BNG keeps the latest deadline of the oldest ones. */
@@ -163,7 +212,7 @@ public record LeaseClaims(BatchTransaction transaction) {
                                 null,
                                 longest.grant(),
                                 longest.leaseMillis(),
-                                longest.expiresAtMillis(),
+                                longest.isSynchronized() ? Claim.NEVER : longest.expiresAtMillis(),
                                 Claim.End.NONE),
                         State.DISPLACED));
         return rest.withAll(all);
@@ -215,7 +264,18 @@ public record LeaseClaims(BatchTransaction transaction) {
             return;
         }
         Claims others = row.claims().without(claim -> claim.isAt(gateway));
-        write(lease, displaced(others), others.has(Claim::mayContinue) ? nextGeneration(lease) : row.generation());
+        Claim kept = row.claims()
+                .newest(claim -> claim.isAt(gateway) && claim.isSynchronized()); // its table would add it again
+        boolean hasStarted = any(
+                row.usage().sessions(),
+                session -> session.state() == AccountingSession.State.OPEN
+                        && session.bng().hasLabel(gateway)
+                        && session.seenAtMillis() >= row.attachedAtMillis());
+        Claims next = hasStarted ? displaced(others).afterSessionCameUp() : displaced(others);
+        write(
+                lease,
+                kept == null ? next : next.plus(kept),
+                others.has(Claim::mayContinue) ? nextGeneration(lease) : row.generation());
     }
 
     /** Returns what the end of a lease leaves behind, given what it would leave without claims. This changes nothing. */
@@ -286,11 +346,14 @@ public record LeaseClaims(BatchTransaction transaction) {
         long liveMillis = 0;
         for (Claim claim : claims.all()) {
             suspectMillis = Math.max(suspectMillis, elapsed + liveness.remainingSuspectMillis(claim));
-            liveMillis =
-                    Math.max(liveMillis, liveness.isLive(claim) ? elapsed + liveness.remainingLiveMillis(claim) : 0);
+            liveMillis = Math.max(
+                    liveMillis,
+                    liveness.remainingLiveMillis(claim) > 0 ? elapsed + liveness.remainingLiveMillis(claim) : 0);
         }
         if (base.kind().isStrictQuarantine()) {
-            return base.withQuarantine(Math.max(base.restMillis(), suspectMillis), base.isDecline() && liveMillis == 0);
+            return base.withQuarantine(
+                    Math.max(base.restMillis(), suspectMillis),
+                    base.isDecline() && !claims.has(liveness::keepsOthersOut));
         }
         if (suspicion == null) {
             Claim gravest = Collections.max(

@@ -19,8 +19,11 @@ import io.nexus.statemachine.rows.PoolRow;
 import io.nexus.statemachine.rows.RecentRow;
 import io.nexus.statemachine.rows.ReservationRow;
 import io.nexus.statemachine.rows.RowKeys;
+import io.nexus.statemachine.rows.SyncRow;
 import io.nexus.statemachine.rows.UnitRow;
 import io.nexus.statemachine.storage.Rows;
+import java.util.Comparator;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
@@ -45,6 +48,8 @@ public final class SegmentState {
     public final RestartQueue restarts = new RestartQueue();
     public final HistorySweeper sweeper = new HistorySweeper();
     public final RecoveryProgress recovery = new RecoveryProgress();
+    public final Map<SyncRow.Key, SyncRow> synchronizing =
+            new TreeMap<>(Comparator.comparing(SyncRow.Key::gateway).thenComparingLong(SyncRow.Key::tenant));
     public final Set<Integer> poolsWithCutoffs =
             ConcurrentHashMap.newKeySet(); // pool instances with pending BNG releases
     public final Set<Integer> poolsWithLosses = new TreeSet<>(); // pool instances that the LearningHandler follows
@@ -69,6 +74,7 @@ public final class SegmentState {
         recovery.clear();
         poolsWithCutoffs.clear();
         poolsWithLosses.clear();
+        synchronizing.clear();
     }
 
     /** Rebuilds the state from the stored rows. Call {@link #clear} first. */
@@ -94,7 +100,11 @@ public final class SegmentState {
                 poolOf(key).gatewayIds().load(CutoffsRow.decode(value));
                 poolsWithCutoffs.add(RowKeys.instance(key));
             }
-            case RowKeys.HISTORY, RowKeys.HISTORY_NOTE, RowKeys.PAST_RESERVATION, RowKeys.SEAT -> {} // no derived state
+            case RowKeys.HISTORY,
+                    RowKeys.HISTORY_NOTE,
+                    RowKeys.PAST_RESERVATION,
+                    RowKeys.TABLE_PAGE,
+                    RowKeys.SEAT -> {} // no derived state
             case RowKeys.RECENT -> recent.add(RowKeys.seq(key), RecentRow.decode(value));
             case RowKeys.BNG -> {
                 guard.load(poolOf(key), BngRow.decode(value));
@@ -106,6 +116,10 @@ public final class SegmentState {
                 if (poolOf(key).lostWrites().isAvoiding()) {
                     poolsWithLosses.add(RowKeys.instance(key));
                 }
+            }
+            case RowKeys.SYNC -> {
+                SyncRow row = SyncRow.decode(value);
+                synchronizing.put(row.key(), row);
             }
             case RowKeys.EXPIRY_GUARD -> guard.load(value);
             case RowKeys.CLOCK -> guard.clockSteps().load(value);

@@ -1,0 +1,164 @@
+package io.nexus.api.service.bng;
+
+import io.nexus.api.common.concurrent.Futures;
+import io.nexus.api.error.Problem;
+import io.nexus.api.raft.CommandRouter;
+import io.nexus.api.service.Outcomes;
+import io.nexus.api.service.RequestValidator;
+import io.nexus.api.service.access.CallContext;
+import io.nexus.api.v1.SessionEnd;
+import io.nexus.api.v1.SyncGatewayRequest;
+import io.nexus.api.v1.SyncGatewayResponse;
+import io.nexus.crdt.Digest;
+import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.command.SyncCommand;
+import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.Ids;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.Reason;
+import java.nio.charset.StandardCharsets;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Serves {@code SyncGateway}. It sends one command to each segment with pools of the caller, and merges the answers. The node
+ * keeps no state, so any node can take any page. A segment that does not answer asks for the table when it is back.
+ * Thread-safe; never blocks.
+ */
+public final class SyncService {
+    /** All BNGs are told to call at the same instant. Their commands wait this long for each other, and so share log entries. */
+    private static final long GATHERING_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    private static final long BACKLOG_INTERVAL_MILLIS = 200;
+
+    private final CommandRouter router;
+    private final InstantSource clock;
+
+    public SyncService(CommandRouter router, InstantSource clock) {
+        this.router = router;
+        this.clock = clock;
+    }
+
+    private record Answer(int segment, Outcome.Synchronized outcome) {}
+
+    public CompletableFuture<SyncGatewayResponse> sync(SyncGatewayRequest request, CallContext context) {
+        return Futures.guarded(() -> {
+            if (router.featureLevel() < FeatureLevel.LEVEL_4) {
+                throw Problem.of(
+                                Reason.UPGRADE_REQUIRED,
+                                "SyncGateway needs feature level 4. Upgrade all nodes, and run `nexus upgrade finalize`.")
+                        .exception();
+            }
+            String gateway = required("gateway_id", request.getGatewayId());
+            long process = Digest.of(
+                            required("process_id", request.getProcessId()).getBytes(StandardCharsets.UTF_8),
+                            new byte[0])
+                    .lo();
+            Map<String, PoolEntry> pools = new HashMap<>();
+            Map<Integer, List<Integer>> instances = new TreeMap<>();
+            for (PoolEntry pool : context.directory().all()) {
+                pools.put(pool.spec().id(), pool);
+                instances
+                        .computeIfAbsent(pool.segment(), segment -> new ArrayList<>())
+                        .add(pool.instance());
+            }
+            TablePageSpec page = request.hasTable()
+                    ? new TablePageSpec(request.getTable(), gateway, pools, router.featureLevel(), context)
+                    : null;
+            CallContext step = context.withDeadline(Futures.partialDeadline(context.deadlineNanos(), 2))
+                    .deferredBy(page == null ? GATHERING_NANOS : 0);
+            List<CompletableFuture<Answer>> calls = new ArrayList<>();
+            instances.forEach((segment, ofSegment) -> {
+                SyncCommand.Page part = page == null ? null : page.partOf(segment);
+                if (page == null || part != null) { // a segment that is down does not slow every page
+                    calls.add(router.submit(
+                                    segment,
+                                    context.ids().next(),
+                                    new SyncCommand.Call(
+                                            gateway, context.scope().tenant(), process, ofSegment, part),
+                                    step)
+                            .thenApply(
+                                    result -> new Answer(segment, (Outcome.Synchronized) Outcomes.accepted(result))));
+                }
+            });
+            return Futures.successes(calls)
+                    .thenCompose(answers ->
+                            answers.isEmpty() ? Futures.all(calls) : CompletableFuture.completedFuture(answers))
+                    .thenApply(answers -> merge(answers, context));
+        });
+    }
+
+    private static String required(String field, String value) {
+        RequestValidator.throwIfInvalid(
+                field,
+                value.isEmpty() ? "A value is required." : Ids.attachmentProblem(value, Attachment.GATEWAY_BYTES_MAX));
+        return value;
+    }
+
+    private SyncGatewayResponse merge(List<Answer> answers, CallContext context) {
+        answers.stream()
+                .map(answer -> answer.outcome.page())
+                .min(Comparator.naturalOrder())
+                .ifPresent(SyncService::requireTaken);
+        SyncGatewayResponse.Builder response = SyncGatewayResponse.newBuilder();
+        SyncToken token = new SyncToken(context.ids().next(), new TreeMap<>());
+        long interval = SyncCommand.CALL_INTERVAL_MILLIS;
+        long nextMillis = interval - clock.millis() % interval;
+        response.setNextCallMs(nextMillis < interval / 10 ? nextMillis + interval : nextMillis);
+        for (Answer answer : answers) {
+            token.segments().put(answer.segment, answer.outcome.token());
+            response.setTableWanted(response.getTableWanted() || answer.outcome.wantsTable());
+            if (answer.outcome.hasBacklog()) {
+                response.setNextCallMs(BACKLOG_INTERVAL_MILLIS);
+            }
+            answer.outcome.asked().stream()
+                    .limit(SyncCommand.ASKED_MAX - response.getAskedCount())
+                    .forEach(address -> response.addAsked(address.address()));
+            for (SyncCommand.Ending ending : answer.outcome.endings()) {
+                PoolEntry pool = context.directory().byInstance(ending.instance());
+                if (pool != null && response.getEndCount() < SyncCommand.PAGE_ENTRIES_MAX) {
+                    response.addEnd(SessionEnd.newBuilder()
+                            .setSubscriberId(ending.holder().subscriber())
+                            .setPoolId(pool.spec().id())
+                            .setIp(ending.address().address())
+                            .setDuid(HexFormat.of().formatHex(ending.holder().duid()))
+                            .setIaid(ending.holder().iaid())
+                            .setReason(ending.why().name()));
+                }
+            }
+        }
+        return response.setTableToken(token.encode()).build();
+    }
+
+    /** Throws unless the best of the segments' results is that the page was taken. */
+    private static void requireTaken(SyncCommand.PageResult result) {
+        String advice = " The table has freed nothing. Send a new one with a new token.";
+        switch (result) {
+            case TAKEN -> {}
+            case INCOMPLETE ->
+                throw Problem.field("table.number", "A page before the last one is missing.%s", advice)
+                        .exception();
+            case REPEATED ->
+                throw Problem.field(
+                                "table.number",
+                                "The table has another page with this number, or one beyond its last.%s",
+                                advice)
+                        .exception();
+            case OUTDATED ->
+                throw Problem.field(
+                                "table.token",
+                                "The token is over ten minutes old, belongs to another BNG, or precedes a restore, a recovery or a later table.%s",
+                                advice)
+                        .exception();
+        }
+    }
+}

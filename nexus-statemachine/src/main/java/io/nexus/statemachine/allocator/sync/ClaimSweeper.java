@@ -1,0 +1,173 @@
+package io.nexus.statemachine.allocator.sync;
+
+import static io.nexus.statemachine.allocator.session.Loops.filter;
+
+import io.nexus.statemachine.allocator.lease.ClaimReleases;
+import io.nexus.statemachine.allocator.state.BatchTransaction;
+import io.nexus.statemachine.allocator.state.PoolState;
+import io.nexus.statemachine.allocator.state.UnitState;
+import io.nexus.statemachine.command.SyncCommand;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.Claim;
+import io.nexus.statemachine.model.Claims;
+import io.nexus.statemachine.model.EndReason;
+import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.TableToken;
+import io.nexus.statemachine.rows.BngRow;
+import io.nexus.statemachine.rows.ExpiryGuardRow;
+import io.nexus.statemachine.rows.TablePageRow;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.roaringbitmap.PeekableIntIterator;
+import org.roaringbitmap.RoaringBitmap;
+
+/**
+ * Changes many claims of one BNG, a bounded number in each batch. A <em>cursor</em> has a pool instance in its upper half
+ * and a unit in its lower half; 0 is the start, and as a result it means that the sweep is over. Lives for one batch.
+ */
+final class ClaimSweeper {
+    private static final int UNITS_PER_BATCH = 2_048;
+
+    private final SyncHandler.Context context;
+    private final BatchTransaction transaction;
+    private int visited;
+    private long ended;
+
+    ClaimSweeper(SyncHandler.Context context) {
+        this.context = context;
+        this.transaction = context.transaction();
+    }
+
+    /** Counts the units whose claims have ended in this batch. */
+    long ended() {
+        return ended;
+    }
+
+    /** Takes the deadlines from the claims that the BNG had before its first call. */
+    long optIn(List<PoolState> pools, String gateway, long cursor) {
+        return visit(
+                pools,
+                cursor,
+                pool -> RoaringBitmap.andNot(
+                        unitsOf(pool, gateway), pool.bngs().claims().synchronizedOf(gateway)),
+                unit -> {
+                    Claims claims = transaction.claims().ofAny(unit);
+                    Claims next = claims.changing(
+                            claim -> claim.gateway().equals(gateway)
+                                    && claim.end() == Claim.End.NONE
+                                    && claim.state() != Claim.State.OFFERED,
+                            Claim::synchronize);
+                    if (!next.equals(claims)) {
+                        transaction.claims().writeAny(unit, next);
+                    }
+                });
+    }
+
+    /** Ends the claims that a complete table lacks. */
+    long endUnlisted(List<PoolState> pools, String gateway, TableToken token, TablePageRow table, long cursor) {
+        return visit(
+                pools,
+                cursor,
+                pool -> RoaringBitmap.andNot(
+                        pool.bngs().claims().unitsOf(gateway), table.units().get(pool.instance())),
+                unit -> endUnlisted(unit, gateway, token, table));
+    }
+
+    private void endUnlisted(UnitState unit, String gateway, TableToken token, TablePageRow table) {
+        Identity holder = Objects.requireNonNull(unit.currentRow()).holder();
+        end(
+                unit,
+                gateway,
+                Claim.End.UNLISTED,
+                claim -> !token.precedes(claim)
+                        && !table.pending()
+                                .contains(Objects.requireNonNullElse(claim.otherHolder(), holder)
+                                        .subscriber()
+                                        .hashCode()));
+    }
+
+    /** Ends the open claims on the asked addresses that the answer lacks. */
+    void endDenied(PoolState pool, String gateway, SyncCommand.Page page, TablePageRow answer) {
+        RoaringBitmap denied = new RoaringBitmap();
+        page.asked().forEach(address -> pool.plan().unitContaining(address).ifPresent(unit -> denied.add((int) unit)));
+        denied.and(pool.bngs().claims().openOf(gateway));
+        denied.andNot(answer.units().get(pool.instance()));
+        visit(List.of(pool), 0, any -> denied, unit -> endUnlisted(unit, gateway, page.token(), answer));
+    }
+
+    /** Lets the claims of BNGs lapse that have been silent for {@code silent_bng_max}. After an outage, they get time to call. */
+    void endSilent(PoolState pool) {
+        long now = transaction.clockMillis();
+        ExpiryGuardRow guard = Objects.requireNonNull(transaction.guard().row());
+        if (pool.isSealed()
+                || now - guard.outageEndedMillis()
+                        < Math.max(guard.limits().graceMillis(), SyncCommand.OUTAGE_MILLIS)) {
+            return;
+        }
+        for (String gateway : pool.bngs().claims().synchronizing()) {
+            BngRow bng = pool.bngTable().get(Bng.ofApi(gateway));
+            if (bng != null
+                    && now - bng.heard().untilMillis()
+                            > Math.max(
+                                    guard.limits().silenceMillis() + BngRow.PRECISION_MILLIS,
+                                    SyncCommand.OUTAGE_MILLIS)) {
+                visit(
+                        List.of(pool),
+                        0,
+                        any -> pool.bngs().claims().synchronizedOf(gateway).clone(),
+                        unit -> end(unit, gateway, Claim.End.NONE, Claim::isSynchronized));
+            }
+        }
+    }
+
+    private void end(UnitState unit, String gateway, Claim.End how, Predicate<Claim> test) {
+        long now = transaction.clockMillis();
+        Claims claims = transaction.claims().ofAny(unit);
+        Claims rest = claims.changing(
+                test.and(claim -> claim.gateway().equals(gateway) && claim.state() != Claim.State.OFFERED),
+                claim -> claim.ended(how, now));
+        if (rest.equals(claims)) {
+            return;
+        }
+        ended++;
+        if (!unit.isAllocated() || rest.has(claim -> claim.isAt(gateway) && claim.isSynchronized())) {
+            transaction.claims().writeAny(unit, rest);
+        } else if (!new ClaimReleases(transaction).stays(unit, rest, gateway)) {
+            context.deduplicator().rememberEnd(unit, now);
+            transaction
+                    .suspects()
+                    .end(unit, EndReason.EXPIRED, transaction.suspects().inferRelease(unit));
+        }
+    }
+
+    private static RoaringBitmap unitsOf(PoolState pool, String gateway) {
+        return RoaringBitmap.or(
+                pool.bngs().claims().unitsOf(gateway), pool.gatewayIds().unitsOf(gateway));
+    }
+
+    /** Visits the units that still have a row. The function returns a copy, because the action changes the indexes. */
+    private long visit(
+            List<PoolState> pools, long cursor, Function<PoolState, RoaringBitmap> units, Consumer<UnitState> action) {
+        for (PoolState pool : filter(pools, pool -> pool.instance() >= cursor >>> Integer.SIZE)) {
+            PeekableIntIterator each = units.apply(pool).getIntIterator();
+            if (pool.instance() == cursor >>> Integer.SIZE) {
+                each.advanceIfNeeded((int) cursor);
+            }
+            while (each.hasNext()) {
+                long unit = Integer.toUnsignedLong(each.next());
+                if (visited++ >= UNITS_PER_BATCH) {
+                    return (long) pool.instance() << Integer.SIZE | unit;
+                }
+                UnitState state = transaction.unit(pool, unit);
+                context.bngReleases().applyCutoff(state);
+                if (state.currentRow() != null) {
+                    action.accept(state);
+                }
+            }
+        }
+        return 0;
+    }
+}
