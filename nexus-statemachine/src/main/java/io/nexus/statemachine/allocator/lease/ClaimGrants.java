@@ -169,12 +169,16 @@ public record ClaimGrants(BatchTransaction transaction, RenewHandler renewHandle
     @Nullable
     Rejected renew(UnitState lease, RequestedLease terms, Attachment at, int generation) {
         Claims claims = claims().of(lease);
-        // A standby may have an unused offer for the subscriber whose session it takes over.
-        boolean namesSession = generation != 0 && claims.has(Claim::mayContinue);
+        // The renewal of a session confirms no unused offer, neither a standby's own nor another BNG's.
+        boolean namesSession = generation != 0 && claims.has(claim -> claim.mayContinue() && claim.mayKnow(generation));
+        boolean isOffer = lease.row().stage().isOffer();
+        if (namesSession && isOffer && at.gateway().isEmpty()) { // the reclaim that follows names the session's BNG
+            return Rejections.noAllocation(lease.pool(), lease.row().holder(), null);
+        }
         Claim latest = at.gateway().isEmpty()
                 ? null
                 : claims.newest(claim -> claim.isAt(at.gateway()) && !(namesSession && claim.is(State.OFFERED)));
-        if (lease.row().stage().isOffer() || (latest != null && latest.is(State.OFFERED) && isLive(lease, latest))) {
+        if ((isOffer && !namesSession) || (latest != null && latest.is(State.OFFERED) && isLive(lease, latest))) {
             return confirm(lease, terms, at);
         }
         // With the current generation, the BNG of an earlier session is the standby of the newest.

@@ -17,10 +17,11 @@ final class ApiBng {
      * @param endsAtDeadline false if the BNG keeps a session that it cannot renew, and reclaims its address later
      * @param namesItself renewals have a gateway id, as all other requests do
      * @param quotesToken releases have the token of the session's latest reply
+     * @param namesGroup renewals and releases name the pool group, and not the allocation's pool
      */
-    record Profile(boolean endsAtDeadline, boolean namesItself, boolean quotesToken) {
+    record Profile(boolean endsAtDeadline, boolean namesItself, boolean quotesToken, boolean namesGroup) {
         static Profile random(RandomStream random) {
-            return new Profile(random.chance(0.3), random.chance(0.6), random.chance(0.5));
+            return new Profile(random.chance(0.3), random.chance(0.6), random.chance(0.5), random.chance(0.3));
         }
     }
 
@@ -51,6 +52,10 @@ final class ApiBng {
 
     List<ApiSession> sessions() {
         return List.copyOf(table.values());
+    }
+
+    String poolIdOf(Allocation stored) {
+        return profile.namesGroup ? source : stored.getPoolId();
     }
 
     /** Serves a PPP client for as long as it waits. */
@@ -128,7 +133,7 @@ final class ApiBng {
         Allocation stored = grant.allocation();
         channel.send(
                 subscriber,
-                ApiRequest.release(stored, stored.getPoolId(), id, profile.quotesToken ? grant.token() : ""),
+                ApiRequest.release(stored, poolIdOf(stored), id, profile.quotesToken ? grant.token() : ""),
                 RELEASE_MILLIS,
                 () -> true,
                 reply -> {});

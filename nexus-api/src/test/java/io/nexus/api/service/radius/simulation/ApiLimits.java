@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,9 @@ final class ApiLimits implements ApiObserver {
     /** Those of them that have not renewed since. */
     private final Set<ApiSession> forgotten = new HashSet<>();
 
+    /** The sessions that a full pool gave an address in use. A restore may return that address to its earlier user. */
+    private final Set<ApiSession> doubled = new HashSet<>();
+
     private Map<String, UnitRow> backup = Map.of();
     private boolean hasEndedWait;
 
@@ -75,8 +79,15 @@ final class ApiLimits implements ApiObserver {
                             && !spare.hasSpareSince(
                                     Answer.attributeOf(address),
                                     attempt.sentMillis() + attempt.ageMillis(),
-                                    Set.of())));
+                                    suspectsAnd(address))));
         }
+    }
+
+    /** An address stays suspect past its time until the leader has judged its claims again, so it is not spare. */
+    private Set<String> suspectsAnd(String address) {
+        return rows.keySet().stream()
+                .filter(each -> each.equals(address) || rows.get(each).suspicion() != null)
+                .collect(Collectors.toSet());
     }
 
     @Override
@@ -118,6 +129,7 @@ final class ApiLimits implements ApiObserver {
     Exemption ofDuplicate(ApiSession earlier, ApiSession later) {
         if (lastResortsOf(earlier).anyMatch(reuse -> reuse.subscriber.equals(later.subscriber.name))
                 || lastResortsOf(later).anyMatch(reuse -> reuse.subscriber.equals(earlier.subscriber.name))) {
+            doubled.add(later);
             return Exemption.FULL_POOL;
         }
         return isForgottenAndNotAwaited(earlier) ? Exemption.FORGOTTEN_ADDRESS : ofStandby(earlier);
@@ -130,7 +142,8 @@ final class ApiLimits implements ApiObserver {
 
     @Nullable
     Exemption ofRefusal(ApiSession session) {
-        if (lastResortsOf(session).findAny().isPresent()) {
+        if (lastResortsOf(session).findAny().isPresent()
+                || (doubled.contains(session) && forgotten.contains(session))) {
             return Exemption.FULL_POOL;
         }
         if (isForgottenAndNotAwaited(session)

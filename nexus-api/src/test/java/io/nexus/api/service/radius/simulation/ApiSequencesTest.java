@@ -64,6 +64,16 @@ class ApiSequencesTest {
     }
 
     @Test
+    void renewal_confirmsNoOfferOfAThirdBng() {
+        Allocation session = allocate("a");
+        call(ApiRequest.offer("ann", pool, "c"));
+        call(ApiRequest.releaseGateway("a", pool));
+
+        assertThat(call(ApiRequest.renew(session, pool, "")).refusal()).isEqualTo(Reason.NO_SUCH_ALLOCATION);
+        assertThat(call(ApiRequest.renew(session, pool, "b"))).hasToString("10.0.0.2 g1 at b");
+    }
+
+    @Test
     void newSessionAtTheBngThatHandedOver_displacesTheStandbysSession() {
         Allocation onStandby = call(ApiRequest.renew(allocate("a"), pool, "b")).allocation();
         call(ApiRequest.releaseGateway("b", pool));

@@ -55,8 +55,12 @@ final class RenewalLoop implements LeaseKeeper {
         }
         Allocation stored = session.allocation();
         String gateway = bng.profile.namesItself() ? bng.id : "";
-        ApiRequest request =
-                reclaims ? ApiRequest.reclaim(stored, gateway) : ApiRequest.renew(stored, stored.getPoolId(), gateway);
+        ApiRequest request = reclaims
+                ? ApiRequest.reclaim(stored, gateway)
+                : ApiRequest.renew(
+                        stored,
+                        loop.now() < session.deadlineMillis() ? bng.poolIdOf(stored) : stored.getPoolId(),
+                        gateway);
         long sentMillis = loop.now();
         bng.channel.send(session.subscriber, request, PATIENCE_MILLIS, isCurrent, reply -> {
             if (reply.refusal() == null && reply.address().equals(session.address)) {
