@@ -11,10 +11,12 @@ import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.DedupCommand.Retry;
+import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.SeatCommand;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.RowKeys;
 import java.util.ArrayList;
@@ -99,7 +101,10 @@ final class RetrySimulation implements AutoCloseable {
         boolean changedState = entry.applied().updates().stream()
                 .anyMatch(update -> RetryCluster.isState(update.key())
                         && !(isBngCall && RowKeys.kind(update.key()) == RowKeys.LEARNING));
-        if (changedState && !(command instanceof Command.Expire)) {
+        // A learning pool notes the call but postpones the request, whose first effect is still to come.
+        boolean isPostponed = entry.applied().outcomes().get(0) instanceof Outcome.Rejected rejected
+                && rejected.reason() == Reason.SEGMENT_RECOVERING;
+        if (changedState && !isPostponed && !(command instanceof Command.Expire)) {
             commands.add(entry);
         }
     }
@@ -203,7 +208,7 @@ final class RetrySimulation implements AutoCloseable {
         boolean statesAge = Retry.dependsOnWindow(command) && cluster.router.featureLevel() >= FeatureLevel.LEVEL_1;
         Command retry = statesAge ? Retry.of(command, ageMillis) : command;
         Map<String, String> before = nexus.state();
-        trace.add("router retries " + retry);
+        trace.add("router retries " + retry + " after " + entry.applied().outcomes());
         cluster.router
                 .submit(entry.segment(), entry.envelope().commandId(), retry, LocalCluster.deadlineNanos())
                 .join();
