@@ -175,6 +175,7 @@ public final class AccessRules {
                 "nexus.v1.AllocationService/Renew",
                 "nexus.v1.AllocationService/ReleaseAll",
                 "nexus.v1.AllocationService/RenewAll",
+                "nexus.v1.SyncService/SyncGateway",
                 "POST /allocate",
                 "POST /offer",
                 "POST /confirm",

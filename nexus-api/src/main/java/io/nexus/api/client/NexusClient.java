@@ -65,6 +65,9 @@ import io.nexus.api.v1.SearchResponse;
 import io.nexus.api.v1.SearchServiceGrpc;
 import io.nexus.api.v1.StatusRequest;
 import io.nexus.api.v1.StatusResponse;
+import io.nexus.api.v1.SyncGatewayRequest;
+import io.nexus.api.v1.SyncGatewayResponse;
+import io.nexus.api.v1.SyncServiceGrpc;
 import io.nexus.api.v1.UpdatePoolRequest;
 import io.nexus.api.v1.Usage;
 import io.nexus.api.v1.UsageServiceGrpc;
@@ -201,6 +204,14 @@ public final class NexusClient implements AutoCloseable {
                 request.toBuilder().setRequestId(id).build(),
                 request.getPoolId(),
                 id);
+    }
+
+    /**
+     * Keeps all leases of a BNG, and optionally compares them with one page of its session table. The call is idempotent, so
+     * the client retries it on any node.
+     */
+    public CompletableFuture<SyncGatewayResponse> syncGateway(SyncGatewayRequest request) {
+        return ask(SyncServiceGrpc.getSyncGatewayMethod(), request);
     }
 
     /** Looks up a subscriber's allocations, at the consistency that the request specifies. */

@@ -37,6 +37,7 @@ import io.nexus.api.transport.grpc.QueryEndpoint;
 import io.nexus.api.transport.grpc.RecordEndpoint;
 import io.nexus.api.transport.grpc.SearchEndpoint;
 import io.nexus.api.transport.grpc.StreamEndpoint;
+import io.nexus.api.transport.grpc.SyncEndpoint;
 import io.nexus.api.transport.grpc.UpgradeEndpoint;
 import io.nexus.api.transport.grpc.UsageEndpoint;
 import io.nexus.api.transport.grpc.WatchEndpoint;
@@ -105,6 +106,7 @@ final class Endpoints implements AutoCloseable {
                 new KeyspaceEndpoint(services.keyspace),
                 new QueryEndpoint(services.queries),
                 new GatewayEndpoint(services.bngReleases),
+                new SyncEndpoint(services.sync),
                 new SearchEndpoint(services.search),
                 new BngEndpoint(services.bngs, services.radiusReports),
                 new EventEndpoint(services.events),

@@ -36,6 +36,7 @@ import io.nexus.api.service.allocation.BindingSweeper;
 import io.nexus.api.service.allocation.BngReleaseService;
 import io.nexus.api.service.bng.BngMonitor;
 import io.nexus.api.service.bng.BngQueryService;
+import io.nexus.api.service.bng.SyncService;
 import io.nexus.api.service.cluster.CapacityGauge;
 import io.nexus.api.service.cluster.ClockService;
 import io.nexus.api.service.cluster.ClusterGauges;
@@ -146,6 +147,7 @@ final class Services implements AutoCloseable {
     final UsageSampler usageSampler;
     final SearchService search;
     final BngReleaseService bngReleases;
+    final SyncService sync;
     final DisconnectService disconnects;
     final RadiusServices radius;
     final RadiusCounters radiusCounters;
@@ -190,6 +192,7 @@ final class Services implements AutoCloseable {
         usage = new UsageQueryService(usageFiles, freshness, catalogueDirectory, clock, keyspaceThreads);
         usageSampler = new UsageSampler(usageFiles, base.pools(), readView::stalenessMillis, this::bulkChannels, clock);
         bngReleases = new BngReleaseService(router, freshness, clock);
+        sync = new SyncService(router, clock);
         search = new SearchService(base.searchIndex(), freshness, catalogueDirectory, base.records(), keyspaceThreads);
         records = new RecordService(base.records(), recordThreads, gate::isOpen);
 

@@ -4,6 +4,7 @@ import io.grpc.BindableService;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Grpc;
+import io.grpc.KnownLength;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -16,6 +17,8 @@ import io.grpc.StatusRuntimeException;
 import io.nexus.api.error.GrpcErrors;
 import io.nexus.api.error.Problem;
 import io.nexus.statemachine.model.Reason;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Objects;
@@ -32,10 +35,15 @@ public final class UnreadableMessages {
 
     /** Returns the guarded service. An interceptor around it must not assume that a request has the method's type. */
     public static ServerServiceDefinition guard(BindableService service) {
+        return guard(service, Integer.MAX_VALUE);
+    }
+
+    /** Like {@link #guard(BindableService)}, and also refuses a request of more than {@code bytesMax} uncompressed bytes. */
+    public static ServerServiceDefinition guard(BindableService service, int bytesMax) {
         RefusedMessageLog.SHARED.install();
         ServerServiceDefinition original = service.bindService();
         List<ServerMethodDefinition<?, ?>> methods = original.getMethods().stream()
-                .<ServerMethodDefinition<?, ?>>map(UnreadableMessages::guardMethod)
+                .<ServerMethodDefinition<?, ?>>map(method -> guardMethod(method, bytesMax))
                 .toList();
         ServiceDescriptor.Builder descriptor = ServiceDescriptor.newBuilder(
                         original.getServiceDescriptor().getName())
@@ -47,12 +55,13 @@ public final class UnreadableMessages {
     }
 
     @SuppressWarnings("unchecked") // The handler receives only requests that its own marshaller has parsed.
-    private static <R> ServerMethodDefinition<Object, R> guardMethod(ServerMethodDefinition<?, R> original) {
+    private static <R> ServerMethodDefinition<Object, R> guardMethod(
+            ServerMethodDefinition<?, R> original, int bytesMax) {
         ServerMethodDefinition<Object, R> untyped = (ServerMethodDefinition<Object, R>) original;
         MethodDescriptor<Object, R> method = untyped.getMethodDescriptor();
         ServerCallHandler<Object, R> handler = untyped.getServerCallHandler();
         return ServerMethodDefinition.create(
-                method.toBuilder(new Parser(method.getRequestMarshaller()), method.getResponseMarshaller())
+                method.toBuilder(new Parser(method.getRequestMarshaller(), bytesMax), method.getResponseMarshaller())
                         .build(),
                 (call, headers) -> {
                     RefusableCall<R> refusable = new RefusableCall<>(call);
@@ -61,7 +70,7 @@ public final class UnreadableMessages {
     }
 
     /** Returns a {@link Problem} in place of a message that cannot be parsed. */
-    private record Parser(MethodDescriptor.Marshaller<Object> marshaller)
+    private record Parser(MethodDescriptor.Marshaller<Object> marshaller, int bytesMax)
             implements MethodDescriptor.Marshaller<Object> {
         @Override
         public InputStream stream(Object message) {
@@ -71,14 +80,20 @@ public final class UnreadableMessages {
         @Override
         public Object parse(InputStream bytes) {
             try {
-                return marshaller.parse(bytes);
-            } catch (RuntimeException e) {
+                if (bytes instanceof KnownLength && bytes.available() <= bytesMax) {
+                    return marshaller.parse(bytes);
+                }
+                byte[] head = bytes.readNBytes(bytesMax);
+                return bytes.read() < 0
+                        ? marshaller.parse(new ByteArrayInputStream(head))
+                        : Problem.of(Reason.MESSAGE_TOO_LARGE, "The gRPC message exceeds maximum size %d.", bytesMax);
+            } catch (IOException | RuntimeException e) {
                 return describe(e);
             }
         }
     }
 
-    private static Problem describe(RuntimeException failure) {
+    private static Problem describe(Exception failure) {
         Status status = Status.fromThrowable(failure);
         if (status.getCode() == Status.Code.RESOURCE_EXHAUSTED) { // too large once it is decompressed
             return Problem.of(Reason.MESSAGE_TOO_LARGE, "%s.", String.valueOf(status.getDescription()));

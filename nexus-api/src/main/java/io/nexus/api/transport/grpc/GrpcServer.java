@@ -3,6 +3,7 @@ package io.nexus.api.transport.grpc;
 import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
 import io.grpc.protobuf.services.HealthStatusManager;
@@ -30,6 +31,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GrpcServer implements AutoCloseable {
     private static final int MESSAGE_BYTES_MAX = 64 << 10;
+
+    /** The limit of {@code SyncGateway}, whose request can have a page of 2,000 allocations. */
+    private static final int SYNC_MESSAGE_BYTES_MAX = 1 << 20;
+
     private static final int METADATA_BYTES_MAX = 8 << 10;
     /** Half of the usual ping interval of 10 s, so that a ping that follows a delayed one is not too early. */
     private static final long KEEPALIVE_PERMIT_SECONDS = 5;
@@ -80,7 +85,7 @@ public final class GrpcServer implements AutoCloseable {
         AccessInterceptor guard = new AccessInterceptor(access);
         NettyServerBuilder builder = NettyServerBuilder.forAddress(settings.address())
                 .directExecutor()
-                .maxInboundMessageSize(MESSAGE_BYTES_MAX)
+                .maxInboundMessageSize(SYNC_MESSAGE_BYTES_MAX)
                 .maxInboundMetadataSize(METADATA_BYTES_MAX)
                 .maxConcurrentCallsPerConnection(settings.callsPerConnection())
                 .handshakeTimeout(HandshakeFailures.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
@@ -91,16 +96,15 @@ public final class GrpcServer implements AutoCloseable {
                 .keepAliveTimeout(KEEPALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .maxConnectionIdle(IDLE_TIMEOUT_MINUTES, TimeUnit.MINUTES)
                 .maxRstFramesPerWindow(RESETS_PER_CALL_SLOT * settings.callsPerConnection(), RESETS_WINDOW_SECONDS)
-                .addService(ServerInterceptors.intercept(UnreadableMessages.guard(health.start()), health, guard))
-                .addService(ServerInterceptors.intercept(UnreadableMessages.guard(ReflectionServices::v1), guard))
-                .addService(ServerInterceptors.intercept(UnreadableMessages.guard(ReflectionServices::v1Alpha), guard));
+                .addService(ServerInterceptors.intercept(limited(health.start()), health, guard))
+                .addService(ServerInterceptors.intercept(limited(ReflectionServices::v1), guard))
+                .addService(ServerInterceptors.intercept(limited(ReflectionServices::v1Alpha), guard));
         applyTls(builder);
         MetricsInterceptor metrics = new MetricsInterceptor(meters);
         AccessInterceptor guardWithDeadlines = new AccessInterceptor(
                 access, new CallDeadlines(settings.defaultDeadline(), settings.maxDeadline(), meters));
         for (BindableService service : services) {
-            builder.addService(
-                    ServerInterceptors.intercept(UnreadableMessages.guard(service), guardWithDeadlines, metrics));
+            builder.addService(ServerInterceptors.intercept(limited(service), guardWithDeadlines, metrics));
         }
         Server built = builder.build();
         built.getServices()
@@ -108,6 +112,12 @@ public final class GrpcServer implements AutoCloseable {
                         .forEach(method ->
                                 AccessRules.of(method.getMethodDescriptor().getFullMethodName())));
         server = built.start();
+    }
+
+    /** The transport has one limit for all services, so the parser enforces the lower one. */
+    private static ServerServiceDefinition limited(BindableService service) {
+        return UnreadableMessages.guard(
+                service, service instanceof SyncEndpoint ? SYNC_MESSAGE_BYTES_MAX : MESSAGE_BYTES_MAX);
     }
 
     private void applyTls(NettyServerBuilder builder) {
