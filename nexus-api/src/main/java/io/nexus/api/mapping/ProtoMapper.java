@@ -97,9 +97,6 @@ public final class ProtoMapper {
                 .setState(source.stage().isOffer() ? "OFFERED" : "ACTIVE");
         if (view.suspectUntilMillis() != 0) {
             allocation.setState("SUSPECT").setExpiresAt(seconds(view.suspectUntilMillis()));
-            if (source.expiresAtMillis() == 0) { // an export must not make the suspicion permanent
-                allocation.setAllocType(io.nexus.api.v1.AllocType.ALLOC_TYPE_SESSION);
-            }
             if (allocation.getAllocType() == AllocType.ALLOC_TYPE_PERMANENT) {
                 allocation.setAllocType(AllocType.ALLOC_TYPE_SESSION); // it ends with the suspicion
             }
