@@ -8,6 +8,7 @@ import io.nexus.api.v1.SearchRequest;
 import io.nexus.api.v1.SearchResponse;
 import io.nexus.cli.common.Responses;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
@@ -26,10 +27,7 @@ record ReleaseWarnings(List<SearchLease> leasesInUse) {
                     .completeOnTimeout(SearchResponse.getDefaultInstance(), SEARCH_SECONDS_MAX, TimeUnit.SECONDS));
             return new ReleaseWarnings(found.getMatchesList().stream()
                     .flatMap(match -> match.getLeasesList().stream())
-                    .filter(lease -> lease.getSessionsCount() > 0
-                            || (lease.getState().equals("ACTIVE")
-                                    && !lease.getGatewayId().isEmpty()))
-                    .distinct()
+                    .filter(lease -> lease.getSessionsCount() > 0)
                     .toList());
         } catch (NexusClientException e) {
             return new ReleaseWarnings(List.of());
@@ -37,10 +35,25 @@ record ReleaseWarnings(List<SearchLease> leasesInUse) {
     }
 
     List<String> about(List<Allocation> released) {
-        return leasesInUse.stream()
-                .filter(lease -> released.stream().anyMatch(allocation -> isSame(lease, allocation)))
+        return released.stream()
+                .flatMap(
+                        allocation -> leasesInUse.stream()
+                                .filter(lease -> isSame(lease, allocation))
+                                .findFirst()
+                                .or(() -> atBng(allocation))
+                                .stream())
                 .map(ReleaseWarnings::describe)
                 .toList();
+    }
+
+    /** The response names the lease's BNG, which justifies a warning even if the search has timed out. */
+    private static Optional<SearchLease> atBng(Allocation released) {
+        return released.getState().equals("ACTIVE") && !released.getGatewayId().isEmpty()
+                ? Optional.of(SearchLease.newBuilder()
+                        .setAddress(released.getIp())
+                        .setGatewayId(released.getGatewayId())
+                        .build())
+                : Optional.empty();
     }
 
     private static boolean isSame(SearchLease lease, Allocation allocation) {
