@@ -44,10 +44,9 @@ record ApiRecovery(Run run, SimulatedCluster cluster, ApiTopology topology, ApiL
             run.finding(Kind.POOL_DID_NOT_RESUME, null, null)
                     .unless(
                             Exemption.LEARNING_AWAITS_SILENT_BNG,
-                            pool.spec().defaultTtlSeconds() == 0
-                                    || cluster.learning(pool).bngs().stream()
-                                            .anyMatch(bng -> !bng.isDone()
-                                                    && !renewsIn(pool, bng.bng().name())))
+                            cluster.learning(pool).bngs().stream()
+                                    .anyMatch(bng -> !bng.isDone()
+                                            && !renewsIn(pool, bng.bng().name())))
                     .report(pool.spec().cidr() + " still learns: " + cluster.learning(pool));
         }
         if (!learning.isEmpty()) {

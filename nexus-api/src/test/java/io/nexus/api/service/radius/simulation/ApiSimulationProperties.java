@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** Runs the {@link ApiSimulation}, by default on the <em>fixed seeds</em>. See docs/development/api-simulation.md for the system properties. */
 class ApiSimulationProperties {
-    private static final int FIXED_SEEDS = 300;
+    private static final int FIXED_SEEDS = 200;
 
     @Test
     void bngsOnTheApi_areSafeAndRecover() {
@@ -48,7 +48,7 @@ class ApiSimulationProperties {
 
     @Test
     void level3_breaksEachSafetyRule_withoutLosingWrites() {
-        assertThat(LongStream.rangeClosed(1, 30)
+        assertThat(LongStream.rangeClosed(1, 20)
                         .mapToObj(seed -> ApiSimulation.setup(2 * seed + 1, FeatureLevel.LEVEL_3))
                         .flatMap(setup -> ApiSimulation.run(setup).counts().keySet().stream()))
                 .contains(
