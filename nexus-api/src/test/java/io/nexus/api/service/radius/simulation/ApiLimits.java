@@ -47,6 +47,9 @@ final class ApiLimits implements ApiObserver {
     /** The sessions that a full pool gave an address in use. A restore may return that address to its earlier user. */
     private final Set<ApiSession> doubled = new HashSet<>();
 
+    /** When a standby's renewal last counted as a call of each BNG. */
+    private final Map<String, Long> renewedByStandbyMillis = new HashMap<>();
+
     private Map<String, UnitRow> backup = Map.of();
     private boolean hasEndedWait;
 
@@ -101,6 +104,14 @@ final class ApiLimits implements ApiObserver {
     @Override
     public void renewed(ApiSession session) {
         forgotten.remove(session);
+        if (isOnUnnamedStandby(session)) {
+            renewedByStandbyMillis.put(session.allocation().getGatewayId(), loop.now());
+        }
+    }
+
+    private static boolean isOnUnnamedStandby(ApiSession session) {
+        return !session.bng.profile.namesItself()
+                && !session.allocation().getGatewayId().equals(session.bng.id);
     }
 
     void backedUp() {
@@ -163,9 +174,9 @@ final class ApiLimits implements ApiObserver {
     }
 
     private @Nullable Exemption ofStandby(ApiSession session) {
-        boolean isOverdue = !session.bng.profile.namesItself()
-                && !session.allocation().getGatewayId().equals(session.bng.id)
-                && loop.now() - session.deadlineMillis() >= ApiSimulation.LEASE_SECONDS * 1_000;
+        boolean sharesId = isOnUnnamedStandby(session)
+                || renewedByStandbyMillis.getOrDefault(session.bng.id, 0L) > session.deadlineMillis();
+        boolean isOverdue = sharesId && loop.now() - session.deadlineMillis() >= ApiSimulation.LEASE_SECONDS * 1_000;
         return isOverdue || mistaken.contains(session) ? Exemption.UNNAMED_STANDBY : null;
     }
 

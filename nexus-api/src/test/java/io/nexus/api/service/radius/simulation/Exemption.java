@@ -47,7 +47,7 @@ enum Exemption {
     LATE_REQUEST(Category.SAFETY),
     /** Lost writes had the generation that tells two sessions of one subscriber apart. */
     FORGOTTEN_MOVE(Category.SAFETY),
-    /** A standby BNG has not named itself for a session, so Nexus takes the failed BNG's calls for the standby's. */
+    /** A standby BNG has not named itself for a session, so Nexus cannot tell its calls from the failed BNG's. */
     UNNAMED_STANDBY(Category.SAFETY),
 
     /** Leases whose end Nexus cannot prove fill the pools, for up to {@code leases.silent_bng_max}. */
