@@ -163,6 +163,9 @@ final class ApiLimits implements ApiObserver {
                                 && !lease.holder().subscriber().equals(session.subscriber.name)))) {
             return Exemption.FORGOTTEN_ADDRESS;
         }
+        if (ofStandby(session) != null && reusesOf(session).findAny().isPresent()) {
+            return Exemption.UNNAMED_STANDBY;
+        }
         return isOvertaken(session) ? Exemption.LATE_REQUEST : null;
     }
 
