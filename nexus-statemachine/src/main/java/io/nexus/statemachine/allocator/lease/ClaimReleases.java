@@ -157,10 +157,14 @@ public record ClaimReleases(BatchTransaction transaction) {
                             ? !isNewer
                             : generation == grant.generation() && !(grant.isRepeat() && isNewer));
         };
+        // A BNG that synchronizes may release an unused grant while its earlier session goes on, so it is asked.
+        boolean hasOffer = claims.has(claim -> claim.isAt(gateway) && claim.is(State.OFFERED));
         Predicate<Claim> isProved = claim -> claim.isSynchronized()
                 ? claim.grant().seq() != 0
                         && !mayBeLost
-                        && (token != null || (generation != 0 && !claim.grant().isRepeat()))
+                        && !claim.grant().isRepeat()
+                        && !hasOffer
+                        && (token != null || generation != 0)
                 : sentMillis >= pool.lostWrites().endedMillis()
                         && (token != null
                                 || !claim.grant().isRepeat()

@@ -162,9 +162,12 @@ final class ListedSessions {
             Claim owner = claims.newest(claim ->
                     claim.is(State.ACTIVE) && leaseClaims.liveness(pool).isLive(claim));
             boolean isOwned = hasLease && !target.row().stage().isOffer() && (owner != null || isAtOtherRadiusBng());
-            if (own != null && !isLost && (own.hasToEnd() || own.end() == Claim.End.RELEASED)) {
+            // A standby may still have the claim of an earlier session, whose state says nothing about the listed one.
+            boolean isKnown =
+                    own != null && !isLost && listed.generation() <= own.grant().generation();
+            if (own != null && isKnown && (own.hasToEnd() || own.end() == Claim.End.RELEASED)) {
                 protect((own.hasToEnd() ? own : own.in(State.DISCONNECTED)).synchronize());
-            } else if (own != null && !isLost && isOwned && own.end() == Claim.End.NONE) {
+            } else if (own != null && isKnown && isOwned && own.end() == Claim.End.NONE) {
                 agree(own);
             } else if (transaction
                             .history()
@@ -175,10 +178,10 @@ final class ListedSessions {
                                     token.atMillis() - 1,
                                     entry -> entry.reason() != EndReason.GATEWAY_RELEASED
                                             && entry.attachment().mayBeAt(gateway))
-                    && (own == null || own.isSynchronized())) {
+                    && (own == null || (isKnown && own.isSynchronized()))) {
                 return;
             } else if (hasChanged() && !pool.lostWrites().isUnverified(target.currentRow())) {
-                if (own == null || !own.isSynchronized()) {
+                if (own == null || !isKnown || !own.isSynchronized()) {
                     protect(claim(State.CONTESTED).inQuestion());
                 }
             } else if (!isLost
@@ -240,12 +243,18 @@ final class ListedSessions {
             }
         }
 
-        /** Returns the session's claim. One that a table adds has no position, so no release proves its end. */
+        /** Returns the session's claim. One that a table adds counts as a repeat, so no release proves its end. */
         private Claim claim(State state) {
             int generation = listed.generation();
             Claim.Grant grant = own != null && (generation == 0 || own.mayKnow(generation))
                     ? own.grant()
-                    : new Claim.Grant(generation, generation, 0, 0, transaction.clockMillis(), true);
+                    : new Claim.Grant(
+                            generation,
+                            generation,
+                            own == null ? 0 : own.grant().incarnation(),
+                            own == null ? 0 : own.grant().seq(),
+                            transaction.clockMillis(),
+                            true);
             return new Claim(state, use.attachment(), Claim.macOf(use.mac()), null, grant, 0, 0, Claim.End.NONE)
                     .renewed(terms().ttlMillis(), 0)
                     .synchronize();

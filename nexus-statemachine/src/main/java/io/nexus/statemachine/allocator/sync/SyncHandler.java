@@ -172,7 +172,7 @@ public final class SyncHandler {
                 !hasBacklog && wantsTable(row, pools),
                 hasBacklog || open.isCutShort(),
                 result,
-                Stream.concat(open.endings().stream(), listed.conflicts().stream())
+                Stream.concat(hasListed(row) ? open.endings().stream() : Stream.empty(), listed.conflicts().stream())
                         .distinct()
                         .toList(),
                 open.asked(),
@@ -218,6 +218,12 @@ public final class SyncHandler {
         }
         return completeAt(row) < Math.max(dueAt, row.caller().otherCalledAtMillis())
                 || any(pools, pool -> learning.awaitsTable(pool, gateway));
+    }
+
+    /** False while a table is due, because a new process may have taken over a newer session than the one that has to end. */
+    private static boolean hasListed(SyncRow row) {
+        return completeAt(row) >= row.wantedAtMillis()
+                || (row.current().phase() == Phase.DONE && row.current().token().atMillis() >= row.wantedAtMillis());
     }
 
     private static long completeAt(SyncRow row) {
