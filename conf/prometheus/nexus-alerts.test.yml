@@ -515,6 +515,22 @@ tests:
               summary: BNG edge (192.0.2.1) reported a session that Nexus took for ended.
               runbook_url: docs/operations/runbook.md#nexusbnginferencedisproved
 
+  - name: NexusBngDuplicateId
+    interval: 1m
+    input_series:
+      - series: nexus_bng_duplicate_id{job="nexus", instance="n1", bng="edge", source="API"}
+        values: 0x4 1x6 0x10
+    alert_rule_test:
+      - {alertname: NexusBngDuplicateId, eval_time: 5m, exp_alerts: []}
+      - {alertname: NexusBngDuplicateId, eval_time: 13m, exp_alerts: []}
+      - alertname: NexusBngDuplicateId
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {job: nexus, bng: edge, severity: warning}
+            exp_annotations:
+              summary: Two processes call as BNG edge.
+              runbook_url: docs/operations/runbook.md#nexusbngduplicateid
+
   - name: NexusSessionExpirySuspended
     interval: 1m
     input_series:

@@ -254,6 +254,15 @@ groups:
           summary: BNG {{ $labels.bng }} ({{ or $labels.address $labels.source }}) reported a session that Nexus took for ended.
           runbook_url: docs/operations/runbook.md#nexusbnginferencedisproved
 
+      - alert: NexusBngDuplicateId
+        expr: max by (job, bng) (nexus_bng_duplicate_id) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: Two processes call as BNG {{ $labels.bng }}.
+          runbook_url: docs/operations/runbook.md#nexusbngduplicateid
+
       - alert: NexusSessionExpirySuspended
         expr: max by (job) (nexus_session_expiry_suspended) > 0
         for: 60m

@@ -57,6 +57,26 @@ export function alertsSuite(shared) {
       await tab.page.close();
     });
 
+    it("shows the table of a BNG that synchronizes, and its lease without a deadline", async () => {
+      await cluster.api("POST", "pools", { id: "bath", cidr: "10.79.0.0/24", ttl: 3600 });
+      const tab = await shared.signedIn();
+      const sync = (table) => cluster.api("POST", "../../sync", { gateway_id: "bath-1", process_id: "p", table });
+      const sessions = [{ subscriber_id: "bath-ann", pool_id: "bath", ip: "10.79.0.5", generation: 1 }];
+      try {
+        await sync({ token: (await sync()).table_token, last: true, sessions });
+        await cluster.api("GET", "bngs?owner=true");
+        await tab.visit({ view: "bng", id: "bath-1" });
+        await tab.sees("#view table:has(th:text('Last table')) tr", /bath-1.*1\s*0\s*0$/);
+        await tab.sees("#view code", "nexus bng request-table bath-1");
+        await tab.screenshot("bng-sync");
+        await tab.visit({ view: "pool", id: "bath" });
+        await tab.sees("#view tr", /bath-ann.*with its session/);
+      } finally {
+        await cluster.api("POST", "gateways/bath-1/release", {});
+        await tab.page.close();
+      }
+    });
+
     it("makes an address conflict a headline, and shows it at the BNG and in the shadow report", async () => {
       const bng = markup("b");
       await cluster.api("POST", "pools", { id: "hull", cidr: "10.71.0.0/24", ttl: 3600 });

@@ -196,10 +196,11 @@ public final class AccessRules {
                 "nexus.v1.GatewayService/ReleaseGateway",
                 "POST /api/v1/gateways/{gateway}/release");
 
-        // Disconnect-Requests
+        // Requests to BNGs
         add(
                 rules,
                 needs(PROVISION).scoped().andAudited(),
+                "nexus.v1.BngService/RequestTable",
                 "nexus.v1.DisconnectService/PlanDisconnect",
                 "nexus.v1.DisconnectService/Disconnect");
 

@@ -8,6 +8,7 @@ import io.nexus.api.service.directory.PoolForecast;
 import io.nexus.api.service.pool.PoolService.PoolView;
 import io.nexus.api.service.pool.ShrinkLeaseTracker;
 import io.nexus.api.v1.Learning;
+import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.PoolEntry;
@@ -85,6 +86,8 @@ public final class ApiV1Json {
         if (allocation.expiresAtMillis() != 0) {
             json.put("ttl", (allocation.expiresAtMillis() - allocation.renewedAtMillis() + 999) / 1_000);
             json.put("expires_at", time(allocation.expiresAtMillis()));
+        }
+        if (allocation.type() != AllocType.PERMANENT) {
             json.put("last_renewed", time(allocation.renewedAtMillis()));
         }
         if (allocation.mac().length > 0) {

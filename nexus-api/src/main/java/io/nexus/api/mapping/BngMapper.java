@@ -2,6 +2,7 @@ package io.nexus.api.mapping;
 
 import io.nexus.api.service.bng.BngQueryService.Listing;
 import io.nexus.api.service.bng.BngStatus;
+import io.nexus.api.service.bng.SyncStatus;
 import io.nexus.api.v1.BngIdentity;
 import io.nexus.api.v1.BngPath;
 import io.nexus.api.v1.BngPool;
@@ -36,18 +37,30 @@ public final class BngMapper {
     }
 
     private static io.nexus.api.v1.BngStatus.Builder status(BngStatus bng, boolean withPools) {
-        BngStatus.InPool slowest = bng.slowestPool();
+        SyncStatus sync = bng.sync();
         io.nexus.api.v1.BngStatus.Builder status = io.nexus.api.v1.BngStatus.newBuilder()
                 .setState(bng.state().name())
                 .setLastReportMs(bng.reportedAtMillis())
-                .setRequestedIntervalSeconds(seconds(slowest.requestedMillis()))
-                .setObservedIntervalSeconds(seconds(slowest.observedMillis()))
                 .setIntervalTooLong(bng.isIntervalTooLong())
                 .setSessions(bng.sessions())
                 .setLeases(bng.leases())
                 .setConflicts(bng.conflicts())
                 .setUnmeasuredSessions(bng.evidence().unmeasured())
                 .setDisprovedMs(bng.evidence().disprovedAtMillis());
+        if (!bng.pools().isEmpty()) {
+            BngStatus.InPool slowest = bng.slowestPool();
+            status.setRequestedIntervalSeconds(seconds(slowest.requestedMillis()))
+                    .setObservedIntervalSeconds(seconds(slowest.observedMillis()));
+        }
+        if (bng.synchronizes()) {
+            status.getSyncBuilder()
+                    .setLastCallMs(sync.calledAtMillis())
+                    .setLastTableMs(sync.tableAtMillis())
+                    .setAdded(sync.differences().added())
+                    .setRemoved(sync.differences().removed())
+                    .setConflicts(sync.differences().conflicts())
+                    .setDuplicateId(sync.hasRival());
+        }
         bng.evidence().paths().stream()
                 .limit(withPools ? PATHS_MAX : LISTED_PATHS_MAX)
                 .forEach(path -> status.addPaths(BngPath.newBuilder()

@@ -112,6 +112,17 @@ public final class ProtoMapper {
         return allocation.build();
     }
 
+    /** True for a lease that has no deadline because its BNG synchronizes. */
+    public static boolean isSynchronized(Allocation allocation) {
+        return allocation.getExpiresAt() == 0
+                && (allocation.getAllocType() == AllocType.ALLOC_TYPE_SESSION
+                        || allocation.getAllocType() == AllocType.ALLOC_TYPE_STICKY);
+    }
+
+    public static boolean isPermanent(Allocation allocation) {
+        return allocation.getExpiresAt() == 0 && !isSynchronized(allocation);
+    }
+
     /** Rounds up, so that the reported expiry is never earlier than the real one. */
     private static long seconds(long millis) {
         return (millis + 999) / 1_000;

@@ -50,6 +50,7 @@ public final class MetricNames {
     public static final String BNG_SILENT_PATHS = "nexus_bng_silent_paths";
     public static final String BNG_UNMEASURED = "nexus_bng_unmeasured_sessions";
     public static final String BNG_DISPROVED = "nexus_bng_inference_disproved";
+    public static final String BNG_DUPLICATE_ID = "nexus_bng_duplicate_id";
     public static final String EXPIRY_SUSPENDED = "nexus_session_expiry_suspended";
     public static final String BNG_LEASES = "nexus_bng_leases";
     public static final String BNG_LAST_REPORT = "nexus_bng_last_report_timestamp_seconds";
@@ -199,6 +200,12 @@ public final class MetricNames {
             gauge(
                     BNG_DISPROVED,
                     "1 for an hour after the BNG has reported a session that Nexus took for ended",
+                    "bng",
+                    "address",
+                    "source"),
+            gauge(
+                    BNG_DUPLICATE_ID,
+                    "1 while two processes keep calling SyncGateway under the id of the BNG",
                     "bng",
                     "address",
                     "source"),

@@ -3,6 +3,7 @@ package io.nexus.api.service;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.PoolEntry;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record AllocationView(
         Allocation allocation, @Nullable PoolEntry pool, String subscriber, long suspectUntilMillis) {
+    /** An export protects an address without a deadline for this long, which is the default of {@code silent_bng_max}. */
+    public static final Duration EXPORTED_LEASE_TIME = Duration.ofDays(7);
+
     public AllocationView(Allocation allocation, @Nullable PoolEntry pool) {
         this(allocation, pool, allocation.holder().subscriber(), 0);
     }

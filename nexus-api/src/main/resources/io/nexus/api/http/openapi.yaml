@@ -2457,7 +2457,7 @@ components:
       properties:
         ip: {type: string, description: 'The address, or the base address of the prefix.'}
         prefix_length: {type: integer, description: '32 for an IPv4 address, the delegated length for IPv6.'}
-        expires_at: {type: integer, description: 'Unix seconds; 0: permanent.'}
+        expires_at: {type: integer, description: 'Unix seconds; 0: permanent, or the BNG synchronizes.'}
         allocation:
           $ref: '#/components/schemas/Allocation'
           description: 'The allocation after this write; store it, to send it as in_use after a restore.'
@@ -2481,7 +2481,7 @@ components:
         duid: {type: string, description: 'The holder''s DHCPv6 client identifier in hex, if it has one.'}
         iaid: {type: integer, description: 'The holder''s DHCPv6 identity association, if it has one.'}
         allocated_at: {type: integer, description: Unix seconds.}
-        expires_at: {type: integer, description: 'Unix seconds; 0: permanent.'}
+        expires_at: {type: integer, description: 'Unix seconds; 0: permanent, or the BNG synchronizes.'}
         last_renewed: {type: integer, description: Unix seconds.}
         gateway: {type: string, description: The pool's default gateway.}
         dns: {type: array, items: {type: string}, description: The pool's DNS servers.}
@@ -2546,7 +2546,7 @@ components:
         expires_at:
           type: string
           format: date-time
-          description: When the lease ends unless it is renewed. Absent for a permanent allocation.
+          description: When the lease ends unless it is renewed. Absent for a permanent allocation, or if the BNG synchronizes.
         last_renewed:
           type: string
           format: date-time
@@ -2603,7 +2603,7 @@ components:
       type: object
       required:
         [identities, state, last_report_ms, requested_interval_seconds, observed_interval_seconds, interval_too_long,
-         sessions, leases, conflicts, pools, paths, unmeasured_sessions, disproved_ms]
+         sessions, leases, conflicts, pools, paths, unmeasured_sessions, disproved_ms, sync]
       properties:
         identities: {type: array, items: {$ref: '#/components/schemas/BngIdentity'}, description: At most 8.}
         state: {type: string, description: 'REPORTING, SILENT or NO_INTERIM_UPDATES.'}
@@ -2624,6 +2624,21 @@ components:
           description: Silent ones first. At most 4, or 32 with `name_or_address`.
         unmeasured_sessions: {type: integer, description: An estimate of those of which no Interim-Update has come on time yet.}
         disproved_ms: {type: integer, description: When a session last reported after Nexus had taken it for ended. 0 if none has.}
+        sync: {$ref: '#/components/schemas/BngSync'}
+
+    BngSync:
+      type: object
+      description: >-
+        The SyncGateway calls of a BNG, and the differences that its last complete table showed. A limited caller gets zeros
+        unless the BNG's credential has the same limits.
+      required: [last_call_ms, last_table_ms, added, removed, conflicts, duplicate_id]
+      properties:
+        last_call_ms: {type: integer, description: Unix milliseconds. 0 if the BNG does not synchronize.}
+        last_table_ms: {type: integer, description: When the BNG got the token of that table. 0 if no table is complete.}
+        added: {type: integer, description: The sessions that only the BNG had.}
+        removed: {type: integer, description: The sessions that only Nexus had.}
+        conflicts: {type: integer, description: The sessions on the address of another subscriber.}
+        duplicate_id: {type: boolean, description: 'Two processes keep calling under this id, so no table frees an address.'}
 
     BngPath:
       type: object
@@ -2843,7 +2858,7 @@ components:
         expires_at:
           type: string
           format: date-time
-          description: When the lease ends unless it is renewed. Absent for a permanent allocation.
+          description: When the lease ends unless it is renewed. Absent for a permanent allocation, or if the BNG synchronizes.
         last_renewed:
           type: string
           format: date-time
@@ -3052,7 +3067,7 @@ components:
       type: object
       required: [kind, severity, subject, summary, advice, commands]
       properties:
-        kind: {type: string, description: 'SEGMENT_NO_QUORUM, ADDRESS_COLLISION, POOL_COLLISIONS, ADDRESS_CONFLICT, POOL_CONFLICTS, POOL_TWO_ALLOCATORS, DISK_STALLED, POOL_LEARNING, GROUP_FULL, POOL_FULL, BNG_SILENT, BNG_PATH_SILENT, BNG_INFERENCE_DISPROVED, GROUP_NEARLY_FULL, POOL_NEARLY_FULL, CLOCK_UNCONFIRMED, LOG_AHEAD, CREDENTIAL_EXPIRY, CERTIFICATE_EXPIRY, BACKUP_OVERDUE, BNG_NO_INTERIM_UPDATES or BNG_SLOW_REPORTS. Releases may add kinds.'}
+        kind: {type: string, description: 'SEGMENT_NO_QUORUM, ADDRESS_COLLISION, POOL_COLLISIONS, ADDRESS_CONFLICT, POOL_CONFLICTS, POOL_TWO_ALLOCATORS, DISK_STALLED, POOL_LEARNING, GROUP_FULL, POOL_FULL, BNG_SILENT, BNG_PATH_SILENT, BNG_INFERENCE_DISPROVED, BNG_DUPLICATE_ID, GROUP_NEARLY_FULL, POOL_NEARLY_FULL, CLOCK_UNCONFIRMED, LOG_AHEAD, CREDENTIAL_EXPIRY, CERTIFICATE_EXPIRY, BACKUP_OVERDUE, BNG_NO_INTERIM_UPDATES or BNG_SLOW_REPORTS. Releases may add kinds.'}
         severity: {type: string, description: 'CRITICAL if subscribers are affected or about to be, else WARNING.'}
         subject: {type: string, description: 'The address, the segment number, or the name of the pool, group, BNG, node or credential.'}
         summary: {type: string, description: A headline. The wording may change.}
@@ -3088,7 +3103,7 @@ components:
 
     SearchLease:
       type: object
-      required: [address, pool_id, space, subscriber_id, state, mac, duid, iaid, gateway_id, circuit_id, allocated_at_ms, renewed_at_ms, expires_at_ms, sessions]
+      required: [address, pool_id, space, subscriber_id, state, mac, duid, iaid, gateway_id, circuit_id, allocated_at_ms, renewed_at_ms, expires_at_ms, sessions, bng_synchronizes]
       properties:
         address: {type: string, description: With a prefix length unless it is a single address.}
         pool_id: {type: string, description: The pool that contains the address; never a pool group.}
@@ -3102,7 +3117,8 @@ components:
         circuit_id: {type: string, description: 'The access circuit, if known.'}
         allocated_at_ms: {type: integer, description: Unix milliseconds.}
         renewed_at_ms: {type: integer, description: Unix milliseconds.}
-        expires_at_ms: {type: integer, description: 0 for a permanent allocation.}
+        expires_at_ms: {type: integer, description: 0 for a permanent allocation or if the BNG synchronizes.}
+        bng_synchronizes: {type: boolean, description: The BNG keeps the lease by SyncGateway.}
         sessions: {type: array, items: {$ref: '#/components/schemas/SearchSession'}}
 
     SearchSession:
@@ -3792,6 +3808,7 @@ components:
                   name: {type: string, description: 'The BNG, for display.'}
                   silent: {type: boolean, description: 'Its Interim-Updates have not begun, or have stopped.'}
                   percent: {type: integer, description: The part of the required period for which it has reported.}
+                  awaits_table: {type: boolean, description: 'The BNG synchronizes, so the pool waits for its table.'}
             summary: {type: string, description: 'The progress in words, which may change.'}
         shrinking:
           type: object
@@ -3978,12 +3995,13 @@ components:
       properties:
         action:
           type: string
-          enum: [learn, resume, complete, release_suspects, release_outside, release_declined]
+          enum: [learn, resume, complete, release_suspects, release_outside, release_declined, waive]
           description: >-
             `learn`: writes may be lost. `resume`: stop learning, at the risk of duplicate addresses. `complete`: no write is
             missing, so also return to the usual order of addresses. `release_suspects`: no session uses the suspect addresses.
-            `release_outside`: no session uses those that a shrink removes. `release_declined`: nobody uses the declined addresses;
-            needs feature level 4.
+            `release_outside`: no session uses those that a shrink removes. `release_declined`: nobody uses the declined addresses.
+            `waive`: stop waiting for one BNG, at the same risk as `resume`. The last two need feature level 4.
+        gateway_id: {type: string, description: 'For `waive`: the gateway id, NAS-Identifier or NAS address.'}
         wait_seconds: {type: integer, description: 'For `learn`: the pool learns at least this long, even without RADIUS.'}
         request_id: {type: string, description: Idempotency key of up to 64 bytes.}
 
@@ -4265,11 +4283,11 @@ components:
           type: string
           description: '"subscriber x", "DUID/IAID x/y" or "MAC x"; empty without a reservation.'
         since_ms: {type: integer, description: 'Unix milliseconds; 0: unknown.'}
-        until_ms: {type: integer, description: 'When the state expires; 0: never.'}
+        until_ms: {type: integer, description: 'When the state expires; 0: it has no deadline.'}
         why: {type: string, description: One-sentence explanation.}
         suspect_cause: {type: string, description: 'For the state SUSPECT: MISSING_REPORTS, SILENCE_LIMIT, NO_START, PARTIAL_STOP, RESTART, LOST_WRITES, RELEASED, CLAIM_REMAINS, NOT_RENEWED, UNPROVEN_RELEASE, GATEWAY_RELEASED or SILENT_BNG.'}
         suspect_bng: {type: string, description: The BNG whose session may still use a suspect address.}
-        reserved_until_ms: {type: integer, description: 'Until then, even a full pool gives a suspect address to no other line. 0 if it is not reserved.'}
+        reserved_until_ms: {type: integer, description: 'Until then, even a full pool gives a suspect address to no other line. 0 if it is not reserved, and -1 until its BNG has answered.'}
 
     Verification:
       type: object

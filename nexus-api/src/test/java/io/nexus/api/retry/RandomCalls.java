@@ -61,8 +61,11 @@ final class RandomCalls {
         add(
                 "RepairPool",
                 2,
-                () -> "pool_id: 'b' action: '"
-                        + any(List.of("learn", "resume", "complete", "release_suspects", "release_declined")) + "'");
+                () -> random.nextInt(6) == 0
+                        ? "pool_id: 'b' action: 'waive'" + bng()
+                        : "pool_id: 'b' action: '"
+                                + any(List.of("learn", "resume", "complete", "release_suspects", "release_declined"))
+                                + "'");
         add("CreatePool", 4, () -> createPool(any(POOLS)));
         add("UpdatePool", 2, this::updatePool);
         add("DeletePool", 3, () -> "id: '" + any(List.of("c", "d", "d", "r")) + "'");

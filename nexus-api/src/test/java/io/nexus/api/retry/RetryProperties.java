@@ -81,6 +81,8 @@ final class RetryProperties {
             "KeepFound",
             // It changes no state, and names one session, which a BNG can end only once.
             "Disconnect",
+            // A retry only asks for one more table.
+            "RequestTable",
             // A retry only dates the same backup a moment later.
             "RecordBackup",
             // A join token admits one node id.
@@ -123,6 +125,7 @@ final class RetryProperties {
             // Only wraps an allocation in a pool that RADIUS uses: RadiusSuspectHttpTest.
             "LastResort",
             // Of the RPCs without a request id.
+            "RequestTable",
             "RestoreRows",
             "NoteRecords",
             "RecordBackup",

@@ -1,5 +1,6 @@
 package io.nexus.cli.transfer;
 
+import io.nexus.api.mapping.ProtoMapper;
 import io.nexus.api.service.radius.session.RadiusLease;
 import io.nexus.api.v1.AllocType;
 import io.nexus.api.v1.Allocation;
@@ -112,7 +113,7 @@ final class ImportPlan {
         } else if (sameAddress != null) {
             addressHolders.put(sameAddress, blocker(held, prefix, isReplaceable(held, sameAddress)));
         }
-        boolean isPermanent = held.getExpiresAt() == 0;
+        boolean isPermanent = ProtoMapper.isPermanent(held);
         for (ImportRow row : subscriberRows) {
             if (row.allowsAnyIaid()
                     || !row.duid().equals(held.getDuid())
@@ -164,7 +165,7 @@ final class ImportPlan {
         if (row.allowsAnyIaid()) {
             ownAllocations.put(row, blocker(held, row.prefix(), isReplaceable(held, row)));
         }
-        if (held.getExpiresAt() == 0) {
+        if (ProtoMapper.isPermanent(held)) {
             row.matchPermanent(!held.getGatewayId().isEmpty());
         }
         if (!changes(row, held)) {

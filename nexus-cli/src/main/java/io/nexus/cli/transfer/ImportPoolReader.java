@@ -2,6 +2,7 @@ package io.nexus.cli.transfer;
 
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.client.ReadAt;
+import io.nexus.api.mapping.ProtoMapper;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.GetPoolRequest;
 import io.nexus.api.v1.ListPoolsRequest;
@@ -82,7 +83,7 @@ public final class ImportPoolReader {
     public PoolContents contents(String id) {
         List<Prefix> fixed = new ArrayList<>();
         List<Prefix> leased = new ArrayList<>();
-        forEachAllocation(id, held -> (held.getExpiresAt() == 0 ? fixed : leased).add(ImportPlan.prefixOf(held)));
+        forEachAllocation(id, held -> (ProtoMapper.isPermanent(held) ? fixed : leased).add(ImportPlan.prefixOf(held)));
         reservations(id).forEach(reserved -> fixed.add(PoolRows.prefixOf(reserved)));
         return new PoolContents(fixed, leased);
     }

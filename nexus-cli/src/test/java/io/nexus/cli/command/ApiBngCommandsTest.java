@@ -3,12 +3,18 @@ package io.nexus.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.nexus.api.client.ClientSettings;
+import io.nexus.api.client.NexusClient;
+import io.nexus.api.v1.SessionEnd;
+import io.nexus.api.v1.SyncGatewayRequest;
+import io.nexus.api.v1.SyncGatewayResponse;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.local.EmbeddedNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -113,6 +119,68 @@ final class ApiBngCommandsTest {
         assertThat(nexus.run(ExitCode.NOT_FOUND, "explain eve --pool small")).contains("release-declined small");
         assertThat(nexus.ok("pool release-declined small")).contains("released 5 declined addresses");
         nexus.ok("allocate eve --pool small");
+    }
+
+    @Test
+    void bngThatSynchronizes_isListed_andLearnsOfOrdersAtItsNextCall() {
+        assertThat(nexus.run(ExitCode.NOT_FOUND, "bng request-table edge")).contains("No BNG");
+        sync("edge");
+        assertThat(nexus.ok("bng list")).containsPattern("edge +\\d.* never +0 +0 +0");
+        assertThat(nexus.ok("bng show edge")).contains("LAST TABLE");
+        assertThat(nexus.ok("bng request-table edge")).contains("at its next call");
+        assertThat(nexus.ok("allocate kim --pool homes --gateway edge")).contains("with its session");
+        nexus.ok("allocate lee --pool fixed --gateway edge");
+
+        assertThat(nexus.ok("disconnect lee")).contains("SCHEDULED", "at its next call");
+        assertThat(nexus.ok("explain lee")).contains("learns at its next call");
+        assertThat(nexus.ok("release kim --pool homes")).contains("stays reserved until it has answered");
+        assertThat(sync("edge").getEndList()).map(SessionEnd::getSubscriberId).containsExactlyInAnyOrder("kim", "lee");
+    }
+
+    @Test
+    void learningPool_canWaiveABng() {
+        nexus.ok("pool create lost --cidr 10.5.0.0/24 --ttl 3600");
+        sync("far");
+        nexus.ok("allocate max --pool lost --gateway far");
+        assertThat(nexus.ok("pool learn lost")).containsPattern("awaits +far");
+
+        nexus.run(ExitCode.USAGE, "pool resume lost --waive far");
+        assertThat(nexus.ok("pool resume lost --waive near --accept-risk")).contains("No pool was waiting for near");
+        assertThat(nexus.ok("pool resume --all --waive far --accept-risk")).contains("waived far in lost");
+        assertThat(nexus.ok("pool show lost")).doesNotContain("awaits");
+    }
+
+    @Test
+    void exportedLeaseWithoutADeadline_isImportedForAWeek() throws IOException {
+        String create = "pool create moved --cidr 10.6.0.0/24 --ttl 60";
+        nexus.ok(create);
+        sync("core");
+        nexus.ok("allocate ned --pool moved --gateway core");
+        nexus.ok("allocate oli --pool moved --gateway core");
+        nexus.ok("release oli --pool moved");
+        Path file = Files.write(
+                dir.resolve("moved.jsonl"),
+                nexus.ok("export --pool moved")
+                        .lines()
+                        .filter(line -> line.startsWith("{"))
+                        .toList());
+        nexus.ok("release --all-of-gateway core");
+        nexus.ok("pool delete moved");
+        nexus.ok(create);
+        nexus.ok("import --apply", file);
+
+        assertThat(nexus.ok("allocations --pool moved --expiring 6d")).doesNotContain("10.6.0.");
+        assertThat(nexus.ok("allocations --pool moved --expiring 8d")).contains("10.6.0.2", "10.6.0.3");
+    }
+
+    private static SyncGatewayResponse sync(String bng) {
+        try (NexusClient client = new NexusClient(ClientSettings.only(List.of(node.grpc()), Duration.ofSeconds(30)))) {
+            return client.syncGateway(SyncGatewayRequest.newBuilder()
+                            .setGatewayId(bng)
+                            .setProcessId("p")
+                            .build())
+                    .join();
+        }
     }
 
     private static void awaitOutput(String command, String... texts) {

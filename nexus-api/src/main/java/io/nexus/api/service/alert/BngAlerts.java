@@ -45,6 +45,12 @@ final class BngAlerts {
             if (!bng.silentPaths().isEmpty()) {
                 alerts.add(silentPaths(bng.silentPaths(), name, label));
             }
+            if (bng.sync().hasRival()) {
+                alerts.add(warning(AlertKind.BNG_DUPLICATE_ID, label, "Two processes call as " + name)
+                        .setAdvice(
+                                "Neither one's table frees an address. Let only the active BNG of a pair call, or give each BNG its own gateway id.")
+                        .build());
+            }
             if (bng.evidence().isRecentlyDisproved()) {
                 alerts.add(disproved(bng, name, label));
             }
@@ -80,10 +86,12 @@ final class BngAlerts {
         String advice = (bng.reportedAtMillis() == 0
                         ? "It has never reported"
                         : "It last reported at " + Instant.ofEpochSecond(bng.reportedAtMillis() / 1_000))
-                + (bng.isOnApi()
-                        ? ". Its leases expire, and a full pool may reuse their addresses. If it is running, repair its connection to the API."
+                + (bng.isOnApi() && !bng.synchronizes()
+                        ? ". Unless it synchronizes, its leases expire, and a full pool may reuse their addresses. If it is running, repair its connection to the API."
                         : ", and keeps " + bng.leases() + (bng.leases() == 1 ? " lease." : " leases.")
-                                + " If it is running, repair its accounting.");
+                                + (bng.isOnApi()
+                                        ? " Even a full pool spares its addresses for silent_bng_max. If it is running, repair its connection to the API."
+                                        : " If it is running, repair its accounting."));
         if (!isLabelUnique) {
             return alert.setAdvice(advice
                             + " It has no name or NAS address of its own, so only its subscribers can be released.")

@@ -8,6 +8,7 @@ import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.ShareRoom;
 import io.nexus.api.v1.Alert;
 import io.nexus.api.v1.ListAlertsResponse;
+import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.PoolSpec;
@@ -149,9 +150,12 @@ final class CapacityAlerts {
         return (reserved.byOperator() == 0 ? "" : "Static reservations cover " + reserved.byOperator() + ". ")
                 + (reserved.forLines() == 0
                         ? ""
-                        : "Nexus keeps " + reserved.forLines()
-                                + " for lines that may still be online, as after an Accounting-On, and frees the first at "
-                                + Instant.ofEpochSecond(reserved.firstEndMillis() / 1_000) + ". ")
+                        : "Nexus keeps " + reserved.forLines() + " for lines that may still be online, "
+                                + (reserved.firstEndMillis() == Claim.SYNCHRONIZED
+                                        ? "until their BNGs have answered"
+                                        : "as after an Accounting-On, and frees the first at "
+                                                + Instant.ofEpochSecond(reserved.firstEndMillis() / 1_000))
+                                + ". ")
                 + (reserved.declined() == 0 ? "" : "Declines and conflicts block " + reserved.declined() + ". ");
     }
 

@@ -39,9 +39,8 @@ final class ConflictAlerts {
                         (conflict.isLasting() ? "Two sessions use " : "Two sessions may use ") + place)
                 .addCommands(about("explain", conflict).text());
         if (conflict.isRefusedReclaim()) {
-            return alert.setAdvice(
-                            parties + "Nexus has refused the second session's renewal. Check that its BNG has ended it."
-                                    + " This alert ends 30 minutes after the last refusal.")
+            return alert.setAdvice(parties + "Nexus has refused the second session. Check that its BNG has ended it."
+                            + " This alert ends 30 minutes after the last refusal.")
                     .build();
         }
         if (!conflict.isLasting()) {

@@ -8,11 +8,13 @@ import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.lookup.PoolGroupReader;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.RenewRequest;
+import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.AddressConflict;
 import io.nexus.statemachine.model.AddressConflict.Party;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.UnitRow;
@@ -23,7 +25,7 @@ import java.util.function.BiConsumer;
 
 /**
  * Reports the address conflicts of BNGs on the API. A <em>reclaim</em> is a renewal with {@code in_use}, so its refusal with
- * ADDRESS_TAKEN shows two sessions on one address. Thread-safe; never blocks.
+ * ADDRESS_TAKEN shows two sessions on one address. A session table can show the same. Thread-safe; never blocks.
  */
 public final class ReclaimConflicts {
     private final PoolGroupReader reader;
@@ -53,7 +55,23 @@ public final class ReclaimConflicts {
                 });
     }
 
-    /** The rejection does not name the holder, so the local replica does. */
+    /** Reports the sessions that a BNG's table lists on addresses of other subscribers, one at a time. Never fails. */
+    public CompletableFuture<Void> reportListed(
+            String gateway, List<SyncCommand.Ending> sessions, CallContext context) {
+        CompletableFuture<Void> reported = CompletableFuture.completedFuture(null);
+        for (SyncCommand.Ending session : sessions) {
+            PoolEntry pool = context.directory().byInstance(session.instance());
+            if (pool != null) {
+                reported = reported.thenCompose(done -> report(
+                        List.of(pool.spec().id()),
+                        session.address(),
+                        new Party(session.holder().subscriber(), gateway, ""),
+                        context));
+            }
+        }
+        return reported.exceptionally(thrown -> null);
+    }
+
     private CompletableFuture<Void> report(RenewRequest request, CallContext context) {
         Allocation inUse = request.getInUse();
         Party reporter = new Party(
@@ -61,11 +79,18 @@ public final class ReclaimConflicts {
                 request.getGatewayId().isEmpty() ? inUse.getGatewayId() : request.getGatewayId(),
                 "");
         GroupEntry group = context.resolver().localGroup(request.getPoolId());
-        for (String poolId : group == null ? List.of(request.getPoolId()) : group.pools()) {
+        return report(
+                group == null ? List.of(request.getPoolId()) : group.pools(),
+                RequestValidator.address(inUse.getIp()),
+                reporter,
+                context);
+    }
+
+    /** The outcome does not name the holder, so the local replica does. */
+    private CompletableFuture<Void> report(List<String> poolIds, Prefix address, Party reporter, CallContext context) {
+        for (String poolId : poolIds) {
             PoolEntry pool = context.directory().byId(poolId);
-            OptionalLong unit = pool == null
-                    ? OptionalLong.empty()
-                    : AddressPlan.unitContaining(pool.spec(), RequestValidator.address(inUse.getIp()));
+            OptionalLong unit = pool == null ? OptionalLong.empty() : AddressPlan.unitContaining(pool.spec(), address);
             if (pool != null && unit.isPresent()) {
                 return reader.unit(pool, unit.getAsLong())
                         .thenAccept(stored -> listeners.accept(

@@ -66,6 +66,7 @@ public final class BngMonitor implements AutoCloseable {
         register(meters, MetricNames.BNG_UNMEASURED, bng ->
                 (double) bng.evidence().unmeasured());
         register(meters, MetricNames.BNG_DISPROVED, bng -> bng.evidence().isRecentlyDisproved() ? 1 : 0);
+        register(meters, MetricNames.BNG_DUPLICATE_ID, bng -> bng.sync().hasRival() ? 1 : 0);
         meters.family(MetricNames.EXPIRY_SUSPENDED, samples -> samples.add(isExpirySuspended ? 1 : 0));
         register(meters, MetricNames.BNG_LEASES, bng -> (double) bng.leases());
         register(meters, MetricNames.BNG_LAST_REPORT, bng -> bng.reportedAtMillis() / 1e3);
@@ -93,6 +94,7 @@ public final class BngMonitor implements AutoCloseable {
     private static boolean isHealthy(BngStatus bng) {
         return bng.state() == State.REPORTING
                 && bng.silentPaths().isEmpty()
+                && !bng.sync().hasRival()
                 && !bng.evidence().isRecentlyDisproved();
     }
 
@@ -114,7 +116,7 @@ public final class BngMonitor implements AutoCloseable {
     public synchronized void check() {
         Map<Bng, BngStatus> before = new HashMap<>();
         bngs.forEach(bng -> bng.identities().forEach(identity -> before.put(identity, bng)));
-        bngs = queries.survey(directory);
+        bngs = queries.survey(directory, Scope.ALL);
         silentLeasesByPool = bngs.stream()
                 .filter(bng -> bng.state() == State.SILENT)
                 .flatMap(bng -> bng.pools().stream())
@@ -155,6 +157,9 @@ public final class BngMonitor implements AutoCloseable {
         if (bng.evidence().isRecentlyDisproved()
                 && (before == null || !before.evidence().isRecentlyDisproved())) {
             about(bng, LOG.atWarn()).log("BNG reported a session that Nexus took for ended");
+        }
+        if (bng.sync().hasRival() && (before == null || !before.sync().hasRival())) {
+            about(bng, LOG.atWarn()).log("Two processes call under the BNG's id, so its tables free nothing");
         }
         if (bng.isIntervalTooLong() && (before == null || !before.isIntervalTooLong())) {
             BngStatus.InPool slowest = bng.slowestPool();
@@ -199,7 +204,7 @@ public final class BngMonitor implements AutoCloseable {
 
     /** Returns the latest survey. A limited caller gets a new one of its own pools, because others must not affect it. */
     public List<BngStatus> recent(Scope scope) {
-        return scope.isUnlimited() ? bngs : queries.survey(scope.restrict(directory));
+        return scope.isUnlimited() ? bngs : queries.survey(directory, scope);
     }
 
     /** Returns the result of the latest survey. */

@@ -5,6 +5,7 @@ import static io.nexus.api.common.concurrent.Futures.guarded;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.read.ReadPosition;
 import io.nexus.api.service.read.ReplicaFreshness;
@@ -17,7 +18,9 @@ import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.rows.ExpiryGuardRow;
 import io.nexus.statemachine.rows.RowKeys;
+import io.nexus.statemachine.rows.SyncRow;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -104,7 +107,12 @@ public final class BngQueryService {
         boolean isSearch = !nameOrAddress.isEmpty();
         List<PoolEntry> pools = context.directory().all();
         List<BngStatus> matches = BngSurvey.matching(
-                isSearch ? knownAs(nameOrAddress) : bng -> true, pools, context.directory(), positions, clock.millis());
+                isSearch ? knownAs(nameOrAddress) : bng -> true,
+                pools,
+                context.directory(),
+                positions,
+                synchronizing(pools, positions, context.scope()),
+                clock.millis());
         return new Listing(
                 matches.stream().limit(limit).toList(),
                 matches.size(),
@@ -122,8 +130,9 @@ public final class BngQueryService {
                 .anyMatch(text -> text.equals(nameOrAddress) || text.equals(address));
     }
 
-    /** Returns all BNGs, except in replicas of unknown staleness, whose rows prove no silence. */
-    List<BngStatus> survey(PoolDirectory directory) {
+    /** Returns all BNGs, except in replicas of unknown staleness, whose rows prove no silence. Reads the store. */
+    List<BngStatus> survey(PoolDirectory allPools, Scope scope) {
+        PoolDirectory directory = scope.restrict(allPools);
         Map<Integer, ReadPosition> positions = replicas.positions();
         List<PoolEntry> pools = directory.all().stream()
                 .filter(pool -> {
@@ -131,7 +140,26 @@ public final class BngQueryService {
                     return position != null && position.stalenessMillis() >= 0;
                 })
                 .toList();
-        return BngSurvey.of(pools, directory, positions, clock.millis());
+        return BngSurvey.matching(
+                bng -> true, pools, directory, positions, synchronizing(pools, positions, scope), clock.millis());
+    }
+
+    /** A row sums up all pools of the BNG's credential, so a limited caller gets only the rows of credentials with its own limits. */
+    private Map<Bng, SyncStatus> synchronizing(
+            List<PoolEntry> pools, Map<Integer, ReadPosition> positions, Scope scope) {
+        Map<Bng, SyncStatus> found = new HashMap<>();
+        long tenant = scope.tenant();
+        for (int segment :
+                pools.stream().mapToInt(PoolEntry::segment).distinct().toArray()) {
+            long asOfMillis = BngSurvey.asOfMillis(positions.get(segment), clock.millis());
+            replicas.store().segment(segment).scan(RowKeys.allOf(RowKeys.SYNC), (key, value) -> {
+                SyncRow row = SyncRow.decode(value);
+                if (scope.isUnlimited() || row.key().tenant() == tenant) {
+                    found.merge(Bng.ofApi(row.key().gateway()), SyncStatus.of(row, asOfMillis), SyncStatus::plus);
+                }
+            });
+        }
+        return found;
     }
 
     /** True if silence ends no session in a pool of these BNGs, because its leader may miss reports. Reads the store. */

@@ -13,9 +13,9 @@ import java.util.stream.Collectors;
  * a BNG, or its gateway id on the API, where each call counts as a report.
  *
  * @param identities not empty; the first one names the BNG
- * @param pools not empty; ordered by id
+ * @param pools ordered by id; empty for a BNG that synchronizes and has no lease
  */
-public record BngStatus(List<Bng> identities, State state, List<InPool> pools, BngEvidence evidence) {
+public record BngStatus(List<Bng> identities, State state, List<InPool> pools, BngEvidence evidence, SyncStatus sync) {
     /** The state of a BNG's accounting, most urgent first. */
     public enum State {
         /** No report has arrived for two intervals. */
@@ -51,9 +51,13 @@ public record BngStatus(List<Bng> identities, State state, List<InPool> pools, B
         return identities.get(0).isOnApi();
     }
 
+    public boolean synchronizes() {
+        return sync.calledAtMillis() != 0;
+    }
+
     /** Says what the BNG's silence does to its leases. */
     public String effectOfSilence() {
-        return isOnApi() ? "its addresses become suspect" : "it keeps its leases";
+        return isOnApi() && !synchronizes() ? "its addresses become suspect" : "it keeps its leases";
     }
 
     public long leases() {
@@ -62,10 +66,12 @@ public record BngStatus(List<Bng> identities, State state, List<InPool> pools, B
 
     /** Estimates the sessions. A session has at most one lease for each RADIUS attribute, such as Framed-IP-Address. */
     public long sessions() {
-        return Collections.max(pools.stream()
-                .collect(Collectors.groupingBy(
-                        part -> RadiusAttribute.of(part.pool.spec()), Collectors.summingLong(InPool::leases)))
-                .values());
+        return pools.isEmpty()
+                ? 0
+                : Collections.max(pools.stream()
+                        .collect(Collectors.groupingBy(
+                                part -> RadiusAttribute.of(part.pool.spec()), Collectors.summingLong(InPool::leases)))
+                        .values());
     }
 
     public long conflicts() {
@@ -74,7 +80,7 @@ public record BngStatus(List<Bng> identities, State state, List<InPool> pools, B
 
     /** Returns when the latest report arrived in any pool, or 0 if none has. */
     public long reportedAtMillis() {
-        return pools.stream().mapToLong(InPool::reportedAtMillis).max().orElse(0);
+        return pools.stream().mapToLong(InPool::reportedAtMillis).reduce(sync.calledAtMillis(), Math::max);
     }
 
     /** A BNG is {@link State#SILENT} as soon as the pool with the shortest interval misses its reports. */
@@ -85,7 +91,7 @@ public record BngStatus(List<Bng> identities, State state, List<InPool> pools, B
                         .allMatch(part -> silenceMillis > 2 * Math.max(part.requestedMillis, part.observedMillis));
     }
 
-    /** Returns the pool whose intervals stand for the BNG: the one whose reports are latest for what it requests. */
+    /** Returns the pool whose intervals stand for the BNG: the one whose reports are latest for what it requests. Needs a pool. */
     public InPool slowestPool() {
         return Collections.max(
                 pools,
@@ -97,6 +103,9 @@ public record BngStatus(List<Bng> identities, State state, List<InPool> pools, B
 
     /** True if the BNG ignores Acct-Interim-Interval, as RFC 2869, section 2.1 allows. Jitter stays below the factor 1.5. */
     public boolean isIntervalTooLong() {
+        if (pools.isEmpty()) {
+            return false;
+        }
         InPool slowest = slowestPool();
         return 2 * slowest.observedMillis > 3 * slowest.requestedMillis;
     }

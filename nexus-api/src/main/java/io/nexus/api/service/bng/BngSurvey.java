@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Groups the {@link BngRow}s of many pools into BNGs, and judges each BNG's state. Rows belong to one BNG if they have the
@@ -29,6 +30,8 @@ public final class BngSurvey {
     /** A disjoint-set forest of identities. A root has no entry. */
     private final Map<Bng, Bng> parents = new HashMap<>();
 
+    private final Map<Bng, SyncStatus> synchronizing;
+
     /**
      * @param poolRank the position of the pool in the order of ids
      * @param asOfMillis the replica has every report up to this time
@@ -43,7 +46,9 @@ public final class BngSurvey {
         }
     }
 
-    private BngSurvey() {}
+    private BngSurvey(Map<Bng, SyncStatus> synchronizing) {
+        this.synchronizing = synchronizing;
+    }
 
     /**
      * Returns the BNGs of the pools, ordered by state and then by identity. Time for which a replica is stale does not
@@ -54,24 +59,29 @@ public final class BngSurvey {
      */
     public static List<BngStatus> of(
             List<PoolEntry> pools, PoolDirectory directory, Map<Integer, ReadPosition> positions, long nowMillis) {
-        return matching(identity -> true, pools, directory, positions, nowMillis);
+        return matching(identity -> true, pools, directory, positions, Map.of(), nowMillis);
     }
 
-    /** Like {@link #of}, but returns only the BNGs of which an identity passes the filter. */
+    /** Like {@link #of}, but returns only the BNGs of which an identity passes the filter. A BNG that synchronizes needs no lease while it calls. */
     static List<BngStatus> matching(
             Predicate<Bng> filter,
             List<PoolEntry> pools,
             PoolDirectory directory,
             Map<Integer, ReadPosition> positions,
+            Map<Bng, SyncStatus> synchronizing,
             long nowMillis) {
-        BngSurvey survey = new BngSurvey();
+        BngSurvey survey = new BngSurvey(synchronizing);
+        synchronizing.forEach((identity, sync) -> {
+            if (sync.isCalling()) {
+                survey.rowsByIdentity.put(identity, new ArrayList<>());
+            }
+        });
         List<PoolEntry> byId = pools.stream()
                 .sorted(Comparator.comparing(pool -> pool.spec().id()))
                 .toList();
         for (int rank = 0; rank < byId.size(); rank++) {
             PoolEntry pool = byId.get(rank);
-            ReadPosition position = positions.get(pool.segment());
-            long asOfMillis = nowMillis - (position == null ? 0 : Math.max(0, position.stalenessMillis()));
+            long asOfMillis = asOfMillis(positions.get(pool.segment()), nowMillis);
             for (BngRow row : directory.bngsIn(pool.instance())) {
                 survey.add(new Row(pool, rank, row, asOfMillis));
             }
@@ -84,6 +94,10 @@ public final class BngSurvey {
                 .sorted(Comparator.comparing(BngStatus::state)
                         .thenComparing(bng -> bng.identities().get(0)))
                 .toList();
+    }
+
+    static long asOfMillis(@Nullable ReadPosition position, long nowMillis) {
+        return nowMillis - (position == null ? 0 : Math.max(0, position.stalenessMillis()));
     }
 
     private void add(Row row) {
@@ -193,7 +207,11 @@ public final class BngSurvey {
                 sorted,
                 state(rows, radius),
                 List.copyOf(pools),
-                radius.isEmpty() ? BngEvidence.NONE : BngEvidence.of(radius));
+                radius.isEmpty() ? BngEvidence.NONE : BngEvidence.of(radius),
+                sorted.stream()
+                        .map(identity -> synchronizing.getOrDefault(identity, SyncStatus.NONE))
+                        .max(Comparator.comparingLong(SyncStatus::calledAtMillis))
+                        .orElseThrow());
     }
 
     private static State state(List<Row> all, List<Row> radius) {

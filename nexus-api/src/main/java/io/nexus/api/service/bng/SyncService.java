@@ -6,6 +6,7 @@ import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.Outcomes;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.allocation.ReclaimConflicts;
 import io.nexus.api.v1.SessionEnd;
 import io.nexus.api.v1.SyncGatewayRequest;
 import io.nexus.api.v1.SyncGatewayResponse;
@@ -41,9 +42,11 @@ public final class SyncService {
     private static final long BACKLOG_INTERVAL_MILLIS = 200;
 
     private final CommandRouter router;
+    private final ReclaimConflicts conflicts;
     private final InstantSource clock;
 
-    public SyncService(CommandRouter router, InstantSource clock) {
+    public SyncService(CommandRouter router, ReclaimConflicts conflicts, InstantSource clock) {
+        this.conflicts = conflicts;
         this.router = router;
         this.clock = clock;
     }
@@ -93,7 +96,34 @@ public final class SyncService {
             return Futures.successes(calls)
                     .thenCompose(answers ->
                             answers.isEmpty() ? Futures.all(calls) : CompletableFuture.completedFuture(answers))
+                    .thenCompose(answers -> conflicts
+                            .reportListed(
+                                    gateway,
+                                    answers.stream()
+                                            .flatMap(answer -> answer.outcome.conflicts().stream())
+                                            .toList(),
+                                    context)
+                            .thenApply(done -> answers))
                     .thenApply(answers -> merge(answers, context));
+        });
+    }
+
+    /** Makes each segment with pools of the caller ask the BNG for its table. Returns false if none of them knows the BNG. */
+    public CompletableFuture<Boolean> requestTable(String gateway, CallContext context) {
+        return Futures.guarded(() -> {
+            if (router.featureLevel() < FeatureLevel.LEVEL_4) {
+                throw Problem.upgradeRequired("A request for a table", FeatureLevel.LEVEL_4, router.featureLevel())
+                        .exception();
+            }
+            SyncCommand command = new SyncCommand.RequestTable(
+                    required("gateway_id", gateway), context.scope().tenant());
+            return Futures.all(context.directory().all().stream()
+                            .map(PoolEntry::segment)
+                            .distinct()
+                            .map(segment -> router.submit(segment, context.ids().next(), command, context)
+                                    .thenApply(result -> ((Outcome.Accepted) Outcomes.accepted(result)).count() > 0))
+                            .toList())
+                    .thenApply(known -> known.contains(true));
         });
     }
 

@@ -209,7 +209,10 @@ public final class ClusterObserver {
 
     private void addAboutBng(EventKind kind, BngStatus bng, String predicate) {
         StoredEvent.Builder event = kind.aboutBng(bng.identities().get(0), predicate)
-                .setSpace(bng.pools().get(0).pool().spec().space());
+                .setSpace(
+                        bng.pools().isEmpty()
+                                ? ""
+                                : bng.pools().get(0).pool().spec().space());
         bng.pools().stream()
                 .limit(BNG_POOLS_MAX)
                 .forEach(part -> event.addPoolInstances(part.pool().instance()));

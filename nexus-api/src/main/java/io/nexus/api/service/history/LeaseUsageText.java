@@ -54,7 +54,11 @@ final class LeaseUsageText {
             case ACTIVE -> "session" + where;
             case HANDED_OVER -> "a standby has taken over the session" + where;
             case DISPLACED, CONTESTED -> "an earlier session" + where + " has not been released";
-            case DISCONNECTED -> "an operator has disconnected the session" + where + ", so its next renewal fails";
+            case DISCONNECTED ->
+                "an operator has disconnected the session" + where
+                        + (claim.isSynchronized()
+                                ? ", which the BNG learns at its next call"
+                                : ", so its next renewal fails");
         };
     }
 

@@ -6,6 +6,7 @@ import io.nexus.api.service.history.UnitView.State;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.allocator.Remains;
 import io.nexus.statemachine.model.AddressPlan;
+import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Ids;
@@ -265,17 +266,21 @@ public final class UnitReader {
         String explanation = row.stage().isOffer()
                 ? "offered to " + row.holder().subscriber() + "; the offer expires unless it is confirmed by "
                         + formatTime(row.expiresAtMillis())
-                : row.expiresAtMillis() == 0
-                        ? "permanently allocated to " + row.holder().subscriber()
-                        : "allocated to " + row.holder().subscriber() + " until " + formatTime(row.expiresAtMillis())
-                                + (row.endedBy(nowMillis)
-                                        ? ", and kept since because its holder may not have been able to renew it"
-                                        : " unless it is renewed");
+                : row.isSynchronized()
+                        ? "allocated to " + row.holder().subscriber()
+                                + " without a deadline, because its BNG synchronizes"
+                        : row.expiresAtMillis() == 0
+                                ? "permanently allocated to " + row.holder().subscriber()
+                                : "allocated to " + row.holder().subscriber() + " until "
+                                        + formatTime(row.expiresAtMillis())
+                                        + (row.endedBy(nowMillis)
+                                                ? ", and kept since because its holder may not have been able to renew it"
+                                                : " unless it is renewed");
         return new Description(
                 state,
                 row.holder(),
                 row.allocatedAtMillis(),
-                row.expiresAtMillis(),
+                row.isSynchronized() ? 0 : row.expiresAtMillis(),
                 explanation + LeaseUsageText.of(row, scope));
     }
 
@@ -349,10 +354,21 @@ public final class UnitReader {
         };
         String explanation = "possibly still used by " + former.holder().subscriber()
                 + (bng.isEmpty() ? "" : " at " + bng)
-                + "; the lease ended because " + inference
-                + (reservedUntil == 0 ? "" : "; reserved for what may be that line until " + formatTime(reservedUntil))
-                + "; until " + formatTime(former.freeAtMillis())
-                + ", another line gets it only if no other address is left";
+                + "; the lease ended because " + inference;
+        if (reservedUntil == Claim.SYNCHRONIZED) {
+            return new Description(
+                    State.SUSPECT,
+                    former.holder(),
+                    former.endedAtMillis(),
+                    0,
+                    explanation
+                            + "; reserved until the BNG, which is asked at its next call, shows that the session has ended",
+                    new UnitView.Suspect(suspicion.cause(), bng, -1));
+        }
+        explanation +=
+                (reservedUntil == 0 ? "" : "; reserved for what may be that line until " + formatTime(reservedUntil))
+                        + "; until " + formatTime(former.freeAtMillis())
+                        + ", another line gets it only if no other address is left";
         return new Description(
                 State.SUSPECT,
                 former.holder(),

@@ -30,7 +30,8 @@ public record UnitView(
     /**
      * Why a RADIUS session may still use an address whose lease has ended.
      *
-     * @param reservedUntilMillis until then, even a full pool gives the address to no other line; 0 if it would now
+     * @param reservedUntilMillis until then, even a full pool gives the address to no other line; 0 if it would now,
+     *     and -1 if the pool awaits the answer of a BNG that synchronizes
      */
     public record Suspect(Suspicion.Cause cause, String bng, long reservedUntilMillis) {}
 

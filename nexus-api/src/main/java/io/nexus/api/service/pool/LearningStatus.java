@@ -71,7 +71,8 @@ public final class LearningStatus {
         return AwaitedBng.newBuilder()
                 .setName(bng.isAnonymous() ? bng.source() : bng.describe())
                 .setSilent(isSilent)
-                .setPercent((int) (100 * reportedMillis / progress.neededMillis()))
+                .setAwaitsTable(progress.awaitsTable())
+                .setPercent(progress.awaitsTable() ? 0 : (int) (100 * reportedMillis / progress.neededMillis()))
                 .build();
     }
 
@@ -89,7 +90,12 @@ public final class LearningStatus {
         }
         String names = status.getAwaitedList().stream()
                 .limit(NAMED_MAX)
-                .map(bng -> bng.getName() + (bng.getSilent() ? " is silent" : " is at " + bng.getPercent() + " %"))
+                .map(bng -> bng.getName()
+                        + (bng.getSilent()
+                                ? " is silent"
+                                : bng.getAwaitsTable()
+                                        ? " has yet to send its table"
+                                        : " is at " + bng.getPercent() + " %"))
                 .collect(Collectors.joining(", "));
         return wait + ", if the BNGs report. The pool awaits " + status.getAwaitedBngs() + " of " + status.getBngs()
                 + (names.isEmpty() ? "" : ": " + names) + ".";

@@ -12,8 +12,11 @@ import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.LearningCommand;
+import io.nexus.statemachine.command.SyncCommand;
+import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.rows.LearningRow;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -36,7 +39,10 @@ public final class PoolRepairService {
         String poolId = RequestValidator.pool("pool_id", request.getPoolId());
         long commandId = context.ids().of("repair pool", poolId, idempotency.requestId());
         IntFunction<Command> command = command(request, commandId, context.directory());
-        int level = request.getAction().equals("release_declined") ? FeatureLevel.LEVEL_4 : FeatureLevel.LEVEL_3;
+        int level = request.getAction().equals("release_declined")
+                        || request.getAction().equals("waive")
+                ? FeatureLevel.LEVEL_4
+                : FeatureLevel.LEVEL_3;
         if (router.featureLevel() < level) {
             throw Problem.upgradeRequired("This action", level, router.featureLevel())
                     .exception();
@@ -48,7 +54,7 @@ public final class PoolRepairService {
                         idempotency,
                         pool -> command.apply(pool.instance()),
                         context,
-                        request.getAction(),
+                        request.getAction() + request.getGatewayId(),
                         request.getWaitSeconds())
                 .thenApply(result -> RepairPoolResponse.newBuilder()
                         .setChanged(result.accepted().changed())
@@ -63,11 +69,18 @@ public final class PoolRepairService {
             throw Problem.field("wait_seconds", "Only the action learn takes a wait.")
                     .exception();
         }
+        String bng = request.getGatewayId();
+        RequestValidator.throwIfInvalid(
+                "gateway_id",
+                bng.isEmpty() == request.getAction().equals("waive")
+                        ? "The action waive needs a BNG, and no other action takes one."
+                        : Ids.attachmentProblem(bng, Attachment.GATEWAY_BYTES_MAX));
         return switch (request.getAction()) {
             case "learn" ->
                 instance -> new LearningCommand.Begin(
                         instance, commandId, waitMillis, 0, lostSince(pools.learning(instance)));
             case "resume" -> instance -> new LearningCommand.End(instance, false);
+            case "waive" -> instance -> new SyncCommand.Waive(instance, bng);
             case "complete" -> instance -> new LearningCommand.End(instance, true);
             case "release_suspects" -> instance -> new ExpiryCommand.ReleaseSuspects(instance, false);
             case "release_outside" -> instance -> new ExpiryCommand.ReleaseSuspects(instance, true);
@@ -75,7 +88,7 @@ public final class PoolRepairService {
             default ->
                 throw Problem.field(
                                 "action",
-                                "The action must be learn, resume, complete, release_suspects, release_outside or release_declined.")
+                                "The action must be learn, resume, waive, complete, release_suspects, release_outside or release_declined.")
                         .exception();
         };
     }

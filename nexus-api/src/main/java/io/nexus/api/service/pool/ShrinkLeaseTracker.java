@@ -2,6 +2,7 @@ package io.nexus.api.service.pool;
 
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.model.AddressPlan;
+import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.UnitRange;
 import io.nexus.statemachine.rows.AllocationRow;
@@ -18,7 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * so the tracker scans the local replica periodically. One thread scans; any thread may read the results.
  */
 public final class ShrinkLeaseTracker {
-    /** The removed part has no allocations, or has not been scanned yet. */
+    /** The removed part has no allocations, has a lease without a deadline, or has not been scanned yet. */
     public static final long UNKNOWN = 0;
     /** The removed part has a permanent allocation. */
     public static final long NEVER = -1;
@@ -67,7 +68,7 @@ public final class ShrinkLeaseTracker {
                 break;
             }
         }
-        return last;
+        return last == Claim.SYNCHRONIZED ? UNKNOWN : last;
     }
 
     /** Scans the units from {@code first}, inclusive, to {@code end}, exclusive. */

@@ -74,6 +74,7 @@ public record AllocationFilter(
     boolean matches(AllocationRow row, long nowMillis) {
         boolean matchesExpiry = expiringWithinSeconds == 0
                 || (row.expiresAtMillis() != 0
+                        && !row.isSynchronized()
                         && row.expiresAtMillis() - nowMillis <= TimeUnit.SECONDS.toMillis(expiringWithinSeconds));
         return matchesExpiry
                 && (gateway.isEmpty() || gateway.equals(row.attachment().gateway()))

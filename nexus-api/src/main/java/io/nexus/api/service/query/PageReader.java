@@ -3,6 +3,7 @@ package io.nexus.api.service.query;
 import io.nexus.api.service.AllocationView;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AllocType;
+import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolTerms;
@@ -146,7 +147,9 @@ final class PageReader {
                         suspicion.lease().toAllocation(entry, unit),
                         entry,
                         former.holder().subscriber(),
-                        former.freeAtMillis()));
+                        former.reusableAtMillis() == Claim.SYNCHRONIZED
+                                ? nowMillis + AllocationView.EXPORTED_LEASE_TIME.toMillis()
+                                : former.freeAtMillis()));
             } else if (former.kind().isStrictQuarantine() && isInUse(former, unit)) {
                 PoolEntry entry = segmentPool.entry();
                 // The row's holder may not be the user, and must not get the address.

@@ -51,7 +51,9 @@ final class SearchMatches {
                 .setCircuitId(row.attachment().circuit())
                 .setAllocatedAtMs(row.allocatedAtMillis())
                 .setRenewedAtMs(row.renewedAtMillis())
-                .setExpiresAtMs(row.expiresAtMillis());
+                .setExpiresAtMs(row.isSynchronized() ? 0 : row.expiresAtMillis())
+                .setBngSynchronizes(
+                        row.claims().has(claim -> claim.isAt(row.attachment().gateway()) && claim.isSynchronized()));
         for (AccountingSession session : row.usage().sessions()) {
             if (!reader.allowsSession(session, row.holder().subscriber())) {
                 lease.addSessions(SearchSession.newBuilder().setState(state(session.state())));

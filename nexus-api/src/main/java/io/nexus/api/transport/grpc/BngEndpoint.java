@@ -4,19 +4,24 @@ import io.grpc.stub.StreamObserver;
 import io.nexus.api.mapping.BngMapper;
 import io.nexus.api.mapping.ProtoMapper;
 import io.nexus.api.service.bng.BngQueryService;
+import io.nexus.api.service.bng.SyncService;
 import io.nexus.api.service.radius.report.RadiusReportService;
 import io.nexus.api.v1.BngServiceGrpc;
 import io.nexus.api.v1.GetRadiusReportRequest;
 import io.nexus.api.v1.ListBngsRequest;
 import io.nexus.api.v1.ListBngsResponse;
 import io.nexus.api.v1.RadiusReport;
+import io.nexus.api.v1.RequestTableRequest;
+import io.nexus.api.v1.RequestTableResponse;
 
-/** Serves {@code nexus.v1.BngService}, which lists the BNGs that have RADIUS sessions and reports on their traffic. */
+/** Serves {@code nexus.v1.BngService}, which lists the BNGs with sessions, reports on their traffic and requests their tables. */
 public final class BngEndpoint extends BngServiceGrpc.BngServiceImplBase {
     private final BngQueryService bngs;
+    private final SyncService sync;
     private final RadiusReportService reports;
 
-    public BngEndpoint(BngQueryService bngs, RadiusReportService reports) {
+    public BngEndpoint(BngQueryService bngs, SyncService sync, RadiusReportService reports) {
+        this.sync = sync;
         this.bngs = bngs;
         this.reports = reports;
     }
@@ -33,5 +38,14 @@ public final class BngEndpoint extends BngServiceGrpc.BngServiceImplBase {
     @Override
     public void getRadiusReport(GetRadiusReportRequest request, StreamObserver<RadiusReport> observer) {
         UnaryCalls.respond(observer, context -> reports.report(request.getSinceSeconds(), context), report -> report);
+    }
+
+    @Override
+    public void requestTable(RequestTableRequest request, StreamObserver<RequestTableResponse> observer) {
+        UnaryCalls.respond(
+                observer,
+                context -> sync.requestTable(request.getGatewayId(), context),
+                isKnown ->
+                        RequestTableResponse.newBuilder().setRequested(isKnown).build());
     }
 }

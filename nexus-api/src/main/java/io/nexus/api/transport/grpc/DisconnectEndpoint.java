@@ -88,8 +88,8 @@ public final class DisconnectEndpoint extends DisconnectServiceGrpc.DisconnectSe
             message.setDestination(text(request.destination()));
         } else if (planned.plan() instanceof DisconnectPlan.Obstacle obstacle) {
             message.setObstacle(obstacle.reason());
-        } else {
-            message.setDestination("next renewal");
+        } else if (planned.plan() instanceof DisconnectPlan.RefuseRenewal refusal) {
+            message.setDestination(refusal.synchronizes() ? "next call" : "next renewal");
         }
         return message.build();
     }

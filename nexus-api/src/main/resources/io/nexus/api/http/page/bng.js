@@ -1,7 +1,7 @@
 // The view of one BNG, which RADIUS packets name, or of one gateway id that an API client has used.
 
 import { bngBlocksSection } from "./blocks.js";
-import { addressOf, interval, labelOf, lastReport, REFRESH_SECONDS, staleness, stateChip } from "./bngs.js";
+import { addressOf, interval, labelOf, lastReport, REFRESH_SECONDS, staleness, stateChip, syncSection } from "./bngs.js";
 import { el } from "./dom.js";
 import { whole } from "./format.js";
 import { href } from "./navigation.js";
@@ -113,11 +113,14 @@ function status(id, bng, isShared, showsAllPools) {
       ["Known as", bng.identities.map((identity) => el("div", {}, describe(identity), identity.source && ` from ${identity.source}`))],
     ]),
     bng.state === "SILENT" && el("p", { class: "warn" }, first.source === "API"
-      ? "This BNG is silent, so its addresses become suspect. If it is running, repair its connection to the API. "
+      ? `This BNG is silent, so ${bng.sync.last_call_ms > 0 ? "it keeps its leases" : "its addresses become suspect unless it synchronizes"}. If it is running, repair its connection to the API. `
       : "This BNG is silent, so it keeps its leases. If it is running, repair its accounting. ",
       releasedBy && ["Release its leases only if its sessions have ended, because this also frees addresses that are in use: ", release(releasedBy)]),
     bng.state === "NO_INTERIM_UPDATES" && el("p", { class: "warn" }, "This BNG's leases cannot expire. Enable its interim accounting at the expected interval."),
     bng.interval_too_long && el("p", { class: "warn" }, "This BNG's leases expire late. Shorten its interim interval, or raise the pool's ttl."),
+    bng.sync.duplicate_id && el("p", { class: "warn" }, "Two processes call under this id, so neither one's table frees an address."),
+    syncSection([bng]),
+    bng.sync.last_call_ms > 0 && el("p", {}, command(["nexus", "bng", "request-table", ...operand(labelOf(first))])),
     bng.paths.length > 0 && el("section", {}, el("h3", {}, "Paths"), table(bng.paths, [
       ["Node or server", (path) => path.name],
       ["State", (path) => (path.silent ? chip("silent", "warn") : chip("reporting", "good"))],

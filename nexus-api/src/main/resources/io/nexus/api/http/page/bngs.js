@@ -6,6 +6,7 @@ import { get } from "./source.js";
 import { chip, command, heading, link, note, section, table, time, viewForm } from "./ui.js";
 
 /** @typedef {{name: string, ipv4: string, ipv6: string, source: string}} BngIdentity */
+/** @typedef {{last_call_ms: number, last_table_ms: number, added: number, removed: number, conflicts: number, duplicate_id: boolean}} Sync */
 
 /**
  * @typedef {object} Reporting the figures of a BNG, in one pool or in all
@@ -19,7 +20,7 @@ import { chip, command, heading, link, note, section, table, time, viewForm } fr
 /**
  * @typedef {Reporting & {identities: BngIdentity[], state: string, interval_too_long: boolean, sessions: number,
  *   paths: {name: string, sessions: number, last_report_ms: number, silent: boolean}[], unmeasured_sessions: number,
- *   disproved_ms: number, pools: (Reporting & {pool_id: string})[]}} Bng
+ *   disproved_ms: number, sync: Sync, pools: (Reporting & {pool_id: string})[]}} Bng
  */
 
 export const REFRESH_SECONDS = 15;
@@ -30,7 +31,7 @@ const STALE_MILLIS = 10_000;
 export function bngsView({ identity, signal }) {
   return [
     heading("BNGs"),
-    note(["A BNG is listed while it has a session or login, on RADIUS or the API. ",
+    note(["A BNG is listed while it has a session or login, on RADIUS or the API, or while it synchronizes. ",
       !identity.scope && ["The ", link({ view: "shadow" }, "shadow report"), " shows dropped packets, conflicts and whether it is safe to cut over."]]),
     viewForm({ view: "bng" }, "Open", el("label", {}, "Name, address or gateway id",
       el("input", { name: "id", required: true, autocomplete: "off", autocapitalize: "off", spellcheck: "false" }))),
@@ -61,7 +62,25 @@ function bngTable({ bngs, total, expiry_suspended: isSuspended, as_of: asOf }) {
     ], "No BNG has a session."),
     total > bngs.length && note(`These are the first ${whole(bngs.length)} of ${plural(total, "BNG")}, silent ones first.`),
     total > 0 && note("Sessions are an estimate. Conflicts counts the reports that showed two sessions on one address, including past ones."),
+    syncSection(bngs),
   ];
+}
+
+/**
+ * Shows the BNGs that synchronize, with the differences that their last complete tables showed.
+ *
+ * @param {Bng[]} bngs
+ */
+export function syncSection(bngs) {
+  const synchronizing = bngs.filter((bng) => bng.sync.last_call_ms > 0);
+  return synchronizing.length > 0 && el("section", {}, el("h3", {}, "Synchronization"), table(synchronizing, [
+    ["BNG", (bng) => labelOf(bng.identities[0])],
+    ["Last call", ({ sync }) => time(sync.last_call_ms)],
+    ["Last table", ({ sync }) => (sync.last_table_ms > 0 ? time(sync.last_table_ms) : "never")],
+    ["Added", ({ sync }) => whole(sync.added), "number"],
+    ["Removed", ({ sync }) => whole(sync.removed), "number"],
+    ["In conflict", ({ sync }) => whole(sync.conflicts), "number"],
+  ]));
 }
 
 /** @param {BngIdentity} identity */
@@ -80,6 +99,9 @@ export const lastReport = (figures) => (figures.last_report_ms > 0 ? time(figure
 export function stateChip(bng) {
   if (bng.state !== "REPORTING") {
     return chip(bng.state.toLowerCase().replaceAll("_", " "), "warn");
+  }
+  if (bng.sync.duplicate_id) {
+    return chip("duplicate id", "warn");
   }
   if (bng.paths.some((path) => path.silent)) {
     return chip("silent path", "warn");

@@ -20,7 +20,7 @@ export function allocationsSection(id, params) {
       ["BNG", (row) => row.gateway_id && bngLink(row.gateway_id)],
       ["Circuit", (row) => row.circuit_id],
       ["Since", (row) => time(row.timestamp)],
-      ["Expires", (row) => [row.expires_at ? time(row.expires_at) : "never", row.state === "offered" && " (offer)"]],
+      ["Expires", (row) => [row.expires_at ? time(row.expires_at) : row.alloc_type === "permanent" ? "never" : "with its session", row.state === "offered" && " (offer)"]],
       ...(params.get("view") === "group" ? [/** @type {Column} */ (["Pool", (row) => poolLink(row.pool_id)])] : []),
     ]);
 }

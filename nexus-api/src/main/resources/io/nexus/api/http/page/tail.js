@@ -110,7 +110,7 @@ const WORDS = {
     }
     const { ip, subscriber_id: subscriber, timestamp, last_renewed: renewed, expires_at: end, state } = event.value;
     if (renewed && renewed > timestamp) {
-      return { kind: "renewed", parts: [{ find: ip }, "renewed by", { find: subscriber }, `until ${moment(new Date(end))}`] };
+      return { kind: "renewed", parts: [{ find: ip }, "renewed by", { find: subscriber }, end ? `until ${moment(new Date(end))}` : "without a deadline"] };
     }
     const from = event.previous && event.previous.subscriber_id !== subscriber ? ["from", { find: event.previous.subscriber_id }] : [];
     return { kind: "begun", parts: [{ find: ip }, state === "offered" ? "offered to" : "allocated to", { find: subscriber }, ...from] };

@@ -25,6 +25,7 @@ const SESSION_STATES = { CLAIM: "on the API", OPEN: "online", PENDING: "accepted
  * @property {number} allocated_at_ms
  * @property {number} renewed_at_ms
  * @property {number} expires_at_ms
+ * @property {boolean} bng_synchronizes
  * @property {{id: string, state: string, bng: string, last_seen_ms: number}[]} sessions
  */
 
@@ -97,7 +98,7 @@ function leaseDetails(lease) {
       ["DUID", lease.duid],
       ["Allocated", time(lease.allocated_at_ms)],
       ["Renewed", lease.renewed_at_ms > lease.allocated_at_ms && time(lease.renewed_at_ms)],
-      ["Expires", lease.expires_at_ms ? time(lease.expires_at_ms) : "never"],
+      ["Expires", lease.expires_at_ms ? time(lease.expires_at_ms) : lease.bng_synchronizes ? "no deadline" : "never"],
     ]),
     lease.sessions.length > 0 && table(lease.sessions, [
       ["Session", (session) => session.id],
@@ -117,6 +118,7 @@ function remedies(lease) {
   return [
     has("CONFLICT") && remedy("End the other line's session", [...disconnect, "--in-conflict"]),
     has("OPEN") && remedy("Make the line log in again", disconnect),
+    lease.bng_synchronizes && remedy("End the session at the BNG's next call", disconnect),
     has("CLAIM") && lease.expires_at_ms > 0 && remedy("End the session at its next renewal", disconnect),
     // A release does not end a session, so the next holder would share the address with it.
     lease.sessions.every((session) => session.state === "CLAIM") && remedy("Free the address if no device uses it",

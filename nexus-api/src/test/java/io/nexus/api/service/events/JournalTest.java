@@ -17,6 +17,7 @@ import io.nexus.api.service.Requests;
 import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.bng.BngEvidence;
 import io.nexus.api.service.bng.BngStatus;
+import io.nexus.api.service.bng.SyncStatus;
 import io.nexus.api.service.directory.CatalogueDirectory;
 import io.nexus.api.v1.ClusterEvent;
 import io.nexus.api.v1.ListEventsRequest;
@@ -179,16 +180,16 @@ final class JournalTest {
                 .join();
         List<BngStatus.InPool> pools =
                 List.of(new BngStatus.InPool(Objects.requireNonNull(local.directory.byId("a")), 1, 0, 0, 0, 0));
-        world.bngs =
-                List.of(new BngStatus(List.of(Bng.named("edge")), BngStatus.State.SILENT, pools, BngEvidence.NONE));
+        world.bngs = List.of(new BngStatus(
+                List.of(Bng.named("edge")), BngStatus.State.SILENT, pools, BngEvidence.NONE, SyncStatus.NONE));
         world.writeObstacles = List.of("cut off");
         assertThat(observe()).isEmpty();
         world.writeObstacles = List.of();
         assertThat(observe()).containsExactly("BNG edge is silent, so it keeps its leases.");
         restart(new EventFile(directory.resolve("events")));
         assertThat(observe()).singleElement().asString().startsWith("Node n1 started");
-        world.bngs =
-                List.of(new BngStatus(List.of(Bng.named("edge")), BngStatus.State.REPORTING, pools, BngEvidence.NONE));
+        world.bngs = List.of(new BngStatus(
+                List.of(Bng.named("edge")), BngStatus.State.REPORTING, pools, BngEvidence.NONE, SyncStatus.NONE));
         assertThat(observe()).containsExactly("BNG edge reports again.");
     }
 

@@ -210,6 +210,9 @@ class AccessMatrixIntegrationTest {
         if (OPEN.contains(operation) || operation.matches(MONITORING)) {
             return List.of("monitor", "reader", "bng", "provisioner", "admin");
         }
+        if (operation.endsWith("/RequestTable")) {
+            return List.of("provisioner", "admin");
+        }
         if (operation.matches(HISTORY)) {
             return List.of("reader", "provisioner", "admin");
         }

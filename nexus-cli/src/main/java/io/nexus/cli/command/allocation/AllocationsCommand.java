@@ -151,6 +151,6 @@ public final class AllocationsCommand implements Callable<Integer> {
                 Texts.type(row),
                 row.getGatewayId().isEmpty() ? "-" : row.getGatewayId(),
                 row.getCircuitId().isEmpty() ? "-" : row.getCircuitId(),
-                row.getExpiresAt() == 0 ? "never" : Texts.time(row.getExpiresAt()));
+                Texts.expiry(row));
     }
 }

@@ -6,9 +6,13 @@ import io.nexus.api.mapping.BngMapper;
 import io.nexus.api.v1.BngIdentity;
 import io.nexus.api.v1.BngPath;
 import io.nexus.api.v1.BngPool;
+import io.nexus.api.v1.BngServiceGrpc;
 import io.nexus.api.v1.BngStatus;
+import io.nexus.api.v1.BngSync;
 import io.nexus.api.v1.ListBngsRequest;
 import io.nexus.api.v1.ListBngsResponse;
+import io.nexus.api.v1.RequestTableRequest;
+import io.nexus.api.v1.RequestTableResponse;
 import io.nexus.cli.command.option.FreshnessOptions;
 import io.nexus.cli.command.option.NonEmptyConverter;
 import io.nexus.cli.command.option.ServerOptions;
@@ -27,11 +31,11 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "bng",
         description = "Show the BNGs that have sessions, on RADIUS or the API.",
-        subcommands = {BngCommand.ListAll.class, BngCommand.Show.class},
+        subcommands = {BngCommand.ListAll.class, BngCommand.Show.class, BngCommand.RequestTable.class},
         footerHeading = "%nExamples:%n",
         footer = {"  nexus bng list"})
 public final class BngCommand {
-    /** The request and the output that both subcommands share. */
+    /** The request and the output that {@code list} and {@code show} share. */
     abstract static class Query implements Callable<Integer> {
         @Mixin
         ServerOptions server = new ServerOptions();
@@ -61,6 +65,32 @@ public final class BngCommand {
             }
         }
 
+        final void printSynchronization(List<BngStatus> bngs) {
+            List<BngStatus> synchronizing =
+                    bngs.stream().filter(BngStatus::hasSync).toList();
+            if (synchronizing.isEmpty()) {
+                return;
+            }
+            Table table = new Table("BNG", "LAST CALL", "LAST TABLE", "ADDED", "REMOVED", "IN CONFLICT");
+            for (BngStatus bng : synchronizing) {
+                BngSync sync = bng.getSync();
+                table.row(
+                        orDash(bng.getIdentities(0).getName()),
+                        time(sync.getLastCallMs()),
+                        time(sync.getLastTableMs()),
+                        sync.getAdded(),
+                        sync.getRemoved(),
+                        sync.getConflicts());
+            }
+            server.print("");
+            server.show(table);
+            synchronizing.stream()
+                    .filter(bng -> bng.getSync().getDuplicateId())
+                    .forEach(bng -> server.print("warning: two processes call as "
+                            + TerminalText.escape(bng.getIdentities(0).getName())
+                            + ", so neither one's table frees an address."));
+        }
+
         /** Prints the matching BNGs, and returns their number. */
         final int run(String nameOrAddress) {
             ListBngsResponse response = fetch(nameOrAddress);
@@ -86,11 +116,12 @@ public final class BngCommand {
             name = "list",
             description = {
                 "List the BNGs, silent ones first.",
-                "A BNG is listed while it has a session or login. SOURCE is API for one that calls the API."
+                "A BNG is listed while it has a session or login, or synchronizes. SOURCE is API for one that calls the API."
                         + " LEASES counts all pools, so a dual-stack"
                         + " session counts more than once. SESSIONS is an estimate. INTERVAL is the observed time between"
                         + " the reports of a session. CONFLICTS includes resolved ones."
-                        + " UNMEASURED counts the sessions that have not reported on time yet."
+                        + " UNMEASURED counts the sessions that have not reported on time yet.",
+                "A second table has the BNGs that synchronize. Their last complete table ADDED the sessions that Nexus lacked, and REMOVED those that only Nexus had."
             },
             footerHeading = "%nExamples:%n",
             footer = {"  nexus bng list"})
@@ -133,6 +164,7 @@ public final class BngCommand {
                         bng.getUnmeasuredSessions());
             }
             server.show(table);
+            printSynchronization(bngs);
             bngs.forEach(this::warnOfSilentPaths);
             bngs.stream().filter(BngStatus::getIntervalTooLong).forEach(bng -> server.print(intervalWarning(bng)));
         }
@@ -165,14 +197,15 @@ public final class BngCommand {
                 server.show(summary(bng));
                 server.print("");
                 server.show(pools(bng));
+                printSynchronization(List.of(bng));
                 if (bng.getPathsCount() > 0) {
                     server.print("");
                     server.show(paths(bng));
                     warnOfSilentPaths(bng);
                 }
-                if (bng.getState().equals("SILENT") && BngMapper.isOnApi(bng)) {
+                if (bng.getState().equals("SILENT") && BngMapper.isOnApi(bng) && !bng.hasSync()) {
                     server.print(
-                            "This BNG's leases expire, and their addresses become suspect. If its sessions have ended, run"
+                            "Unless this BNG synchronizes, its leases expire, and their addresses become suspect. If its sessions have ended, run"
                                     + " `nexus release --all-of-gateway NAME --if-silent`, which also frees addresses that are in use.");
                 } else if (bng.getState().equals("SILENT")) {
                     server.print("This BNG keeps its leases while it is silent. If its sessions have ended, free them"
@@ -199,7 +232,7 @@ public final class BngCommand {
                             "expected interval",
                             interval(bng.getRequestedIntervalSeconds())
                                     + (BngMapper.isOnApi(bng)
-                                            ? " (half the lease time)"
+                                            ? (bng.hasSync() ? "" : " (half the lease time)")
                                             : " (a third of the lease time)"))
                     .row("observed interval", interval(bng.getObservedIntervalSeconds()))
                     .row("sessions", "about " + bng.getSessions())
@@ -233,6 +266,40 @@ public final class BngCommand {
                         interval(pool.getObservedIntervalSeconds()));
             }
             return table;
+        }
+    }
+
+    @Command(
+            name = "request-table",
+            description = {
+                "Ask a BNG that synchronizes for its session table.",
+                "The BNG learns of the request at its next call. Nexus then corrects its leases by the table."
+            },
+            footerHeading = "%nExamples:%n",
+            footer = {"  nexus bng request-table bng-1"})
+    static final class RequestTable implements Callable<Integer> {
+        @Mixin
+        ServerOptions server = new ServerOptions();
+
+        @Parameters(paramLabel = "BNG", converter = NonEmptyConverter.class, description = "Gateway id.")
+        String gateway = "";
+
+        @Override
+        public Integer call() {
+            RequestTableRequest request =
+                    RequestTableRequest.newBuilder().setGatewayId(gateway).build();
+            RequestTableResponse response = server.callRecent(
+                    client -> client.ask(BngServiceGrpc.getRequestTableMethod(), request),
+                    "lacks this command. Finish the upgrade.");
+            if (server.json()) {
+                server.show(response);
+            } else if (response.getRequested()) {
+                server.print("Nexus asks " + TerminalText.escape(gateway)
+                        + " for its table at its next call. `nexus bng list` shows the result.");
+            } else {
+                server.print("No BNG with the gateway id " + TerminalText.quote(gateway) + " synchronizes.");
+            }
+            return (response.getRequested() ? ExitCode.OK : ExitCode.NOT_FOUND).code();
         }
     }
 

@@ -43,6 +43,7 @@ import picocli.CommandLine.Parameters;
                     + " pool. For more than one session, the command is a dry run unless --apply is given. A lease ends"
                     + " only with the BNG's Stop.",
             "A BNG on the API learns of the order at its next renewal, which Nexus refuses. A permanent allocation has no renewal."
+                    + " A BNG that synchronizes learns of any order at its next call."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -235,8 +236,8 @@ public final class DisconnectCommand implements Callable<Integer> {
     private ExitCode summarize(List<String> results) {
         long scheduled = results.stream().filter("SCHEDULED"::equals).count();
         if (!server.json() && scheduled > 0) {
-            server.print("Nexus will refuse to renew " + Plurals.count(scheduled, "lease")
-                    + ". A lease ends when its BNG releases it or it expires.");
+            server.print("Nexus has ordered the end of " + Plurals.count(scheduled, "lease")
+                    + ". A lease ends when its BNG releases it, or at its deadline if it has one.");
         }
         if (!server.json() && scheduled < results.size()) {
             server.print("The BNGs acknowledged "

@@ -62,6 +62,10 @@ record ReleaseWarnings(List<SearchLease> leasesInUse) {
     }
 
     private static String describe(SearchLease lease) {
+        if (lease.getBngSynchronizes()) {
+            return lease.getAddress() + " had a session at " + lease.getGatewayId()
+                    + ". The BNG is told to end it at its next call, and the address stays reserved until it has answered.";
+        }
         String sessions = lease.getSessionsList().stream()
                 .map(session ->
                         session.getBng().isEmpty() ? "unknown" : (session.getId() + " at " + session.getBng()).strip())

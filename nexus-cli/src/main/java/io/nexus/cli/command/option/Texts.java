@@ -1,5 +1,6 @@
 package io.nexus.cli.command.option;
 
+import io.nexus.api.mapping.ProtoMapper;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.AsOf;
 import io.nexus.api.v1.LookupResponse;
@@ -43,12 +44,7 @@ public final class Texts {
         Table table = new Table(header.toArray(String[]::new));
         for (Allocation a : allocations) {
             List<String> row = new ArrayList<>(List.of(
-                    prefix(a),
-                    a.getSubscriberId(),
-                    a.getPoolId(),
-                    type(a),
-                    time(a.getAllocatedAt()),
-                    a.getExpiresAt() == 0 ? "never" : time(a.getExpiresAt())));
+                    prefix(a), a.getSubscriberId(), a.getPoolId(), type(a), time(a.getAllocatedAt()), expiry(a)));
             if (hasLines) {
                 Stream.of(a.getGatewayId(), a.getCircuitId(), a.getMac(), Integer.toUnsignedString(a.getIaid()))
                         .forEach(cell -> row.add(cell.isEmpty() ? "-" : cell));
@@ -56,6 +52,13 @@ public final class Texts {
             table.row(row.toArray());
         }
         return table;
+    }
+
+    public static String expiry(Allocation allocation) {
+        if (ProtoMapper.isSynchronized(allocation)) {
+            return "with its session";
+        }
+        return allocation.getExpiresAt() == 0 ? "never" : time(allocation.getExpiresAt());
     }
 
     /** Returns a line such as "answered by n1, at most 12 ms old; read segment.incarnation.seq 3.1.42 (member)". */

@@ -270,7 +270,11 @@ public final class PoolCommand {
             pool.getLearning()
                     .getAwaitedList()
                     .forEach(bng -> table.row(
-                            "awaits", bng.getName() + ": " + (bng.getSilent() ? "silent" : bng.getPercent() + " %")));
+                            "awaits",
+                            bng.getName() + ": "
+                                    + (bng.getSilent()
+                                            ? "silent"
+                                            : bng.getAwaitsTable() ? "its table" : bng.getPercent() + " %")));
         }
         if (pool.hasShrinking()) {
             table.row("shrinking", shrinking(pool));

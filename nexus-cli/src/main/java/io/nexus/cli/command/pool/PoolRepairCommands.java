@@ -61,7 +61,11 @@ final class PoolRepairCommands {
             name = "resume",
             description = {"End a pool's wait after a restore or recovery.", Resume.RISK},
             footerHeading = "%nExamples:%n",
-            footer = {"  nexus pool resume homes --accept-risk", "  nexus pool resume --all --complete --accept-risk"})
+            footer = {
+                "  nexus pool resume homes --accept-risk",
+                "  nexus pool resume --all --waive bng-1 --accept-risk",
+                "  nexus pool resume --all --complete --accept-risk"
+            })
     static final class Resume implements Callable<Integer> {
         static final String RISK = "A pool that resumes early may give a new session the address of a running session"
                 + " that has not reported yet.";
@@ -84,6 +88,13 @@ final class PoolRepairCommands {
                         "No write is missing, as after a planned move. The pool also returns to its usual order of addresses.")
         boolean complete;
 
+        @Option(
+                names = "--waive",
+                paramLabel = "BNG",
+                converter = NonEmptyConverter.class,
+                description = "Stop waiting only for the BNG with this name or NAS address.")
+        String waived = "";
+
         @Option(names = "--accept-risk", description = "Accept that two sessions may get one address.")
         boolean acceptRisk;
 
@@ -92,18 +103,27 @@ final class PoolRepairCommands {
             if (all != id.isEmpty()) {
                 throw new CommandException(ExitCode.USAGE, "Name a POOL, or else use --all.");
             }
+            if (complete && !waived.isEmpty()) {
+                throw new CommandException(ExitCode.USAGE, "Use either --complete or --waive.");
+            }
             if (!acceptRisk) {
                 throw new CommandException(ExitCode.USAGE, RISK + " To resume anyway, add --accept-risk.");
             }
+            String action = complete ? "complete" : waived.isEmpty() ? "resume" : "waive";
             List<String> resumed = new ArrayList<>();
             for (String pool : all ? allPools() : List.of(id)) {
-                if (send(server, request(pool, complete ? "complete" : "resume", requestId.id))
+                if (send(server, request(pool, action, requestId.id).setGatewayId(waived))
                         .getChanged()) {
                     resumed.add(pool);
                 }
             }
             if (server.json()) {
-                server.print(JsonOutput.write(Map.of("resumed", resumed)));
+                server.print(JsonOutput.write(Map.of(waived.isEmpty() ? "resumed" : "waived", resumed)));
+            } else if (!waived.isEmpty()) {
+                server.print(
+                        resumed.isEmpty()
+                                ? "No pool was waiting for " + waived + "."
+                                : "waived " + waived + " in " + String.join(", ", resumed));
             } else {
                 server.print(resumed.isEmpty() ? "No pool was waiting." : "resumed " + String.join(", ", resumed));
             }

@@ -1,5 +1,7 @@
 package io.nexus.cli.transfer.export;
 
+import io.nexus.api.mapping.ProtoMapper;
+import io.nexus.api.service.AllocationView;
 import io.nexus.api.v1.AllocType;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.Pool;
@@ -171,9 +173,14 @@ public final class LeaseExport {
 
     /**
      * Returns the allocation as an export writes it. A lease that the cluster keeps past its expiry time may be in use, so it
-     * gets one more lease time; whoever reads the export would otherwise drop it.
+     * gets one more lease time; whoever reads the export would otherwise drop it. A lease without a deadline gets one.
      */
     public static Allocation withKeptLeaseExtended(Allocation allocation, Instant now) {
+        if (ProtoMapper.isSynchronized(allocation)) {
+            return allocation.toBuilder()
+                    .setExpiresAt(now.plus(AllocationView.EXPORTED_LEASE_TIME).getEpochSecond())
+                    .build();
+        }
         long expiresAt = allocation.getExpiresAt();
         return expiresAt == 0 || expiresAt > now.getEpochSecond() - EXPIRY_DELAY_SECONDS
                 ? allocation

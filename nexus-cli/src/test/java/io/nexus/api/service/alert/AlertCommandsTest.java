@@ -10,6 +10,7 @@ import io.nexus.api.common.Warning;
 import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.bng.BngEvidence;
 import io.nexus.api.service.bng.BngStatus;
+import io.nexus.api.service.bng.SyncStatus;
 import io.nexus.api.service.radius.report.CurrentConflicts;
 import io.nexus.api.service.radius.report.TwoAllocators;
 import io.nexus.api.v1.Alert;
@@ -26,6 +27,7 @@ import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Role;
 import io.nexus.statemachine.rows.CollisionRow;
+import io.nexus.statemachine.rows.SyncRow;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -262,7 +264,8 @@ final class AlertCommandsTest {
                 List.of(bng),
                 state,
                 List.of(new BngStatus.InPool(POOL, 1, 0, 1, 60_000, 600_000)),
-                new BngEvidence(List.of(new BngEvidence.Path("node n2", 1, 1, true)), 0, 1, true, 0, 1));
+                new BngEvidence(List.of(new BngEvidence.Path("node n2", 1, 1, true)), 0, 1, true, 0, 1),
+                new SyncStatus(1, true, 0, SyncRow.Differences.NONE, true));
     }
 
     /** Returns what an operator would type for a placeholder, which the advice must explain. */

@@ -23,6 +23,7 @@ import io.nexus.statemachine.command.SeatCommand;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AllocPolicy;
 import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.EndReason;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.LeaseUsage;
@@ -89,6 +90,7 @@ public final class ReleaseHandler {
                 lease -> null, // a corrected import withdraws the session that the earlier one showed
                 row -> row.renewedAtMillis() / 1_000 == command.renewedAtSeconds()
                         && row.usage().importState() != LeaseUsage.ImportState.USED
+                        && !row.claims().has(Claim::isSynchronized)
                         && row.usage().binding() == null
                         && row.usage().sessions().stream().noneMatch(AccountingSession::isUser));
     }

@@ -23,8 +23,9 @@ public sealed interface DisconnectPlan {
             Bng nas)
             implements DisconnectPlan {}
 
-    /** Nexus refuses the next renewal of a BNG on the API. The BNG need not renew a permanent allocation. */
-    record RefuseRenewal(ClaimCommand.Disconnect command, boolean isPermanent) implements DisconnectPlan {}
+    /** Nexus refuses the next renewal of a BNG on the API, or tells one that synchronizes at its next call. The BNG need not renew a permanent allocation. */
+    record RefuseRenewal(ClaimCommand.Disconnect command, boolean isPermanent, boolean synchronizes)
+            implements DisconnectPlan {}
 
     /** Nexus sends nothing, for the reason that the sentence gives. */
     record Obstacle(String reason) implements DisconnectPlan {}

@@ -48,7 +48,7 @@ public final class DisconnectService {
         NO_RESPONSE,
         NOT_SENT,
         GONE,
-        /** A BNG on the API learns of the order at its next renewal. */
+        /** A BNG on the API learns of the order at its next renewal or SyncGateway call. */
         SCHEDULED
     }
 
@@ -167,9 +167,11 @@ public final class DisconnectService {
     }
 
     private CompletableFuture<Result> schedule(String poolId, DisconnectPlan.RefuseRenewal plan, CallContext context) {
-        String detail = plan.isPermanent()
-                ? "The BNG learns of this only at a renewal, and a permanent allocation has none. End the session on the BNG."
-                : "The BNG learns of this at its next renewal.";
+        String detail = plan.synchronizes()
+                ? "The BNG learns of this at its next call, and keeps the address until it has answered."
+                : plan.isPermanent()
+                        ? "The BNG learns of this only at a renewal, and a permanent allocation has none. End the session on the BNG."
+                        : "The BNG learns of this at its next renewal.";
         return Futures.either(
                 new PoolCommands(router).submit(poolId, context.ids().next(), pool -> plan.command(), context),
                 applied -> CompletableFuture.completedFuture(new Result(Status.SCHEDULED, detail, 0)),

@@ -55,7 +55,8 @@ public record LeaseSession(
                 true,
                 new DisconnectPlan.RefuseRenewal(
                         new ClaimCommand.Disconnect(pool.instance(), lease.holder(), lease.generation()),
-                        lease.expiresAtMillis() == 0)));
+                        lease.expiresAtMillis() == 0,
+                        lease.claims().has(claim -> claim.isAt(gateway) && claim.isSynchronized()))));
     }
 
     /** Returns whether the session reports an address that is leased to another line. */

@@ -24,6 +24,7 @@ public final class PoolRepairRoutes {
         RepairPoolRequest request = RepairPoolRequest.newBuilder()
                 .setPoolId(exchange.path("id"))
                 .setAction(body.text("action"))
+                .setGatewayId(body.text("gateway_id"))
                 .setWaitSeconds(body.integer("wait_seconds"))
                 .build();
         Idempotency idempotency = exchange.idempotency(body);
