@@ -71,6 +71,7 @@ class BlockTransferTest {
         try (EmbeddedNode node = new EmbeddedNode(dir.resolve("third"))) {
             NodeCommands third = NodeCommands.of(node.grpc());
             third.ok("restore", backup);
+            third.ok("pool resume empty --accept-risk"); // the pool learns, because its lease names a BNG
             third.ok("allocate john --pool empty --gateway bng-3");
 
             assertThat(third.blocks("empty")).isEqualTo(paused(1));
