@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
  * The change of one key.
  *
  * @param after the new value, or null if the key was removed
- * @param before the old value if the key was removed or now has another generation; null if there was none or it is unknown
+ * @param before the old value if the key was removed or now has another generation or BNG; null if there was none or it is unknown
  */
 public record WatchChange(
         String key, @Nullable Watched after, @Nullable Watched before) {
@@ -33,7 +33,10 @@ public record WatchChange(
         Watched current = after;
         Watched previous = before;
         if (current != null && filter.matches(current)) {
-            return this;
+            // A client evicts the old value of a PUT, so a standby's takeover of the same allocation must have none.
+            return current instanceof Watched.Allocated lease && lease.hasGenerationOf(previous)
+                    ? new WatchChange(key, current, null)
+                    : this;
         }
         return previous != null && filter.matches(previous) ? new WatchChange(key, null, previous) : null;
     }

@@ -7,6 +7,7 @@ import io.nexus.api.watch.keyspace.BlockKeys;
 import io.nexus.api.watch.keyspace.CatalogueSubtrees;
 import io.nexus.api.watch.keyspace.KeyPath;
 import io.nexus.statemachine.model.AddressText;
+import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.Parsed;
 import io.nexus.statemachine.model.PoolSpec;
@@ -18,8 +19,12 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The filter of one watch. A value matches if it is in the scope and any of the selectors matches it. */
-record WatchFilter(List<Selector> selectors, WatchScope scope) {
+/**
+ * The filter of one watch. A value matches if it is in the scope and any of the selectors matches it.
+ *
+ * @param gateway if not empty, an allocation must also have this gateway id
+ */
+record WatchFilter(List<Selector> selectors, String gateway, WatchScope scope) {
     static final int MAX_NAMES = 1_000;
     private static final String PREFIXES = "prefixes";
     /** The subtree with the subscribers' records. */
@@ -43,6 +48,7 @@ record WatchFilter(List<Selector> selectors, WatchScope scope) {
             throw invalidField(
                     PREFIXES, "A watch may name at most " + MAX_NAMES + " pools, subscribers and prefixes in total.");
         }
+        rejectIfInvalid("gateway_id", Ids.attachmentProblem(request.gateway(), Attachment.GATEWAY_BYTES_MAX));
         List<Selector> selectors = new ArrayList<>();
         for (String pool : request.pools()) {
             rejectIfInvalid("pools", Ids.poolProblem(pool));
@@ -58,7 +64,8 @@ record WatchFilter(List<Selector> selectors, WatchScope scope) {
         for (String prefix : request.prefixes()) {
             selectors.addAll(selectors(KeyPath.parse(PREFIXES, prefix).elements(), prefix, subtrees));
         }
-        return new WatchFilter(selectors.isEmpty() ? List.of(Selector.EVERYTHING) : selectors, WatchScope.ALL);
+        return new WatchFilter(
+                selectors.isEmpty() ? List.of(Selector.EVERYTHING) : selectors, request.gateway(), WatchScope.ALL);
     }
 
     /** Restricts the filter to a caller's scope. Throws PERMISSION_DENIED if it names a pool outside the scope. */
@@ -70,10 +77,15 @@ record WatchFilter(List<Selector> selectors, WatchScope scope) {
         if (refusal != null) {
             throw refusal;
         }
-        return new WatchFilter(selectors, restricted);
+        return new WatchFilter(selectors, gateway, restricted);
     }
 
     boolean matches(Watched value) {
+        if (!gateway.isEmpty()
+                && value instanceof Watched.Allocated lease
+                && !lease.gateway().equals(gateway)) {
+            return false;
+        }
         for (Selector selector : selectors) {
             if (selector.matches(value)) {
                 return scope.allows(value);
@@ -95,7 +107,9 @@ record WatchFilter(List<Selector> selectors, WatchScope scope) {
      * filter or other contents of the scope.
      */
     int hash() {
-        return selectors.stream().map(Selector::tokenText).sorted().toList().hashCode() + scope.hash();
+        return selectors.stream().map(Selector::tokenText).sorted().toList().hashCode()
+                + scope.hash()
+                + gateway.hashCode();
     }
 
     private static List<Selector> selectors(List<String> path, String text, Set<String> subtrees) {

@@ -238,7 +238,7 @@ public final class WatchHub implements CommitListener, FeedListener {
     }
 
     private static boolean sameAllocation(Watched.Allocated a, Watched.Allocated b) {
-        return a.view().allocation().generation() == b.view().allocation().generation();
+        return a.hasGenerationOf(b) && a.gateway().equals(b.gateway());
     }
 
     static Watched.PoolConfig poolConfig(byte[] value) {

@@ -8,6 +8,7 @@ import io.nexus.statemachine.model.AddressConflict;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.PoolEntry;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The value of one watchable key. */
 public sealed interface Watched {
@@ -29,6 +30,15 @@ public sealed interface Watched {
     record Allocated(AllocationView view, List<AddressConflict> conflicts) implements Watched {
         public Allocated(AllocationView view) {
             this(view, List.of());
+        }
+
+        String gateway() {
+            return view.allocation().attachment().gateway();
+        }
+
+        boolean hasGenerationOf(@Nullable Watched other) {
+            return other instanceof Allocated lease
+                    && lease.view.allocation().generation() == view.allocation().generation();
         }
 
         @Override

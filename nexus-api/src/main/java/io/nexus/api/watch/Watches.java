@@ -47,13 +47,24 @@ public final class Watches implements AutoCloseable {
      * A watch request; see {@code nexus.v1.WatchRequest}.
      *
      * @param resumeToken "" for a new watch
+     * @param gateway "" for the allocations of all BNGs
      */
     public record Request(
             List<String> pools,
             List<String> subscribers,
             List<String> prefixes,
             String resumeToken,
-            boolean snapshot) {}
+            boolean snapshot,
+            String gateway) {
+        public Request(
+                List<String> pools,
+                List<String> subscribers,
+                List<String> prefixes,
+                String resumeToken,
+                boolean snapshot) {
+            this(pools, subscribers, prefixes, resumeToken, snapshot, "");
+        }
+    }
 
     /** The transport's handle on an open watch. Any thread may call it. */
     public interface Watch {

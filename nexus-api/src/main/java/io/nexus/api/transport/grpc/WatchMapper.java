@@ -31,7 +31,8 @@ final class WatchMapper {
                 request.getSubscribersList(),
                 request.getPrefixesList(),
                 request.getResumeToken(),
-                request.getSnapshot());
+                request.getSnapshot(),
+                request.getGatewayId());
     }
 
     static WatchResponse response(WatchEvent event, String token) {

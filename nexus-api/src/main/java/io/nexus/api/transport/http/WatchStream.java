@@ -85,12 +85,18 @@ final class WatchStream extends Handler.Wrapper {
         if (!List.of("", "true", "false").contains(snapshot)) {
             throw Problem.field("snapshot", "must be true or false").exception();
         }
+        List<String> gateways = query.getValuesOrEmpty("gateway_id");
+        if (gateways.size() > 1 || gateways.contains("")) {
+            throw Problem.field("gateway_id", "must have one value, which is not empty")
+                    .exception();
+        }
         return new Watches.Request(
                 query.getValuesOrEmpty("pool"),
                 query.getValuesOrEmpty("subscriber"),
                 query.getValuesOrEmpty("prefix"),
                 since,
-                !snapshot.equals("false"));
+                !snapshot.equals("false"),
+                gateways.isEmpty() ? "" : gateways.get(0));
     }
 
     private static String firstOrEmpty(Fields query, String name) {

@@ -12,6 +12,7 @@ import io.nexus.api.v1.WatchRequest;
 import io.nexus.api.v1.WatchResponse;
 import io.nexus.api.v1.WatchServiceGrpc;
 import io.nexus.cli.command.option.NodeChannel;
+import io.nexus.cli.command.option.NonEmptyConverter;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.command.option.Texts;
 import io.nexus.cli.command.pool.PoolCommand;
@@ -67,6 +68,13 @@ public final class WatchCommand implements Callable<Integer> {
     List<String> prefixes = List.of();
 
     @Option(
+            names = "--gateway",
+            paramLabel = "BNG",
+            converter = NonEmptyConverter.class,
+            description = "Limit the allocations to those of this BNG.")
+    String gateway = "";
+
+    @Option(
             names = "--since",
             paramLabel = "TOKEN",
             description = "Continue after this resume token instead of starting with a snapshot.")
@@ -105,6 +113,7 @@ public final class WatchCommand implements Callable<Integer> {
                 .addAllPools(pools)
                 .addAllSubscribers(subscribers)
                 .addAllPrefixes(prefixes)
+                .setGatewayId(gateway)
                 .setResumeToken(resumeToken)
                 .setSnapshot(!changesOnly)
                 .build();
