@@ -199,6 +199,15 @@ public final class AccessControl {
                     operation,
                     rule.permission().roles().stream().map(Role::text).collect(Collectors.joining(" or ")));
         }
+        if (rule.permission() == Permission.ALLOCATE
+                && !rule.checksGateway()
+                && !credential.limits().gateway().isEmpty()) {
+            return Problem.of(
+                    Reason.PERMISSION_DENIED,
+                    "Credential %s is bound to one gateway_id, but %s can act for any BNG.",
+                    credential.name(),
+                    operation);
+        }
         if (!rule.appliesScope() && !credential.limits().isUnlimited()) {
             return Problem.of(
                     Reason.PERMISSION_DENIED,
@@ -316,7 +325,7 @@ public final class AccessControl {
             return dependencies.auditLog().isEnabled()
                     && (rule.audited()
                             || refusal != null
-                            || (credential != null && !credential.limits().isUnlimited()));
+                            || (credential != null && !credential.limits().equals(Credential.Limits.NONE)));
         }
 
         /**

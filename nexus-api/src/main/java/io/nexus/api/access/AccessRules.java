@@ -166,7 +166,7 @@ public final class AccessRules {
         // Allocation
         add(
                 rules,
-                needs(ALLOCATE).scoped(),
+                needs(ALLOCATE).scoped().checkingGateway(),
                 "nexus.v1.AllocationService/Allocate",
                 "nexus.v1.AllocationService/Offer",
                 "nexus.v1.AllocationService/Confirm",
@@ -182,17 +182,17 @@ public final class AccessRules {
                 "POST /decline",
                 "POST /release",
                 "POST /renew",
+                "POST /sync",
                 "POST /api/v1/allocations",
                 "POST /api/v1/offers",
                 "DELETE /api/v1/allocations/{subscriber}",
                 "POST /api/v1/allocations/{subscriber}/renew",
                 "POST /api/v1/allocations/{subscriber}/confirm",
-                "POST /api/v1/allocations/{subscriber}/decline",
-                "POST /api/v1/radius/access",
-                "POST /api/v1/radius/accounting");
+                "POST /api/v1/allocations/{subscriber}/decline");
+        add(rules, needs(ALLOCATE).scoped(), "POST /api/v1/radius/access", "POST /api/v1/radius/accounting");
         add(
                 rules,
-                needs(ALLOCATE).scoped().andAudited(),
+                needs(ALLOCATE).scoped().checkingGateway().andAudited(),
                 "nexus.v1.GatewayService/ReleaseGateway",
                 "POST /api/v1/gateways/{gateway}/release");
 

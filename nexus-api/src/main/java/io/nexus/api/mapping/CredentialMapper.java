@@ -45,7 +45,11 @@ public final class CredentialMapper {
                 verifiers,
                 constant("role", request.getRole(), Role.values()),
                 new Credential.Limits(
-                        request.getPoolsList(), request.getSpacesList(), request.getIspsList(), grants(request)),
+                        request.getPoolsList(),
+                        request.getSpacesList(),
+                        request.getIspsList(),
+                        grants(request),
+                        request.getGatewayId()),
                 request.getRateLimit(),
                 0,
                 0,
@@ -76,6 +80,7 @@ public final class CredentialMapper {
                 .addAllRanges(credential.limits().grants().ranges())
                 .addAllAllowedAttributes(credential.limits().grants().attributes())
                 .setAllowSingleReplica(credential.limits().grants().singleReplica())
+                .setGatewayId(credential.limits().gateway())
                 .setRateLimit(credential.rateLimit())
                 .setCreatedAtMs(credential.createdMillis())
                 .setExpiresAtMs(credential.expiresMillis())

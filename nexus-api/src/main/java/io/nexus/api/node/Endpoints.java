@@ -135,6 +135,7 @@ final class Endpoints implements AutoCloseable {
                 services.search,
                 services.queries,
                 services.bngReleases,
+                services.sync,
                 services.bngs,
                 services.radiusReports,
                 base.watches(),

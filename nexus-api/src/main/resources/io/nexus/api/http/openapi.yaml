@@ -1865,6 +1865,31 @@ paths:
         '503': {$ref: '#/components/responses/WriteUnavailable'}
         '504': {$ref: '#/components/responses/Timeout'}
 
+  /sync:
+    post:
+      operationId: syncGateway
+      tags: [short routes]
+      summary: Keep a BNG's leases, and compare them with its session table
+      description: Equivalent to the gRPC call SyncService.SyncGateway.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/SyncGatewayBody'}}}
+      responses:
+        '200':
+          description: The sessions to end, and what the BNG should send next.
+          content: {application/json: {schema: {$ref: '#/components/schemas/SyncGatewayResponse'}}}
+        '400': {$ref: '#/components/responses/InvalidRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '409':
+          $ref: '#/components/responses/Error'
+          description: The cluster is below feature level 4 (UPGRADE_REQUIRED).
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '429': {$ref: '#/components/responses/RateLimited'}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503': {$ref: '#/components/responses/WriteUnavailable'}
+        '504': {$ref: '#/components/responses/Timeout'}
+
   /api/v1/alerts:
     get:
       operationId: listAlerts
@@ -1932,6 +1957,7 @@ paths:
                   name: {type: string}
                   kind: {type: string, enum: [api_key, signing_key, certificate, network]}
                   role: {type: string, enum: [monitor, reader, bng, provisioner, admin]}
+                  gateway_id: {type: string, description: Present only for a credential that is bound to one BNG.}
                   scope:
                     type: object
                     description: Present only for a limited credential.
@@ -2033,6 +2059,7 @@ paths:
           schema: {type: string}
           description: Watch the allocations of a subscriber. Repeatable.
         - {name: prefix, in: query, schema: {type: string}, description: Watch a path of the key space. Repeatable.}
+        - {name: gateway_id, in: query, schema: {type: string}, description: Limit the allocations to those of this BNG.}
         - {name: since, in: query, schema: {type: string}, description: Resume after this token.}
         - {name: snapshot, in: query, schema: {type: boolean}, description: Set to false to skip the initial snapshot.}
         - name: Last-Event-ID
@@ -2413,6 +2440,7 @@ components:
         request_id: {type: string, description: Idempotency key of up to 64 bytes.}
         gateway_id: {type: string, description: BNG id.}
         circuit_id: {type: string, description: Circuit id.}
+        synchronizes: {type: boolean, description: 'The BNG calls `POST /sync`, so the lease gets no deadline.'}
         mac: {type: string, description: MAC address in any common notation.}
         prefix_length: {type: integer, description: 'In a pool group, prefer pools with this prefix length.'}
         running_session:
@@ -2448,6 +2476,7 @@ components:
         request_id: {type: string, description: Idempotency key of up to 64 bytes.}
         gateway_id: {type: string, description: BNG id.}
         circuit_id: {type: string, description: Circuit id.}
+        synchronizes: {type: boolean, description: 'The BNG calls `POST /sync`, so the lease gets no deadline.'}
         mac: {type: string, description: MAC address in any common notation.}
         prefix: {type: integer, description: 'In a pool group, prefer pools with this prefix length.'}
 
@@ -2669,6 +2698,7 @@ components:
         request_id: {type: string, description: Idempotency key of up to 64 bytes.}
         gateway_id: {type: string, description: BNG id.}
         circuit_id: {type: string, description: Circuit id.}
+        synchronizes: {type: boolean, description: 'The BNG calls `POST /sync`, so the lease gets no deadline.'}
         retry_age_ms: {type: integer, description: 'Ignored. Send the header `X-Nexus-Retry-Age-Ms` instead.'}
 
     ConfirmBodyV1:
@@ -2689,6 +2719,7 @@ components:
         request_id: {type: string, description: Idempotency key of up to 64 bytes.}
         gateway_id: {type: string, description: BNG id.}
         circuit_id: {type: string, description: Circuit id.}
+        synchronizes: {type: boolean, description: 'The BNG calls `POST /sync`, so the lease gets no deadline.'}
 
     ConflictList:
       type: object
@@ -3894,6 +3925,56 @@ components:
           items: {$ref: '#/components/schemas/Allocation'}
           description: The allocations that the request ended.
         token: {type: string, description: Consistency token; empty if the allocations span several segments.}
+
+    SyncGatewayBody:
+      type: object
+      description: An unknown field here or in `table` is an error.
+      required: [gateway_id, process_id]
+      properties:
+        gateway_id: {type: string, description: BNG id.}
+        process_id: {type: string, description: 'Random, and new whenever the BNG starts or a standby takes over; 1 to 64 bytes.'}
+        table: {$ref: '#/components/schemas/TablePageBody', description: One page of the BNG's sessions.}
+
+    TablePageBody:
+      type: object
+      description: The BNG reads its sessions and pending requests at one instant, after it has got the token.
+      required: [token]
+      properties:
+        token: {type: string, description: The `table_token` of a response. All pages of one reading have the same.}
+        number: {type: integer, description: 'The page number, from 0 to 511.'}
+        last: {type: boolean, description: This page completes the table. Send it after the others have been answered.}
+        sessions:
+          type: array
+          items: {type: object}
+          description: >-
+            Up to 2,000 allocations as Nexus returned them, in the form of `Allocation` or `AllocationV1`. Each needs
+            `subscriber_id`, `pool_id`, `ip`, and `generation` or `epoch`; and `duid` and `iaid` if it has them.
+        pending: {type: array, items: {type: string}, description: 'Up to 2,000 subscribers for whom the BNG awaits an answer.'}
+        asked: {type: array, items: {type: string}, description: 'The `asked` of a response, if this page answers only for those.'}
+
+    SyncGatewayResponse:
+      type: object
+      required: [end, table_wanted, table_token, asked, next_call_ms]
+      properties:
+        end:
+          type: array
+          items: {$ref: '#/components/schemas/SessionEnd'}
+          description: The sessions to end and release, if they were up before the BNG sent this request.
+        table_wanted: {type: boolean, description: The BNG should send its whole table now.}
+        table_token: {type: string, description: The token for one table or one answer.}
+        asked: {type: array, items: {type: string}, description: The addresses whose sessions the BNG should list now.}
+        next_call_ms: {type: integer, description: The time until the next call without a page.}
+
+    SessionEnd:
+      type: object
+      required: [subscriber_id, pool_id, ip, duid, iaid, reason]
+      properties:
+        subscriber_id: {type: string, description: The stored spelling of the subscriber id.}
+        pool_id: {type: string, description: The pool that contains the address.}
+        ip: {type: string, description: 'The address, or the base address of the prefix.'}
+        duid: {type: string, description: 'The DHCPv6 client identifier in hex, if the holder has one.'}
+        iaid: {type: integer, description: 'The DHCPv6 identity association, if the holder has one.'}
+        reason: {type: string, description: 'MOVED, OPERATOR or CONFLICT. Releases may add reasons.'}
 
     RenewBody:
       type: object

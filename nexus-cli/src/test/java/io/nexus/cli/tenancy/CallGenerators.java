@@ -55,6 +55,7 @@ final class CallGenerators {
                 "pool_id ip? gateway_id? request_id?",
                 "POST /api/v1/allocations/{subscriber}/confirm",
                 "POST /api/v1/allocations/{subscriber}/decline");
+        add("gateway_id process_id=request_id", "POST /sync", "SyncService/SyncGateway");
         add("gateway_id pool_id? request_id?", "GatewayService/ReleaseGateway");
         add("pool_id? request_id?", "POST /api/v1/gateways/{gateway}/release");
         add("subscriber_id? ip? pool_id?", "DisconnectService/PlanDisconnect");

@@ -26,6 +26,9 @@ public final class CredentialCodec {
     /** A flag in the field of the kind: grants follow the times. Without grants, the bytes are those of level 1. */
     private static final int HAS_GRANTS = 0x40;
 
+    /** Another such flag, of level 4: a gateway id comes last. */
+    private static final int HAS_GATEWAY = 0x20;
+
     private static final Credential.Kind[] KINDS = Credential.Kind.values();
     private static final Role[] ROLES = Role.values();
 
@@ -42,7 +45,11 @@ public final class CredentialCodec {
 
     static void write(ByteWriter writer, Credential credential) {
         Grants grants = credential.limits().grants();
-        writer.string(credential.name()).vint31(credential.kind().ordinal() | (grants.isEmpty() ? 0 : HAS_GRANTS));
+        String gateway = credential.limits().gateway();
+        writer.string(credential.name())
+                .vint31(credential.kind().ordinal()
+                        | (grants.isEmpty() ? 0 : HAS_GRANTS)
+                        | (gateway.isEmpty() ? 0 : HAS_GATEWAY));
         writeStrings(writer, credential.verifiers());
         writer.vint31(credential.role().ordinal());
         writeStrings(writer, credential.limits().pools());
@@ -57,12 +64,15 @@ public final class CredentialCodec {
             writeStrings(writer, grants.attributes());
             writer.bool(grants.singleReplica());
         }
+        if (!gateway.isEmpty()) {
+            writer.string(gateway);
+        }
     }
 
     static Credential read(ByteReader reader) {
         String name = reader.string();
         int kindAndFlag = reader.vint31();
-        int kind = kindAndFlag & ~HAS_GRANTS;
+        int kind = kindAndFlag & ~(HAS_GRANTS | HAS_GATEWAY);
         if (kind >= KINDS.length) {
             throw reader.malformed("Credential kind " + kind + " is unknown");
         }
@@ -75,8 +85,13 @@ public final class CredentialCodec {
         long created = reader.vint();
         long expires = reader.vint();
         long revoked = reader.vint();
-        Grants grants = kindAndFlag == kind ? Grants.NONE : readGrants(reader);
-        Credential.Limits limits = new Credential.Limits(pools, spaces, isps, grants);
+        Grants grants = (kindAndFlag & HAS_GRANTS) == 0 ? Grants.NONE : readGrants(reader);
+        boolean hasGateway = (kindAndFlag & HAS_GATEWAY) != 0;
+        String gateway = hasGateway ? reader.string() : "";
+        if (hasGateway && gateway.isEmpty()) {
+            throw reader.malformed("A credential announces a gateway id, but has none");
+        }
+        Credential.Limits limits = new Credential.Limits(pools, spaces, isps, grants, gateway);
         return new Credential(name, KINDS[kind], verifiers, role, limits, rateLimit, created, expires, revoked);
     }
 

@@ -52,12 +52,14 @@ public record Credential(
      * @param spaces address spaces
      * @param isps ids of ISPs, each standing for the pools and pool groups that it references
      * @param grants what the credential may write to the catalogue within these limits
+     * @param gateway the only gateway id under which the credential may change leases; empty for any. It limits no pools.
      */
     public record Limits(
             List<String> pools,
             List<String> spaces,
             List<String> isps,
-            @Internal Grants grants) {
+            @Internal Grants grants,
+            @Internal String gateway) {
         /** No limit: the credential reaches the whole cluster. */
         public static final Limits NONE = new Limits(List.of(), List.of(), List.of());
 
@@ -66,6 +68,11 @@ public record Credential(
             pools = List.copyOf(pools);
             spaces = List.copyOf(spaces);
             isps = List.copyOf(isps);
+        }
+
+        @Internal
+        public Limits(List<String> pools, List<String> spaces, List<String> isps, Grants grants) {
+            this(pools, spaces, isps, grants, "");
         }
 
         /** Creates limits without grants. */
@@ -103,6 +110,9 @@ public record Credential(
 
     /** The lowest {@link FeatureLevel} at which a node may store this credential. */
     public int requiredFeatureLevel() {
+        if (!limits.gateway.isEmpty()) {
+            return FeatureLevel.LEVEL_4;
+        }
         return limits.grants.isEmpty() ? FeatureLevel.LEVEL_1 : FeatureLevel.LEVEL_2;
     }
 

@@ -52,6 +52,14 @@ public final class CredentialRules {
         if (credential.role() == Role.ADMIN && credential.kind() == Credential.Kind.NETWORK) {
             return new FieldProblem("role", "A network cannot have the role admin. Use a key or a certificate.");
         }
+        String gateway = credential.limits().gateway();
+        if (!gateway.isEmpty()
+                && (credential.role() != Role.BNG
+                        || Ids.attachmentProblem(gateway, Attachment.GATEWAY_BYTES_MAX) != null)) {
+            return new FieldProblem(
+                    "gateway_id",
+                    "A gateway id needs the role bng, and has at most 64 bytes and no control characters.");
+        }
         problem = verifierProblem(credential);
         if (problem == null) {
             problem = limitsProblem(credential.limits());

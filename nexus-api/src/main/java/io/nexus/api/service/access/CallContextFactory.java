@@ -71,7 +71,7 @@ public final class CallContextFactory {
 
     /** Creates the context of one call. */
     public CallContext create(Scope scope, Author author, long deadlineNanos) {
-        CallContext.Caller caller = scope.isUnlimited()
+        CallContext.Caller caller = scope.equals(Scope.ALL)
                 ? unlimited
                 : new CallContext.Caller(
                         scope,

@@ -140,9 +140,11 @@ public final class CredentialService {
         // A node that has not joined reports level 0, but its router fails with NODE_STARTING, which clients retry.
         boolean hasJoined = !replicaFreshness.cluster().plan().clusterId().isEmpty();
         if (hasJoined && level < command.requiredFeatureLevel()) {
-            String feature = command.requiredFeatureLevel() == FeatureLevel.LEVEL_1
-                    ? "Storing a credential"
-                    : "A credential with --range, --allow-attribute or --allow-single-replica";
+            String feature = switch (command.requiredFeatureLevel()) {
+                case FeatureLevel.LEVEL_1 -> "Storing a credential";
+                case FeatureLevel.LEVEL_4 -> "A credential with --gateway";
+                default -> "A credential with --range, --allow-attribute or --allow-single-replica";
+            };
             throw Problem.upgradeRequired(feature, command.requiredFeatureLevel(), level)
                     .exception();
         }

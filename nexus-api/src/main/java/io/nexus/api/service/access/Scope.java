@@ -35,23 +35,33 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Scope {
     /** The scope of an unlimited credential, and of the node's own work. */
-    public static final Scope ALL = new Scope(null);
+    public static final Scope ALL = new Scope(null, "");
 
     private final @Nullable Limited limited;
 
-    private Scope(@Nullable Limited limited) {
+    /** The gateway id to which the caller's credential is bound; empty for none. */
+    private final String gateway;
+
+    private Scope(@Nullable Limited limited, String gateway) {
+        this.gateway = gateway;
         this.limited = limited;
     }
 
     public static Scope of(Credential.Limits limits, PoolDirectory pools, CatalogueDirectory catalogue) {
-        return limits.isUnlimited() ? ALL : new Scope(new Limited(limits, pools, catalogue, List::of));
+        return limits.isUnlimited() && limits.gateway().isEmpty()
+                ? ALL
+                : new Scope(
+                        limits.isUnlimited() ? null : new Limited(limits, pools, catalogue, List::of),
+                        limits.gateway());
     }
 
     /** Returns this scope with knowledge of the cluster's credentials, which {@link #requireUnclaimed} needs. */
     public Scope among(CredentialSource credentials) {
         return limited == null
                 ? this
-                : new Scope(new Limited(limited.limits, limited.pools, limited.catalogue, credentials::credentials));
+                : new Scope(
+                        new Limited(limited.limits, limited.pools, limited.catalogue, credentials::credentials),
+                        gateway);
     }
 
     /** Returns what this scope contains now. The scope must be limited. */
@@ -162,6 +172,17 @@ public final class Scope {
     public void requireRealmOf(String subscriber) {
         if (limited != null && !allowsRealm(Ids.realm(subscriber))) {
             throw outside("Realm " + Ids.realm(subscriber));
+        }
+    }
+
+    /** Throws PERMISSION_DENIED if the credential is bound to a BNG, and a request names another BNG or none. */
+    public void requireGateway(String requested) {
+        if (!gateway.isEmpty() && !gateway.equals(requested)) {
+            throw Problem.of(
+                            Reason.PERMISSION_DENIED,
+                            "This credential may change leases only by requests with the gateway_id %s.",
+                            gateway)
+                    .exception();
         }
     }
 

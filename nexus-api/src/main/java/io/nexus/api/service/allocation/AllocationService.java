@@ -209,6 +209,7 @@ public final class AllocationService {
     }
 
     private CompletableFuture<Granted> allocate(AllocationSpec spec, CallContext context) {
+        context.scope().requireGateway(spec.attachment().gateway());
         context.scope().requireRealmOf(spec.holder().subscriber());
         if (!spec.acceptsAnyAddress()) {
             SplitFence.checkId(spec.poolId(), spec.idempotency(), context);
@@ -263,6 +264,7 @@ public final class AllocationService {
     }
 
     private CompletableFuture<Renewed> renew(RenewalSpec spec, CallContext context) {
+        context.scope().requireGateway(spec.attachment().gateway());
         if (spec.inUse() != null) {
             context.scope().requireRealmOf(spec.identity().subscriber());
         }
@@ -290,6 +292,7 @@ public final class AllocationService {
     public CompletableFuture<Released> release(ReleaseRequest request, CallContext context) {
         return guarded(() -> {
             ReleaseSpec spec = ReleaseSpec.of(request, false, router.featureLevel());
+            context.scope().requireGateway(spec.bng());
             String subscriber = spec.identity().subscriber();
             boolean namesOneLease = spec.generation() != 0
                     || spec.unusedSince() != 0
@@ -342,7 +345,10 @@ public final class AllocationService {
     }
 
     public CompletableFuture<Released> decline(ReleaseRequest request, CallContext context) {
-        return guarded(() -> release(ReleaseSpec.of(request, true, router.featureLevel()), context));
+        return guarded(() -> {
+            context.scope().requireGateway(request.getGatewayId());
+            return release(ReleaseSpec.of(request, true, router.featureLevel()), context);
+        });
     }
 
     private CompletableFuture<Released> release(ReleaseSpec spec, CallContext context) {
@@ -465,6 +471,7 @@ public final class AllocationService {
             @Nullable StaticRelease statics,
             Idempotency idempotency,
             CallContext context) {
+        context.scope().requireGateway(""); // A bulk call reaches the leases of every BNG.
         String id = RequestValidator.subscriber(subscriber);
         String pool = poolId == null ? null : RequestValidator.pool("pool_id", poolId);
         long pinId = context.ids().of(kind + " in " + (pool == null ? "" : pool), id, idempotency.requestId());

@@ -97,6 +97,7 @@ public final class BngReleaseService {
                 : CompletableFuture.completedFuture(null);
         return barrier.handle((caughtUp, thrown) -> true).thenCompose(done -> {
             requireBngId(bngId);
+            context.scope().requireGateway(bngId);
             Set<Bng> silent = silentBngs(bngId, poolId, context);
             Idempotency idempotency = Idempotency.of(requestId, retryAgeMillis);
             Call call = new Call(bngId, silent, idempotency, 0, context);

@@ -11,6 +11,7 @@ import io.nexus.api.v1.SessionEnd;
 import io.nexus.api.v1.SyncGatewayRequest;
 import io.nexus.api.v1.SyncGatewayResponse;
 import io.nexus.crdt.Digest;
+import io.nexus.statemachine.codec.CommandCodec;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.Attachment;
@@ -41,6 +42,9 @@ public final class SyncService {
 
     private static final long BACKLOG_INTERVAL_MILLIS = 200;
 
+    /** Leaves room for the envelope within the router's limit of 512 KiB. */
+    private static final int COMMAND_BYTES_MAX = 500 << 10;
+
     private final CommandRouter router;
     private final ReclaimConflicts conflicts;
     private final InstantSource clock;
@@ -62,6 +66,7 @@ public final class SyncService {
                         .exception();
             }
             String gateway = required("gateway_id", request.getGatewayId());
+            context.scope().requireGateway(gateway);
             long process = Digest.of(
                             required("process_id", request.getProcessId()).getBytes(StandardCharsets.UTF_8),
                             new byte[0])
@@ -79,20 +84,20 @@ public final class SyncService {
                     : null;
             CallContext step = context.withDeadline(Futures.partialDeadline(context.deadlineNanos(), 2))
                     .deferredBy(page == null ? GATHERING_NANOS : 0);
-            List<CompletableFuture<Answer>> calls = new ArrayList<>();
+            Map<Integer, SyncCommand.Call> commands = new TreeMap<>();
             instances.forEach((segment, ofSegment) -> {
                 SyncCommand.Page part = page == null ? null : page.partOf(segment);
                 if (page == null || part != null) { // a segment that is down does not slow every page
-                    calls.add(router.submit(
-                                    segment,
-                                    context.ids().next(),
-                                    new SyncCommand.Call(
-                                            gateway, context.scope().tenant(), process, ofSegment, part),
-                                    step)
-                            .thenApply(
-                                    result -> new Answer(segment, (Outcome.Synchronized) Outcomes.accepted(result))));
+                    commands.put(
+                            segment,
+                            new SyncCommand.Call(gateway, context.scope().tenant(), process, ofSegment, part));
                 }
             });
+            commands.values().forEach(SyncService::requireFits);
+            List<CompletableFuture<Answer>> calls = new ArrayList<>();
+            commands.forEach((segment, command) -> calls.add(router.submit(
+                            segment, context.ids().next(), command, step)
+                    .thenApply(result -> new Answer(segment, (Outcome.Synchronized) Outcomes.accepted(result)))));
             return Futures.successes(calls)
                     .thenCompose(answers ->
                             answers.isEmpty() ? Futures.all(calls) : CompletableFuture.completedFuture(answers))
@@ -125,6 +130,16 @@ public final class SyncService {
                             .toList())
                     .thenApply(known -> known.contains(true));
         });
+    }
+
+    /** The router would refuse only this segment's part, and the answers of the other segments would hide that. */
+    private static void requireFits(SyncCommand.Call command) {
+        if (command.page() != null && CommandCodec.encode(command).length > COMMAND_BYTES_MAX) {
+            throw Problem.of(
+                            Reason.MESSAGE_TOO_LARGE,
+                            "The ids of this page are too long for one log entry. Nothing was changed. Send at most 500 sessions per page.")
+                    .exception();
+        }
     }
 
     private static String required(String field, String value) {

@@ -93,7 +93,7 @@ final class TablePageSpec {
             pool = space.isEmpty() ? null : context.directory().containing(space, address);
         }
         if (pool == null
-                || session.getState().equals("OFFERED")
+                || session.getState().equalsIgnoreCase("OFFERED")
                 || !context.scope().allowsRealm(Ids.realm(holder.subscriber()))) {
             keep(holder.subscriber());
             return;

@@ -17,6 +17,7 @@ import io.nexus.api.service.alert.AlertService;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.allocation.BngReleaseService;
 import io.nexus.api.service.bng.BngQueryService;
+import io.nexus.api.service.bng.SyncService;
 import io.nexus.api.service.cluster.ClusterService;
 import io.nexus.api.service.events.EventQueryService;
 import io.nexus.api.service.lookup.LookupService;
@@ -129,6 +130,7 @@ public final class HttpServer implements AutoCloseable {
             SearchService search,
             AllocationQueryService queries,
             BngReleaseService bngReleases,
+            SyncService sync,
             BngQueryService bngs,
             RadiusReportService radiusReports,
             Watches watches,
@@ -228,7 +230,7 @@ public final class HttpServer implements AutoCloseable {
         });
         BodyReader bodies = new BodyReader(settings.threadsMax() / 2);
         Routes routes = new Routes(config.routes, new Routes.Settings(settings.timeout(), threads, bodies, httpAccess));
-        new ShortRoutes(services.allocations(), services.lookups()).register(routes);
+        new ShortRoutes(services.allocations(), services.lookups(), services.sync()).register(routes);
         QueryRoutes queries = new QueryRoutes(services.queries(), services.bngReleases(), services.pools());
         queries.register(routes);
         new AlertRoutes(services.alerts()).register(routes);

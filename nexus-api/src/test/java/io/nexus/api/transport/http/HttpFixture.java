@@ -65,6 +65,7 @@ final class HttpFixture implements AutoCloseable {
                         cluster.search,
                         cluster.queries,
                         cluster.gateways,
+                        cluster.sync,
                         cluster.bngs,
                         cluster.radiusReports,
                         cluster.watches,

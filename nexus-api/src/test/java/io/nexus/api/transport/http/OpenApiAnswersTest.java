@@ -246,6 +246,7 @@ final class OpenApiAnswersTest {
         post("/offer", who);
         post("/confirm", who);
         post("/decline", who);
+        post("/sync", "{\"gateway_id\":\"edge\",\"process_id\":\"1\"}");
         post("/confirm", who);
     }
 

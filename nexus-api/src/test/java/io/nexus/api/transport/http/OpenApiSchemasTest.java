@@ -32,6 +32,7 @@ import io.nexus.api.v1.RenewResponse;
 import io.nexus.api.v1.RepairPoolResponse;
 import io.nexus.api.v1.SearchResponse;
 import io.nexus.api.v1.StatusResponse;
+import io.nexus.api.v1.SyncGatewayResponse;
 import io.nexus.api.v1.UsageSample;
 import io.nexus.api.v1.UsageTrend;
 import io.nexus.api.v1.VerifyProgress;
@@ -113,6 +114,7 @@ final class OpenApiSchemasTest {
                         RenewResponse.getDescriptor(),
                         SearchResponse.getDescriptor(),
                         StatusResponse.getDescriptor(),
+                        SyncGatewayResponse.getDescriptor(),
                         UsageSample.getDescriptor(),
                         UsageTrend.getDescriptor(),
                         VerifyProgress.getDescriptor(),

@@ -65,6 +65,13 @@ final class KeyCreateCommand implements Callable<Integer> {
     List<String> isps = new ArrayList<>();
 
     @Option(
+            names = "--gateway",
+            paramLabel = "BNG",
+            converter = NonEmptyConverter.class,
+            description = "Let a credential with the role bng change leases only under this gateway id.")
+    String gateway = "";
+
+    @Option(
             names = "--range",
             paramLabel = "[SPACE=]CIDR",
             description = "Let a limited provisioner create and grow its pools in these addresses.")
@@ -132,6 +139,12 @@ final class KeyCreateCommand implements Callable<Integer> {
         }
         String key = certificate || !networks.isEmpty() ? null : ApiKeys.generate();
         CredentialChange change = create(request(key), key != null);
+        if (!change.getCredential().getGatewayId().equals(gateway)) {
+            throw new CommandException(
+                    ExitCode.FAILED,
+                    "The node runs an earlier release and ignored --gateway. Run `nexus key revoke " + name
+                            + "`, and create the credential again after the upgrade.");
+        }
         print(change, key);
         CredentialInfo created = change.getCredential();
         if (hasGrants
@@ -158,6 +171,7 @@ final class KeyCreateCommand implements Callable<Integer> {
                 .addAllRanges(entries(ranges))
                 .addAllAllowedAttributes(entries(attributes))
                 .setAllowSingleReplica(allowSingleReplica)
+                .setGatewayId(gateway)
                 .setRateLimit(rateLimit);
         if (key != null) {
             request.setKind(signing ? "signing_key" : "api_key").setKeyHash(ApiKeys.hash(key));

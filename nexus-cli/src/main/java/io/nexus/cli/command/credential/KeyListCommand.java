@@ -95,6 +95,9 @@ final class KeyListCommand implements Callable<Integer> {
         addLimit(limits, "isp", credential.getIspsList());
         addLimit(limits, "range", credential.getRangesList());
         addLimit(limits, "allow-attribute", credential.getAllowedAttributesList());
+        if (!credential.getGatewayId().isEmpty()) {
+            limits.add("gateway=" + credential.getGatewayId());
+        }
         if (credential.getAllowSingleReplica()) {
             limits.add("allow-single-replica");
         }

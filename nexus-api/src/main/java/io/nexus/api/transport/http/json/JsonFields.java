@@ -208,6 +208,18 @@ public final class JsonFields {
         return isAbsent(node) ? null : new JsonFields(node);
     }
 
+    /** Returns the objects of an array, or an empty list if it is missing. */
+    public List<JsonFields> objectList(String field) {
+        JsonNode node = lookUp(field);
+        require(isAbsent(node) || node.isArray(), field, "an array of objects", node);
+        List<JsonFields> objects = new ArrayList<>();
+        for (JsonNode element : node) {
+            require(element.isObject(), field, "objects", element);
+            objects.add(new JsonFields(element));
+        }
+        return objects;
+    }
+
     /** Returns an integer field. Falls back to the field's aliases, and then to 0. */
     public long integer(String field) {
         JsonNode node = lookUp(field);

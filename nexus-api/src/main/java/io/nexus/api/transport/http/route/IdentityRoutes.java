@@ -22,6 +22,9 @@ public final class IdentityRoutes {
                     .put("kind", credential.kind().name().toLowerCase(Locale.ROOT))
                     .put("role", credential.role().text());
             Credential.Limits limits = credential.limits();
+            if (!limits.gateway().isEmpty()) {
+                json.put("gateway_id", limits.gateway());
+            }
             if (!limits.isUnlimited()) {
                 ObjectNode scope = json.putObject("scope");
                 limits.pools().forEach(scope.putArray("pools")::add);

@@ -2,11 +2,18 @@ package io.nexus.api.transport.http.route;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.nexus.api.error.Problem;
 import io.nexus.api.transport.http.json.JsonFields;
+import io.nexus.api.v1.Allocation;
+import io.nexus.api.v1.SyncGatewayRequest;
+import io.nexus.api.v1.TablePage;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses a JSON body into a request of {@code nexus.v1.AllocationService}. It follows the message's descriptor, so a new
+ * Parses a JSON body into a request of {@code nexus.v1}. It follows the message's descriptor, so a new
  * field reaches HTTP together with gRPC. It supports only the field types that these requests use.
  */
 final class MessageParser {
@@ -26,6 +33,10 @@ final class MessageParser {
                 .build();
     }
 
+    static SyncGatewayRequest parseSync(JsonFields body) {
+        return (SyncGatewayRequest) fill(SyncGatewayRequest.newBuilder(), body).build();
+    }
+
     private static Message.Builder fill(Message.Builder message, JsonFields json) {
         for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
             Object value = field.getName().equals(RETRY_AGE) ? null : value(message, field, json);
@@ -33,7 +44,28 @@ final class MessageParser {
                 message.setField(field, value);
             }
         }
+        if (message instanceof TablePage.Builder || message instanceof SyncGatewayRequest.Builder) {
+            json.rejectUnknownFields(
+                    Set.of()); // A page with a misspelt "sessions" would be empty, and end every lease.
+        }
         return message;
+    }
+
+    /** Also reads an allocation of {@code /api/v1}, which calls the generation "epoch" and has RFC 3339 times. */
+    private static long allocationInteger(String name, JsonFields json) {
+        if (!json.tree().has("epoch")) {
+            return json.integer(name);
+        }
+        if (name.equals("generation")) {
+            return json.integer(json.tree().has(name) ? name : "epoch");
+        }
+        try {
+            return json.tree().path(name).isTextual()
+                    ? Instant.parse(json.text(name)).getEpochSecond()
+                    : json.integer(name);
+        } catch (DateTimeParseException e) {
+            throw Problem.field(name, "must be an RFC 3339 time").exception();
+        }
     }
 
     private static @Nullable Object value(Message.Builder message, FieldDescriptor field, JsonFields json) {
@@ -43,9 +75,16 @@ final class MessageParser {
             case BOOL -> json.flag(name);
             case INT32 -> (int) json.integer(name, Integer.MIN_VALUE, Integer.MAX_VALUE);
             case UINT32 -> (int) json.integer(name, 0, 0xffff_ffffL);
-            case INT64, UINT64 -> json.integer(name);
+            case INT64, UINT64 ->
+                message instanceof Allocation.Builder ? allocationInteger(name, json) : json.integer(name);
             case ENUM -> RequestParser.type(json.text(name)).getValueDescriptor();
             case MESSAGE -> {
+                if (field.isRepeated()) {
+                    yield json.objectList(name).stream()
+                            .map(each -> fill(message.newBuilderForField(field), each)
+                                    .build())
+                            .toList();
+                }
                 JsonFields nested = json.objectOrNull(name);
                 yield nested == null
                         ? null

@@ -42,6 +42,7 @@ final class RequestParser {
                 .setGatewayId(body.text("gateway_id"))
                 .setCircuitId(body.text("circuit_id"))
                 .setPrefixLength(prefixLength(body.integer("prefix")))
+                .setSynchronizes(body.flag("synchronizes"))
                 .setRetryAgeMs(exchange.retryAgeMillis())
                 .build();
     }
@@ -58,6 +59,7 @@ final class RequestParser {
                 .setRequestId(body.text("request_id"))
                 .setGatewayId(body.text("gateway_id"))
                 .setCircuitId(body.text("circuit_id"))
+                .setSynchronizes(body.flag("synchronizes"))
                 .setRetryAgeMs(exchange.retryAgeMillis())
                 .build();
     }

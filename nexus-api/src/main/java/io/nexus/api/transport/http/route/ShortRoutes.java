@@ -8,6 +8,7 @@ import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.allocation.AllocationService.Granted;
 import io.nexus.api.service.allocation.AllocationService.Released;
 import io.nexus.api.service.allocation.AllocationService.Renewed;
+import io.nexus.api.service.bng.SyncService;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.lookup.LookupService.LookupView;
 import io.nexus.api.transport.AllocationOperations;
@@ -29,8 +30,10 @@ import org.jspecify.annotations.Nullable;
 public final class ShortRoutes {
     private final AllocationOperations operations;
     private final LookupService lookups;
+    private final SyncService sync;
 
-    public ShortRoutes(AllocationService allocations, LookupService lookups) {
+    public ShortRoutes(AllocationService allocations, LookupService lookups, SyncService sync) {
+        this.sync = sync;
         this.operations = new AllocationOperations(allocations, lookups);
         this.lookups = lookups;
     }
@@ -42,7 +45,14 @@ public final class ShortRoutes {
         routes.post("/decline", write(operations.decline, ReleaseRequest.getDefaultInstance(), Released::token));
         routes.post("/release", write(operations.release, ReleaseRequest.getDefaultInstance(), Released::token));
         routes.post("/renew", write(operations.renew, RenewRequest.getDefaultInstance(), Renewed::token));
+        routes.post("/sync", this::sync);
         routes.get("/lookup", this::lookup);
+    }
+
+    private void sync(Exchange exchange) {
+        exchange.respond(
+                sync.sync(MessageParser.parseSync(exchange.body()), exchange.context()),
+                response -> exchange.json(200, ProtoJson.of(response)));
     }
 
     private static <Q extends Message, T, R extends Message> Consumer<Exchange> write(
