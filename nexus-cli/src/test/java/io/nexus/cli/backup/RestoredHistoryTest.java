@@ -67,7 +67,7 @@ class RestoredHistoryTest {
         assertThat(response.statusCode()).as(response.body()).isEqualTo(204);
     }
 
-    private static String run(EmbeddedNode node, String... words) {
+    static String run(EmbeddedNode node, String... words) {
         String[] args = Stream.concat(Stream.of(words), Stream.of("--server", node.grpc()))
                 .toArray(String[]::new);
         StringWriter text = new StringWriter();

@@ -69,7 +69,8 @@ final class CredentialCodecProperties {
                         texts(random),
                         random.nextBoolean()
                                 ? Grants.NONE
-                                : new Grants(texts(random), texts(random), random.nextBoolean())),
+                                : new Grants(texts(random), texts(random), random.nextBoolean()),
+                        random.nextBoolean() ? "" : new RandomModel(random).text()),
                 random.nextInt(Integer.MAX_VALUE),
                 random.nextLong(Expiry.MILLIS_MAX),
                 random.nextLong(Expiry.MILLIS_MAX),

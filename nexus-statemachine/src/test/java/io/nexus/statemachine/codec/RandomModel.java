@@ -10,7 +10,9 @@ import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Envelope;
 import io.nexus.statemachine.command.LastResort;
 import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.command.Reclaim;
 import io.nexus.statemachine.command.ShrinkPool;
+import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.AllocPolicy;
 import io.nexus.statemachine.model.AllocType;
@@ -32,12 +34,14 @@ import io.nexus.statemachine.model.Prospect;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.SeatMove;
 import io.nexus.statemachine.model.Stage;
+import io.nexus.statemachine.model.TableToken;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Random values of every type that has a codec: whatever the types admit, sensible or not. */
@@ -63,12 +67,44 @@ public final class RandomModel {
         Command call = new ClaimCommand.Call(
                 step,
                 random.nextBoolean(),
-                maybe(() -> new Token(random.nextInt(256), 1 + random.nextInt(9), number())));
+                maybe(() -> new Token(random.nextInt(256), 1 + random.nextInt(9), number())),
+                new ClaimCommand.Caller(random.nextLong(1L << 62), random.nextBoolean()));
         return random.nextBoolean() ? call : new LastResort(call);
     }
 
+    public TableToken tableToken() {
+        return new TableToken(random.nextLong(), count(), number(), number());
+    }
+
+    private SyncCommand.Page tablePage() {
+        return new SyncCommand.Page(
+                tableToken(),
+                random.nextLong(),
+                random.nextInt(SyncCommand.PAGES_MAX),
+                random.nextBoolean(),
+                random.nextInt(),
+                Stream.generate(() -> new Reclaim(
+                                new Command.Allocate(
+                                        count(), identity(), mac(), prefix(), maybe(this::allocType), 0, attachment()),
+                                generation(),
+                                random.nextInt(Integer.MAX_VALUE)))
+                        .limit(random.nextInt(3))
+                        .toList(),
+                random.ints(random.nextInt(3)).boxed().toList(),
+                Stream.generate(this::prefix).limit(random.nextInt(3)).toList());
+    }
+
     public Command command() {
-        return switch (random.nextInt(36)) {
+        return switch (random.nextInt(39)) {
+            case 36 ->
+                new SyncCommand.Call(
+                        "bng-" + count(),
+                        random.nextLong(),
+                        random.nextLong(),
+                        List.of(count(), count()),
+                        maybe(this::tablePage));
+            case 37 -> new SyncCommand.RequestTable(text(), random.nextLong());
+            case 38 -> new SyncCommand.Waive(count(), text());
             case 33 -> claimCall();
             case 34 -> new ClaimCommand.Disconnect(count(), identity(), generation());
             case 35 -> new ClaimCommand.ReleaseDeclines(count());

@@ -41,7 +41,11 @@ final class ClaimEvents implements EventSource {
 
     @Override
     public List<Consumer<RadiusSession>> events() {
+        SyncEvents sync = new SyncEvents(script, choose, pool, grants);
         return List.of(
+                session -> sync.sendTable(() -> call(session)),
+                session -> sync.sendTable(script::applyDue),
+                session -> sync.sendOperatorCommand(),
                 this::call,
                 this::call,
                 this::call,
@@ -108,7 +112,8 @@ final class ClaimEvents implements EventSource {
                                 0,
                                 at);
                     default -> new Command.Allocate(instance, holder, mac, wish, type, choose.of(0, 0, 60), at);
-                });
+                },
+                new ClaimCommand.Caller(0, choose.oneIn(20)));
         send(choose.oneIn(3) ? new LastResort(call) : call);
     }
 

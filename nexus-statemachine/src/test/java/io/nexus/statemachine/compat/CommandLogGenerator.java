@@ -73,6 +73,7 @@ public final class CommandLogGenerator {
                 metaScript("grants", script -> new GrantScript(script).run())));
         if (HighestLevels.CLUSTER >= FeatureLevel.LEVEL_4) {
             logs.add(segmentScript("claim-rejections", script -> new ClaimRejections(script).run()));
+            logs.add(metaScript("bound-credentials", script -> new GrantScript(script).bindToGateways()));
         }
         return logs;
     }

@@ -42,6 +42,21 @@ final class GrantScript {
         script.reject(create(provisioner("unlimited", List.of(), SINGLE_REPLICA)));
     }
 
+    /** Needs feature level 4. */
+    void bindToGateways() {
+        script.accept(new DedupCommand.Once(create(bound("edge", Role.BNG, "bng-1")), 7));
+        script.reject(create(bound("edge", Role.BNG, "bng-2")));
+        script.reject(create(bound("admin", Role.ADMIN, "bng-1")));
+        script.reject(create(bound("long", Role.BNG, "b".repeat(65))));
+        script.accept(new CredentialCommand.RestoreCredential(
+                bound("old", Role.BNG, "bng-1").withTimes(1, 0, 0)));
+    }
+
+    private static Credential bound(String name, Role role, String gateway) {
+        Credential.Limits limits = new Credential.Limits(List.of(), List.of(), List.of(), Grants.NONE, gateway);
+        return new Credential(name, Credential.Kind.CERTIFICATE, List.of(name), role, limits, 0, 0, 0, 0);
+    }
+
     private void manage(String name, Grants grants) {
         Credential credential = provisioner(name, List.of("p"), grants);
         script.accept(new DedupCommand.Once(create(credential), 7));

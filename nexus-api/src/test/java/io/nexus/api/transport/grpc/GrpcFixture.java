@@ -44,6 +44,7 @@ abstract class GrpcFixture {
                 new PoolEndpoint(cluster.pools, cluster.lookupService),
                 new ClusterEndpoint(cluster.cluster, cluster.membership),
                 new KeyspaceEndpoint(cluster.keyspace),
+                new SyncEndpoint(cluster.sync),
                 new WatchEndpoint(cluster.watches));
         channel = ManagedChannelBuilder.forAddress("127.0.0.1", server.port())
                 .usePlaintext()

@@ -123,6 +123,20 @@ final class KeyCommandIntegrationTest {
     }
 
     @Test
+    void boundKey_needsTheRoleBng_andIsListedWithItsGateway() {
+        assertThat(run(ExitCode.USAGE, "key create edge --role admin --gateway bng-1").err)
+                .contains("role bng");
+        String key = run(ExitCode.OK, "key create edge --role bng --gateway bng-1")
+                .out
+                .strip();
+
+        assertThat(run(ExitCode.OK, "key list").out).contains("gateway=bng-1");
+        runWith(node, key, ExitCode.DENIED, "key create other --role bng");
+        assertThat(runWith(node, key, ExitCode.DENIED, "release ann --pool any").err)
+                .contains("bng-1");
+    }
+
+    @Test
     void generate_printsAKeyWithItsHash() throws IOException {
         JsonNode generated =
                 new ObjectMapper().readTree(execute(ExitCode.OK, List.of("key", "generate", "-o", "json")).out);
