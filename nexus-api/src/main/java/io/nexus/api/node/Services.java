@@ -192,7 +192,7 @@ final class Services implements AutoCloseable {
         usage = new UsageQueryService(usageFiles, freshness, catalogueDirectory, clock, keyspaceThreads);
         usageSampler = new UsageSampler(usageFiles, base.pools(), readView::stalenessMillis, this::bulkChannels, clock);
         bngReleases = new BngReleaseService(router, freshness, clock);
-        sync = new SyncService(router, allocations.reclaimConflicts(), clock);
+        sync = new SyncService(router, freshness, allocations.reclaimConflicts(), clock);
         search = new SearchService(base.searchIndex(), freshness, catalogueDirectory, base.records(), keyspaceThreads);
         records = new RecordService(base.records(), recordThreads, gate::isOpen);
 

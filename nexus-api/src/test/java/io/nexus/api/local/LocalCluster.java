@@ -302,7 +302,8 @@ public final class LocalCluster implements AutoCloseable {
         watches = new Watches(
                 new Watches.Sources(changes, new SteadyCluster(NODE, plan()), recordSubtrees), WATCHERS_MAX, meters);
         gateways = new BngReleaseService(router, ages, () -> Instant.ofEpochMilli(clockMillis.get()));
-        sync = new SyncService(router, allocations.reclaimConflicts(), () -> Instant.ofEpochMilli(clockMillis.get()));
+        sync = new SyncService(
+                router, ages, allocations.reclaimConflicts(), () -> Instant.ofEpochMilli(clockMillis.get()));
         List<Subtree> subtrees = new ArrayList<>(List.of(
                 new PoolsSubtree(store, directory),
                 new AllocationsSubtree(store, directory, SEGMENTS),

@@ -22,12 +22,14 @@ record Reply(String status, JsonNode body) {
             "generation",
             "home",
             "instance",
+            "next_call_ms",
             "node_id",
             "owner",
             "reply:Class",
             "revision",
             "segment",
             "staleness_ms",
+            "table_token",
             "token",
             "version");
 

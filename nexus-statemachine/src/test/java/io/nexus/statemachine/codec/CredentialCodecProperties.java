@@ -33,11 +33,12 @@ final class CredentialCodecProperties {
                     new CredentialCommand.RestoreCredential(credential))) {
                 byte[] bytes = CommandCodec.encode(command);
                 assertThat(CommandCodec.decode(ByteBuffer.wrap(bytes))).isEqualTo(command);
-                boolean storesGrants = !credential.limits().grants().isEmpty()
-                        && (command instanceof CredentialCommand.CreateCredential
-                                || command instanceof CredentialCommand.RestoreCredential);
-                assertThat(command.requiredFeatureLevel())
-                        .isEqualTo(storesGrants ? FeatureLevel.LEVEL_2 : FeatureLevel.LEVEL_1);
+                int level = !credential.limits().gateway().isEmpty()
+                        ? FeatureLevel.LEVEL_4
+                        : credential.limits().grants().isEmpty() ? FeatureLevel.LEVEL_1 : FeatureLevel.LEVEL_2;
+                boolean storesCredential = command instanceof CredentialCommand.CreateCredential
+                        || command instanceof CredentialCommand.RestoreCredential;
+                assertThat(command.requiredFeatureLevel()).isEqualTo(storesCredential ? level : FeatureLevel.LEVEL_1);
                 ByteBuffer truncated = ByteBuffer.wrap(bytes, 0, random.nextInt(bytes.length));
                 assertThatThrownBy(() -> CommandCodec.decode(truncated)).isInstanceOf(MalformedBytes.class);
             }

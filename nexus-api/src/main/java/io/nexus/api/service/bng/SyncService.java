@@ -7,6 +7,7 @@ import io.nexus.api.service.Outcomes;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.allocation.ReclaimConflicts;
+import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.api.v1.SessionEnd;
 import io.nexus.api.v1.SyncGatewayRequest;
 import io.nexus.api.v1.SyncGatewayResponse;
@@ -46,12 +47,15 @@ public final class SyncService {
     private static final int COMMAND_BYTES_MAX = 500 << 10;
 
     private final CommandRouter router;
+    private final ReplicaFreshness replicas;
     private final ReclaimConflicts conflicts;
     private final InstantSource clock;
 
-    public SyncService(CommandRouter router, ReclaimConflicts conflicts, InstantSource clock) {
+    public SyncService(
+            CommandRouter router, ReplicaFreshness replicas, ReclaimConflicts conflicts, InstantSource clock) {
         this.conflicts = conflicts;
         this.router = router;
+        this.replicas = replicas;
         this.clock = clock;
     }
 
@@ -59,12 +63,7 @@ public final class SyncService {
 
     public CompletableFuture<SyncGatewayResponse> sync(SyncGatewayRequest request, CallContext context) {
         return Futures.guarded(() -> {
-            if (router.featureLevel() < FeatureLevel.LEVEL_4) {
-                throw Problem.of(
-                                Reason.UPGRADE_REQUIRED,
-                                "SyncGateway needs feature level 4. Upgrade all nodes, and run `nexus upgrade finalize`.")
-                        .exception();
-            }
+            requireReady("SyncGateway", context);
             String gateway = required("gateway_id", request.getGatewayId());
             context.scope().requireGateway(gateway);
             long process = Digest.of(
@@ -80,7 +79,12 @@ public final class SyncService {
                         .add(pool.instance());
             }
             TablePageSpec page = request.hasTable()
-                    ? new TablePageSpec(request.getTable(), gateway, pools, router.featureLevel(), context)
+                    ? new TablePageSpec(
+                            request.getTable(),
+                            gateway,
+                            pools,
+                            Math.max(router.featureLevel(), FeatureLevel.LEVEL_4),
+                            context)
                     : null;
             CallContext step = context.withDeadline(Futures.partialDeadline(context.deadlineNanos(), 2))
                     .deferredBy(page == null ? GATHERING_NANOS : 0);
@@ -116,10 +120,7 @@ public final class SyncService {
     /** Makes each segment with pools of the caller ask the BNG for its table. Returns false if none of them knows the BNG. */
     public CompletableFuture<Boolean> requestTable(String gateway, CallContext context) {
         return Futures.guarded(() -> {
-            if (router.featureLevel() < FeatureLevel.LEVEL_4) {
-                throw Problem.upgradeRequired("A request for a table", FeatureLevel.LEVEL_4, router.featureLevel())
-                        .exception();
-            }
+            requireReady("A request for a table", context);
             SyncCommand command = new SyncCommand.RequestTable(
                     required("gateway_id", gateway), context.scope().tenant());
             return Futures.all(context.directory().all().stream()
@@ -130,6 +131,15 @@ public final class SyncService {
                             .toList())
                     .thenApply(known -> known.contains(true));
         });
+    }
+
+    private void requireReady(String feature, CallContext context) {
+        // A node that has not joined reports level 0, but its router fails with NODE_STARTING, which clients retry.
+        if (!replicas.cluster().plan().clusterId().isEmpty() && router.featureLevel() < FeatureLevel.LEVEL_4) {
+            throw Problem.upgradeRequired(feature, FeatureLevel.LEVEL_4, router.featureLevel())
+                    .exception();
+        }
+        replicas.requirePoolOrRecentCatalogue(context.directory().all());
     }
 
     /** The router would refuse only this segment's part, and the answers of the other segments would hide that. */

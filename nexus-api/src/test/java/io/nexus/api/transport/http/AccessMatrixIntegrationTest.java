@@ -70,7 +70,7 @@ class AccessMatrixIntegrationTest {
     private static final String READING =
             ".*(Allocation|Block|Bng|Query|Pool|Usage|Isp|Record|Event|Keyspace|Watch|Stream|Search)Service/(Get|List|Lookup|Stream|Watch|Calls|Search).*"
                     + "|GET /(lookup|api/v1/(allocations|blocks|bngs|pools|radius/report|isps|subscribers|sessions|devices|conflicts|events|refusals|search|keys|watch).*)";
-    private static final String ALLOCATING = ".*(Allocation|Gateway)Service/.*|.*/(Put|Delete)Session|POST /[a-z]+"
+    private static final String ALLOCATING = ".*(Allocation|Gateway|Sync)Service/.*|.*/(Put|Delete)Session|POST /[a-z]+"
             + "|\\w+ /api/v1/(allocations.*|offers|radius/.*|gateways/.*|subscribers/\\{id}/session)";
     private static final String PROVISIONING =
             ".*\\.(Pool|Group|Isp|Record|Disconnect)Service/.*|\\w+ /api/v1/(?!.*/blocks)(pools|groups|isps|subscribers|devices).*";

@@ -158,9 +158,10 @@ final class SyncCasesTest {
         Allocation ann = node.first.allocate("ann");
         Allocation bob = node.first.allocate("bob");
 
-        node.pass(895);
+        SyncCaller other = new SyncCaller(node.cluster, "bng-2", "first");
+        other.keepCalling(890);
         assertLeased(ann, bob);
-        node.pass(90);
+        other.keepCalling(30);
         assertThat(List.of(ann, bob)).allMatch(node::isSuspect);
 
         bng.list(ann);

@@ -137,7 +137,6 @@ final class SyncPagesTest {
         });
 
         bng.send(table.addAllSessions(sessions));
-        System.out.println("SIZE " + commandBytes + " " + rowBytes);
 
         assertThat(leased(2_000)).isEqualTo(sessions.size());
         assertThat(rowBytes.get() * Math.max(1, (128 << 10) / commandBytes.doubleValue()))

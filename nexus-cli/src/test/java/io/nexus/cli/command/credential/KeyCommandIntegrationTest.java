@@ -123,7 +123,7 @@ final class KeyCommandIntegrationTest {
     }
 
     @Test
-    void boundKey_needsTheRoleBng_andIsListedWithItsGateway() {
+    void boundKey_needsTheRoleBng_andIsListedWithItsGateway() throws IOException {
         assertThat(run(ExitCode.USAGE, "key create edge --role admin --gateway bng-1").err)
                 .contains("role bng");
         String key = run(ExitCode.OK, "key create edge --role bng --gateway bng-1")
