@@ -67,7 +67,7 @@ class AllocatorLayersTest {
         assertThat(levelTesters(ALLOCATOR)).containsExactlyInAnyOrder("ExpiryGuard", "LineOccupancy");
     }
 
-    /** See docs/design/radius.md for the reasons. */
+    /** See docs/design/radius.md for the reasons. DisconnectService only refuses an API command below level 4. */
     @Test
     void radiusService_leavesTheLevelToTheRules() throws IOException {
         assertThat(levelTesters(RADIUS_SERVICE))
@@ -76,6 +76,7 @@ class AllocatorLayersTest {
                         "PacketIdentity",
                         "LoginNumbers",
                         "UncommittedReports",
+                        "DisconnectService",
                         "SessionRecordCloser");
     }
 
