@@ -81,6 +81,8 @@ final class RetryProperties {
             "KeepFound",
             // It changes no state, and names one session, which a BNG can end only once.
             "Disconnect",
+            // The token and the page number identify a page, and a call without one only marks the time.
+            "SyncGateway",
             // A retry only asks for one more table.
             "RequestTable",
             // A retry only dates the same backup a moment later.
