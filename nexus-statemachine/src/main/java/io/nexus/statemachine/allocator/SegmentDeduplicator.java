@@ -18,6 +18,7 @@ import io.nexus.statemachine.command.Outcome.Replayed;
 import io.nexus.statemachine.command.SeatCommand.KeepSeat;
 import io.nexus.statemachine.command.SeatCommand.TakeSeat;
 import io.nexus.statemachine.command.SessionCommand;
+import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Claim;
@@ -100,7 +101,12 @@ final class SegmentDeduplicator {
         if (claim == null) {
             return outcome;
         }
-        long deadline = Math.min(now.expiresAtMillis(), claim.expiresAtMillis());
+        // The lease has no deadline if its new BNG synchronizes, but the caller's claim may still lapse.
+        long deadline = now.expiresAtMillis() == 0
+                        && now.type() != AllocType.PERMANENT
+                        && claim.expiresAtMillis() < Claim.SYNCHRONIZED
+                ? claim.expiresAtMillis()
+                : Math.min(now.expiresAtMillis(), claim.expiresAtMillis());
         long renewedAt = deadline == 0
                 ? now.renewedAtMillis()
                 : Math.max(now.allocatedAtMillis(), deadline - claim.leaseMillis());

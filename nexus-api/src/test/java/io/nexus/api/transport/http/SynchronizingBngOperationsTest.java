@@ -143,6 +143,15 @@ final class SynchronizingBngOperationsTest {
                 .doesNotContain("9999-", "2534023");
     }
 
+    @Test
+    void retryOfARenewingBng_keepsItsDeadlineAfterAMoveToOneThatSynchronizes() {
+        String request = "{'subscriber_id':'ann','pool_id':'homes','gateway_id':'old','request_id':'r'}";
+        post("allocations", request);
+        allocate("ann", "bng-1");
+
+        assertThat(post("allocations", request)).contains("\"old\"", "\"ttl\":120");
+    }
+
     private static Allocation session(String subscriber, String ip) {
         return Allocation.newBuilder()
                 .setSubscriberId(subscriber)
