@@ -80,6 +80,11 @@ public record Claim(
             return incarnation == token.incarnation() ? seq > token.seq() : incarnation > token.incarnation();
         }
 
+        /** Returns the grant as a repeat with these generations. */
+        public Grant repeated(int first, int last) {
+            return new Grant(first, last, incarnation, seq, atMillis, true);
+        }
+
         public Grant withGeneration(int next) {
             return new Grant(Math.min(firstGeneration, next), next, incarnation, seq, atMillis, isRepeat);
         }

@@ -247,7 +247,9 @@ public final class LearningHandler {
     public void onSync(PoolState pool, String gateway, boolean usesPool) {
         LearningRow row = pool.lostWrites().row();
         if (!isListening(pool)
-                || !(usesPool || any(row.bngs(), each -> each.bng().isOnApi()))) {
+                || !(usesPool
+                        || any(pool.bngs().all(), Bng::isOnApi)
+                        || any(row.bngs(), each -> each.bng().isOnApi()))) {
             return;
         }
         Bng bng = Bng.ofApi(gateway);
@@ -391,9 +393,13 @@ public final class LearningHandler {
         for (Bng bng : pool.bngs().all()) {
             if (!bngs.containsKey(bng) && bngs.size() < LearningRow.BNGS_MAX) {
                 long interval = pool.bngs().longestIntervalMillis(bng);
+                if (bng.isOnApi()
+                        && (!pool.bngs().hasReports(bng) || pool.bngs().claims().synchronizes(bng.name()))) {
+                    // An offer does not show whether its BNG synchronizes.
+                    until = Math.max(until, row.loss().endedMillis() + SyncCommand.OUTAGE_MILLIS);
+                }
                 if (bng.isOnApi() && pool.bngs().claims().synchronizes(bng.name())) {
                     bngs.put(bng, new BngProgress(bng, 0, 0, 0));
-                    until = Math.max(until, row.loss().endedMillis() + SyncCommand.OUTAGE_MILLIS);
                 } else if (pool.bngs().hasReports(bng)) {
                     bngs.put(bng, new BngProgress(bng, interval, 0, 0));
                 } else if (!bng.isOnApi()

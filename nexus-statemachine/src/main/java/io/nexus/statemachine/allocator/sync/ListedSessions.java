@@ -166,7 +166,7 @@ final class ListedSessions {
             boolean isKnown =
                     own != null && !isLost && listed.generation() <= own.grant().generation();
             if (own != null && isKnown && (own.hasToEnd() || own.end() == Claim.End.RELEASED)) {
-                protect((own.hasToEnd() ? own : own.in(State.DISCONNECTED)).synchronize());
+                keep(own.hasToEnd() ? own : own.in(State.DISCONNECTED));
             } else if (own != null && isKnown && isOwned && own.end() == Claim.End.NONE) {
                 agree(own);
             } else if (transaction
@@ -178,7 +178,11 @@ final class ListedSessions {
                                     token.atMillis() - 1,
                                     entry -> entry.reason() != EndReason.GATEWAY_RELEASED
                                             && entry.attachment().mayBeAt(gateway))
-                    && (own == null || (isKnown && own.isSynchronized()))) {
+                    && (own == null
+                            ? !claims.has(claim -> claim.otherHolder() == null
+                                    && claim.isSynchronized()
+                                    && claim.mayKnow(listed.generation()))
+                            : isKnown && own.isSynchronized())) {
                 return;
             } else if (hasChanged() && !pool.lostWrites().isUnverified(target.currentRow())) {
                 if (own == null || !isKnown || !own.isSynchronized()) {
@@ -205,8 +209,7 @@ final class ListedSessions {
                     && !claims.has(claim -> claim.otherHolder() == null
                             && !claim.is(State.OFFERED)
                             && (claim.grant().generation() >= listed.generation()
-                                    || (claim.grant().seq() != 0
-                                            && claim.grant().atMillis() > lost.endedMillis())));
+                                    || isGrantedAfter(claim, lost.endedMillis())));
         }
 
         private boolean isAtOtherRadiusBng() {
@@ -221,12 +224,43 @@ final class ListedSessions {
                             && token.precedes(former.incarnation(), former.seq());
         }
 
+        /** If the claim was granted for another session, the release of that one must not free the listed one's address. */
+        private void keep(Claim claim) {
+            Claim.Grant grant = claim.grant();
+            protect(claim.with(
+                            claim.mayKnow(listed.generation())
+                                    ? grant
+                                    : grant.repeated(grant.firstGeneration(), grant.generation()))
+                    .synchronize());
+        }
+
+        /** A lease can return to an earlier session, so only the generation shows the order. After lost writes, generations recur. */
+        private boolean isEarlier(Claim other, Claim owner) {
+            long lostUntil = pool.lostWrites().endedMillis();
+            return listed.generation() == 0
+                    || other.grant().generation() < listed.generation()
+                    || (pool.lostWrites().isAvoiding()
+                            && isGrantedAfter(owner, lostUntil)
+                            && !isGrantedAfter(other, lostUntil)
+                            && !other.mayKnow(listed.generation()));
+        }
+
+        private static boolean isGrantedAfter(Claim claim, long millis) {
+            return claim.grant().seq() != 0 && claim.grant().atMillis() > millis;
+        }
+
         private void agree(Claim claim) {
-            protect(claim.synchronize());
+            keep(claim);
             if (claim.is(State.ACTIVE)
                     && claim.mayKnow(listed.generation())
                     && claims.has(other -> other.is(State.CONTESTED))) {
-                leaseClaims.write(target, leaseClaims.of(target).afterSessionCameUp());
+                leaseClaims.write(
+                        target,
+                        leaseClaims
+                                .of(target)
+                                .changing(
+                                        other -> other.is(State.CONTESTED) && isEarlier(other, claim),
+                                        other -> other.in(State.DISPLACED)));
             }
             verify();
         }
@@ -246,15 +280,9 @@ final class ListedSessions {
         /** Returns the session's claim. One that a table adds counts as a repeat, so no release proves its end. */
         private Claim claim(State state) {
             int generation = listed.generation();
-            Claim.Grant grant = own != null && (generation == 0 || own.mayKnow(generation))
-                    ? own.grant()
-                    : new Claim.Grant(
-                            generation,
-                            generation,
-                            own == null ? 0 : own.grant().incarnation(),
-                            own == null ? 0 : own.grant().seq(),
-                            transaction.clockMillis(),
-                            true);
+            Claim.Grant grant = own == null
+                    ? new Claim.Grant(generation, generation, 0, 0, transaction.clockMillis(), true)
+                    : own.mayKnow(generation) ? own.grant() : own.grant().repeated(generation, generation);
             return new Claim(state, use.attachment(), Claim.macOf(use.mac()), null, grant, 0, 0, Claim.End.NONE)
                     .renewed(terms().ttlMillis(), 0)
                     .synchronize();
