@@ -5,6 +5,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** A BNG on the API, and its session table. Its {@link LeaseKeeper} keeps the addresses. */
 final class ApiBng {
@@ -25,6 +27,14 @@ final class ApiBng {
         }
     }
 
+    /** How a BNG keeps its addresses. One with RADIUS stands in for the neighbours of the BNGs on the API. */
+    enum Protocol {
+        RENEWAL,
+        SYNC,
+        RADIUS
+    }
+
+    final Protocol protocol;
     final String id;
     final Profile profile;
     final ApiChannel channel;
@@ -33,17 +43,57 @@ final class ApiBng {
     private final List<ApiObserver> observers;
     private final LeaseKeeper keeper;
     private final Map<ApiSubscriber, ApiSession> table = new LinkedHashMap<>();
+    private final @Nullable ClientMistake mistake;
+
+    /** Tells for each subscriber's latest request whether the BNG still awaits the answer. */
+    private final Map<ApiSubscriber, BooleanSupplier> awaited = new LinkedHashMap<>();
+
     private boolean isUp = true;
 
     /** @param source the id of the pool or pool group */
-    ApiBng(Run run, SimulatedCluster cluster, String id, String source, List<ApiObserver> observers) {
+    ApiBng(
+            Run run,
+            SimulatedCluster cluster,
+            String id,
+            String source,
+            List<ApiObserver> observers,
+            Protocol protocol,
+            @Nullable ClientMistake mistake) {
+        this.protocol = protocol;
+        this.mistake = mistake;
         this.run = run;
         this.id = id;
         this.source = source;
         this.observers = observers;
-        profile = Profile.random(run.setupRandom());
+        Profile drawn = Profile.random(run.setupRandom());
+        profile = protocol == Protocol.RENEWAL ? drawn : new Profile(false, true, true, drawn.namesGroup);
         channel = new ApiChannel(run, cluster, id);
-        keeper = new RenewalLoop(run, this);
+        keeper = switch (protocol) {
+            case RENEWAL -> new RenewalLoop(run, this);
+            case SYNC -> new SyncLoop(run, this, mistake);
+            case RADIUS -> new AccountingLoop(run, this);
+        };
+        keeper.start();
+    }
+
+    boolean synchronizes() {
+        return protocol == Protocol.SYNC;
+    }
+
+    /** Returns the subscribers for whom the BNG awaits an answer. */
+    List<String> pending() {
+        awaited.values().removeIf(waits -> !waits.getAsBoolean());
+        return awaited.keySet().stream().map(subscriber -> subscriber.name).toList();
+    }
+
+    private void ask(ApiSubscriber subscriber, ApiRequest request, BooleanSupplier waits, Consumer<ApiReply> then) {
+        long untilMillis =
+                mistake == ClientMistake.USES_ABANDONED_ANSWER ? run.loop().now() + 1_000 : Long.MAX_VALUE;
+        awaited.put(subscriber, () -> waits.getAsBoolean() && run.loop().now() < untilMillis);
+        channel.send(subscriber, request, DIAL_MILLIS, waits, reply -> {
+            awaited.remove(subscriber);
+            then.accept(reply);
+        });
     }
 
     boolean isUp() {
@@ -61,41 +111,59 @@ final class ApiBng {
     /** Serves a PPP client for as long as it waits. */
     void allocate(ApiSubscriber subscriber, BooleanSupplier waits) {
         noteDial(subscriber);
-        begin(subscriber, ApiRequest.allocate(subscriber.name, source, id), waits);
+        begin(
+                subscriber,
+                keeper instanceof AccountingLoop radius
+                        ? radius.login(subscriber)
+                        : ApiRequest.allocate(subscriber.name, source, id, synchronizes()),
+                waits);
     }
 
     /** Serves a DHCP client, which accepts the offer unless it has another BNG's. */
     void offer(ApiSubscriber subscriber, BooleanSupplier waits, BooleanSupplier accepts) {
+        if (protocol == Protocol.RADIUS) {
+            if (accepts.getAsBoolean()) {
+                allocate(subscriber, waits);
+            }
+            return;
+        }
         noteDial(subscriber);
-        channel.send(subscriber, ApiRequest.offer(subscriber.name, source, id), DIAL_MILLIS, waits, offer -> {
+        ask(subscriber, ApiRequest.offer(subscriber.name, source, id, synchronizes()), waits, offer -> {
             if (offer.refusal() != null) {
                 subscriber.refused(offer.refusal());
             } else if (accepts.getAsBoolean()) {
-                begin(subscriber, ApiRequest.confirm(offer.allocation(), source, id), waits);
+                begin(subscriber, ApiRequest.confirm(offer.allocation(), source, id, synchronizes()), waits);
             } else if (run.random(id).chance(0.7)) {
                 release(subscriber, offer);
             }
         });
     }
 
-    /** A new dial shows that the subscriber's session here is stale. The BNG ends it with or without a release. */
+    /** A new dial shows that the subscriber's session here is stale. A BNG that synchronizes may keep it until the grant. */
     private void noteDial(ApiSubscriber subscriber) {
+        if (!synchronizes() || run.random(id).chance(0.5)) {
+            endStale(subscriber);
+        }
+        observers.forEach(observer -> observer.dialled(subscriber, this));
+    }
+
+    private void endStale(ApiSubscriber subscriber) {
         ApiSession stale = table.get(subscriber);
         if (stale != null && run.random(id).chance(0.5)) {
             hangUp(stale);
         } else if (stale != null) {
             drop(stale);
         }
-        observers.forEach(observer -> observer.dialled(subscriber, this));
     }
 
     private void begin(ApiSubscriber subscriber, ApiRequest request, BooleanSupplier waits) {
         long sentMillis = run.loop().now();
-        channel.send(subscriber, request, DIAL_MILLIS, waits, reply -> {
+        ask(subscriber, request, waits, reply -> {
             if (reply.refusal() != null) {
                 subscriber.refused(reply.refusal());
                 return;
             }
+            endStale(subscriber);
             ApiSession session = new ApiSession(subscriber, this, reply, sentMillis);
             table.put(subscriber, session);
             run.trace().log(subscriber, () -> "session begins on " + session.address + " at " + id);
@@ -123,7 +191,9 @@ final class ApiBng {
 
     /** Ends the session, and releases its address. */
     void hangUp(ApiSession session) {
-        if (isUp && !session.hasEnded) {
+        if (synchronizes() && !run.isHealed() && run.random(id).chance(0.1)) {
+            run.trace().reached(SyncScenario.RELEASE_OMITTED);
+        } else if (isUp && !session.hasEnded) {
             release(session.subscriber, session.stored);
         }
         drop(session);
@@ -133,7 +203,9 @@ final class ApiBng {
         Allocation stored = grant.allocation();
         channel.send(
                 subscriber,
-                ApiRequest.release(stored, poolIdOf(stored), id, profile.quotesToken ? grant.token() : ""),
+                keeper instanceof AccountingLoop radius
+                        ? radius.report("Stop", grant)
+                        : ApiRequest.release(stored, poolIdOf(stored), id, profile.quotesToken ? grant.token() : ""),
                 RELEASE_MILLIS,
                 () -> true,
                 reply -> {});
@@ -153,15 +225,21 @@ final class ApiBng {
     void fail() {
         isUp = false;
         channel.abandonRequests();
+        awaited.clear();
     }
 
     void restartWithTable() {
         isUp = true;
+        keeper.start();
         sessions().forEach(keeper::verify);
     }
 
-    /** The BNG has lost its table, and serves nobody until it has released all its leases. */
+    /** The BNG has lost its table, and if it renews, it serves nobody until it has released all its leases. */
     void restartEmpty() {
+        if (protocol != Protocol.RENEWAL) {
+            restartWithTable();
+            return;
+        }
         channel.send(null, ApiRequest.releaseGateway(id, source), RELEASE_MILLIS, () -> true, reply -> {
             if (reply.refusal() == null) {
                 isUp = true;
@@ -171,17 +249,19 @@ final class ApiBng {
         });
     }
 
-    /** Takes the sessions of a failed BNG, except those of subscribers that it serves itself or that are dialling. */
+    /** Takes the sessions of a failed BNG, except those of subscribers that it serves itself. One that renews also omits those who are dialling. */
     void takeOver(ApiBng failed) {
+        keeper.start();
         for (ApiSession session : failed.sessions()) {
             if (!table.containsKey(session.subscriber)
-                    && !session.subscriber.isDialling()
+                    && (synchronizes() || !session.subscriber.isDialling())
                     && !(profile.endsAtDeadline
                             && session.deadlineMillis() <= run.loop().now())) {
                 run.trace().reached(ApiScenario.STANDBY_TAKEOVER);
                 failed.table.remove(session.subscriber);
                 table.put(session.subscriber, session);
                 session.bng = this;
+                session.gateways.add(id);
                 keeper.verify(session);
             }
         }
@@ -194,6 +274,6 @@ final class ApiBng {
 
     @Override
     public String toString() {
-        return id + " " + profile;
+        return id + " " + protocol + " " + profile;
     }
 }

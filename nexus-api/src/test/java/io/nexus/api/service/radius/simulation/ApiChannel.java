@@ -107,7 +107,11 @@ final class ApiChannel {
                     if (reply.isTransient()) {
                         return;
                     }
-                    run.trace().log(attempt.line, () -> attempt + " => " + reply);
+                    if (reply.sync() == null) {
+                        run.trace().log(attempt.line, () -> attempt + " => " + reply);
+                    } else { // a trace shows only the calls that name its address
+                        run.trace().logRow(null, () -> attempt + " => " + reply);
+                    }
                     if (reply.refusal() == Reason.INVARIANT_BROKEN || reply.refusal() == Reason.INVALID_FIELD) {
                         run.finding(Kind.UNEXPECTED_ANSWER, attempt.line, null).report(attempt + " got " + reply);
                     }

@@ -114,11 +114,13 @@ final class ApiLimits implements ApiObserver {
                 && !session.allocation().getGatewayId().equals(session.bng.id);
     }
 
-    void backedUp() {
+    @Override
+    public void backedUp() {
         backup = Map.copyOf(rows);
     }
 
-    void writesLost() {
+    @Override
+    public void writesLost() {
         topology.sessions()
                 .filter(session -> !(backup.get(session.address) instanceof AllocationRow lease
                         && !lease.stage().isOffer()
@@ -131,8 +133,8 @@ final class ApiLimits implements ApiObserver {
         forgotten.addAll(withLostGrant);
     }
 
-    /** The operator resumes the learning pools. */
-    void waitEnded() {
+    @Override
+    public void waitEnded() {
         hasEndedWait = true;
     }
 

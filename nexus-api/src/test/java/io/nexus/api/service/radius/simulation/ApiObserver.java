@@ -1,6 +1,6 @@
 package io.nexus.api.service.radius.simulation;
 
-/** Hears of the changes to the session tables of the BNGs on the API. */
+/** Hears of the changes to the session tables of the BNGs on the API, and of lost writes. */
 interface ApiObserver {
     /** A BNG asks for an offer or an allocation. */
     default void dialled(ApiSubscriber subscriber, ApiBng bng) {}
@@ -14,4 +14,16 @@ interface ApiObserver {
     default void refused(ApiSession session, ApiReply reply) {}
 
     default void ended(ApiSession session) {}
+
+    /** The writes that follow will be lost. */
+    default void backedUp() {}
+
+    /** A restore or a forced recovery begins. */
+    default void writesLost() {}
+
+    /** The restore or recovery is complete. */
+    default void repaired() {}
+
+    /** The operator resumes the learning pools. */
+    default void waitEnded() {}
 }

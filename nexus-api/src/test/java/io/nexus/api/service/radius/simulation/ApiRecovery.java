@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /** Checks that the pools resume after the faults, and that every subscriber gets in while there is room. */
-record ApiRecovery(Run run, SimulatedCluster cluster, ApiTopology topology, ApiLimits limits, SpareAddresses spare) {
+record ApiRecovery(Run run, SimulatedCluster cluster, ApiTopology topology, SpareAddresses spare) {
     private static final int LEASE_MILLIS = ApiSimulation.LEASE_SECONDS * 1_000;
 
     /** A subscriber dials at least once in this time. */
@@ -46,11 +46,12 @@ record ApiRecovery(Run run, SimulatedCluster cluster, ApiTopology topology, ApiL
                             Exemption.LEARNING_AWAITS_SILENT_BNG,
                             cluster.learning(pool).bngs().stream()
                                     .anyMatch(bng -> !bng.isDone()
+                                            && !bng.awaitsTable()
                                             && !renewsIn(pool, bng.bng().name())))
                     .report(pool.spec().cidr() + " still learns: " + cluster.learning(pool));
         }
         if (!learning.isEmpty()) {
-            limits.waitEnded();
+            topology.observers.forEach(ApiObserver::waitEnded);
             new Repairs(run, cluster).endLearning();
         }
     }
@@ -62,12 +63,13 @@ record ApiRecovery(Run run, SimulatedCluster cluster, ApiTopology topology, ApiL
                         && session.allocation().getPoolId().equals(pool.spec().id()));
     }
 
-    /** The tables decide. Without a lease time a lost release keeps its address, so the rows decide there. */
+    /** The tables decide. Without a lease time, or at a silent RADIUS BNG, a lost release keeps its address, so the rows decide there. */
     private boolean hasRoom(long sinceMillis) {
         PoolEntry pool = cluster.pools().iterator().next();
         String family = Answer.attributeOf(pool.spec().cidr().toString());
         return offline().stream().anyMatch(subscriber -> subscriber.permanentAddress != null)
                 || (pool.spec().defaultTtlSeconds() == 0
+                                || topology.bngs.stream().anyMatch(bng -> bng.protocol == ApiBng.Protocol.RADIUS)
                         ? spare.hasAvailableSince(family, sinceMillis, Set.of())
                         : spare.exceeds(family, topology.sessions().map(session -> session.address)));
     }

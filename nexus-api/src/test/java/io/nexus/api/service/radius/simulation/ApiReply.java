@@ -3,6 +3,7 @@ package io.nexus.api.service.radius.simulation;
 import io.nexus.api.mapping.ProtoMapper;
 import io.nexus.api.service.AllocationView;
 import io.nexus.api.v1.Allocation;
+import io.nexus.api.v1.SyncGatewayResponse;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.model.Reason;
 import java.util.Map;
@@ -13,12 +14,18 @@ import org.jspecify.annotations.Nullable;
  *
  * @param allocation null after a release or a refusal
  * @param refusal null if Nexus has accepted the request
+ * @param sync null except for a SyncGateway call
  */
 record ApiReply(
         @Nullable Allocation allocation,
         String token,
-        @Nullable Reason refusal) {
+        @Nullable Reason refusal,
+        @Nullable SyncGatewayResponse sync) {
     static final ApiReply DONE = new ApiReply(null, "", null);
+
+    ApiReply(@Nullable Allocation allocation, String token, @Nullable Reason refusal) {
+        this(allocation, token, refusal, null);
+    }
 
     static ApiReply of(AllocationView view, Token token) {
         return new ApiReply(ProtoMapper.allocation(view), token.encode(), null);
@@ -40,7 +47,12 @@ record ApiReply(
 
     @Override
     public String toString() {
-        if (allocation == null) {
+        if (sync != null) {
+            return (sync.getTableWanted() ? "table wanted, " : "") + "asked " + sync.getAskedList() + ", end "
+                    + sync.getEndList().stream()
+                            .map(end -> end.getSubscriberId() + " " + end.getIp() + " " + end.getReason())
+                            .toList();
+        } else if (allocation == null) {
             return refusal == null ? "done" : refusal.name();
         }
         return address() + " g" + allocation.getGeneration() + " at " + allocation.getGatewayId();

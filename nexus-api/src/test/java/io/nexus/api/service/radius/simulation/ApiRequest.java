@@ -7,7 +7,11 @@ import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.ConfirmRequest;
 import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.api.v1.RenewRequest;
+import io.nexus.api.v1.SyncGatewayRequest;
+import io.nexus.api.v1.TablePage;
+import io.nexus.statemachine.model.Reason;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request to the services behind gRPC and HTTP, without its request id and retry age.
@@ -22,7 +26,11 @@ record ApiRequest(String name, boolean beginsSession, Call call) {
     }
 
     static ApiRequest allocate(String subscriber, String pool, String gateway) {
-        return allocate(allocation(subscriber, pool, gateway));
+        return allocate(subscriber, pool, gateway, false);
+    }
+
+    static ApiRequest allocate(String subscriber, String pool, String gateway, boolean synchronizes) {
+        return allocate(allocation(subscriber, pool, gateway).setSynchronizes(synchronizes));
     }
 
     private static ApiRequest allocate(AllocateRequest.Builder request) {
@@ -40,7 +48,11 @@ record ApiRequest(String name, boolean beginsSession, Call call) {
     }
 
     static ApiRequest offer(String subscriber, String pool, String gateway) {
-        AllocateRequest.Builder request = allocation(subscriber, pool, gateway);
+        return offer(subscriber, pool, gateway, false);
+    }
+
+    static ApiRequest offer(String subscriber, String pool, String gateway, boolean synchronizes) {
+        AllocateRequest.Builder request = allocation(subscriber, pool, gateway).setSynchronizes(synchronizes);
         return new ApiRequest(
                 "Offer",
                 false,
@@ -56,11 +68,12 @@ record ApiRequest(String name, boolean beginsSession, Call call) {
                 .setGatewayId(gateway);
     }
 
-    static ApiRequest confirm(Allocation offer, String pool, String gateway) {
+    static ApiRequest confirm(Allocation offer, String pool, String gateway, boolean synchronizes) {
         ConfirmRequest.Builder request = ConfirmRequest.newBuilder()
                 .setSubscriberId(offer.getSubscriberId())
                 .setPoolId(pool)
                 .setIp(offer.getIp())
+                .setSynchronizes(synchronizes)
                 .setGatewayId(gateway);
         return new ApiRequest(
                 "Confirm",
@@ -116,6 +129,35 @@ record ApiRequest(String name, boolean beginsSession, Call call) {
                 (node, id, age) -> node.gateways
                         .release(gateway, pool, id, age, node.context())
                         .thenApply(released -> ApiReply.DONE));
+    }
+
+    /** A page that a fault has made outdated or incomplete gets RETRY_EXPIRED, because any other invalid field fails the run. */
+    static ApiRequest sync(String gateway, String process, @Nullable TablePage page) {
+        SyncGatewayRequest.Builder request =
+                SyncGatewayRequest.newBuilder().setGatewayId(gateway).setProcessId(process);
+        if (page != null) {
+            request.setTable(page);
+        }
+        return new ApiRequest(
+                page == null ? "Sync" : describe(page),
+                false,
+                (node, id, age) -> node.sync
+                        .sync(request.build(), node.context())
+                        .handle((response, thrown) -> thrown == null
+                                ? new ApiReply(null, "", null, response)
+                                : ApiReply.refused(
+                                        Problems.of(thrown).message().contains("Send a new one")
+                                                ? Reason.RETRY_EXPIRED
+                                                : Problems.of(thrown).reason())));
+    }
+
+    private static String describe(TablePage page) {
+        return (page.getAskedCount() > 0 ? "Answer " : page.getLast() ? "Last page " : "Page ")
+                + page.getSessionsList().stream()
+                        .map(session ->
+                                session.getSubscriberId() + " " + session.getIp() + " g" + session.getGeneration())
+                        .toList()
+                + (page.getPendingCount() > 0 ? " pending " + page.getPendingList() : "");
     }
 
     /** Serves one attempt, and turns its failure into a refusal. */

@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Judges every step by the session tables of the BNGs on the API. {@link ApiLimits} decides on the exemptions. */
+/** Judges every step by the session tables of the BNGs on the API. {@link ApiLimits} decides on the exemptions.
+ * {@link SyncSafetyChecker} judges the harm to the sessions of BNGs that synchronize. */
 final class ApiSafetyChecker implements ApiObserver {
     private final Run run;
     private final SimulatedCluster cluster;
@@ -65,6 +66,9 @@ final class ApiSafetyChecker implements ApiObserver {
 
     @Override
     public void refused(ApiSession session, ApiReply reply) {
+        if (session.bng.synchronizes()) {
+            return;
+        }
         if (!session.isStale()) {
             finding(Kind.RUNNING_SESSION_ENDED, session)
                     .unless(limits.ofRefusal(session))
@@ -114,7 +118,8 @@ final class ApiSafetyChecker implements ApiObserver {
     private static String describe(Claim claim) {
         return claim.gateway() + " " + claim.state() + " g" + claim.grant().firstGeneration() + "-"
                 + claim.grant().generation()
-                + (claim.grant().isRepeat() ? " repeat" : "") + (claim.end() == Claim.End.NONE ? "" : " " + claim.end())
+                + (claim.isSynchronized() ? " sync" : "") + (claim.grant().isRepeat() ? " repeat" : "")
+                + (claim.end() == Claim.End.NONE ? "" : " " + claim.end())
                 + (claim.otherHolder() == null
                         ? ""
                         : " of " + claim.otherHolder().subscriber());
@@ -122,7 +127,7 @@ final class ApiSafetyChecker implements ApiObserver {
 
     private List<ApiSession> usersOf(String address) {
         return topology.sessions()
-                .filter(session -> session.address.equals(address))
+                .filter(session -> session.address.equals(address) && !session.bng.synchronizes())
                 .toList();
     }
 

@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -20,17 +22,17 @@ final class ApiSchedule {
     private final SimulatedCluster cluster;
     private final Outages outages;
     private final ApiTopology topology;
-    private final ApiLimits limits;
+    private final SyncProgress progress;
     private long endMillis;
 
-    ApiSchedule(Run run, SimulatedCluster cluster, Outages outages, ApiTopology topology, ApiLimits limits) {
+    ApiSchedule(Run run, SimulatedCluster cluster, Outages outages, ApiTopology topology, SyncProgress progress) {
         this.run = run;
         this.loop = run.loop();
         this.random = run.scheduleRandom();
         this.cluster = cluster;
         this.outages = outages;
         this.topology = topology;
-        this.limits = limits;
+        this.progress = progress;
     }
 
     /** Returns when all faults are over. */
@@ -38,7 +40,13 @@ final class ApiSchedule {
         topology.subscribers.forEach(ApiSubscriber::dialLater);
         endMillis = loop.now() + 4 * LEASE_MILLIS;
         for (int left = random.between(1, 4); left > 0; left--) {
-            planBngFault(random.oneOf(topology.bngs));
+            planBngFault(random.oneOf(topology.bngs), this::duration);
+        }
+        if (topology.bngs.stream().allMatch(ApiBng::synchronizes)
+                && random.chance(0.5)) { // many short ones meet more requests under way
+            for (int left = 12; left > 0; left--) {
+                planBngFault(random.oneOf(topology.bngs), () -> random.between(100, 10_000));
+            }
         }
         cluster.run(random.between(10_000, 2 * LEASE_MILLIS));
         if (run.model().hasDisasters()) {
@@ -53,9 +61,9 @@ final class ApiSchedule {
         cluster.run(Math.max(LEASE_MILLIS, endMillis - loop.now()));
     }
 
-    private void planBngFault(ApiBng bng) {
+    private void planBngFault(ApiBng bng, Supplier<Integer> duration) {
         int from = random.between(10_000, 3 * LEASE_MILLIS);
-        int millis = duration();
+        int millis = duration.get();
         ApiBng standby = random.oneOf(topology.bngs);
         endMillis = Math.max(endMillis, loop.now() + from + millis);
         Runnable fault = switch (random.between(0, 4)) {
@@ -90,16 +98,39 @@ final class ApiSchedule {
         loop.after(millis, bng::restartWithTable);
     }
 
-    /** The sessions end unless the standby is another BNG, and is up. */
+    /** The sessions end unless the standby is up and has the same protocol. A BNG that synchronizes may share its id with its standby. */
     private void loseTable(ApiBng bng, ApiBng standby, int millis) {
         bng.fail();
-        log(bng.id + " fails for " + millis + " ms" + (standby.isUp() ? ", and " + standby.id + " takes over" : ""));
+        if (bng.synchronizes() && standby.equals(bng) && random.chance(0.5)) {
+            log(bng.id + " fails over to a standby with its id, which lacks some sessions");
+            run.trace().reached(SyncScenario.STANDBY_WITH_SHARED_ID);
+            bng.sessions().stream().filter(session -> random.chance(0.2)).forEach(bng::drop);
+            bng.restartWithTable();
+            return;
+        }
+        boolean hasStandby =
+                standby.isUp() && standby.protocol == bng.protocol && bng.protocol != ApiBng.Protocol.RADIUS;
+        log(bng.id + " fails for " + millis + " ms" + (hasStandby ? ", and " + standby.id + " takes over" : ""));
         run.trace().reached(ApiScenario.RESTART_WITHOUT_TABLE);
-        if (standby.isUp()) {
+        if (hasStandby) {
             standby.takeOver(bng);
         }
         bng.sessions().forEach(bng::drop);
-        loop.after(millis, bng::restartEmpty);
+        long failedMillis = loop.now();
+        // A standby with its own id is covered once it has listed the sessions.
+        loop.after(
+                millis,
+                () -> restartWhen(
+                        bng,
+                        () -> !hasStandby || !bng.synchronizes() || progress.hasTableAfter(standby.id, failedMillis)));
+    }
+
+    private void restartWhen(ApiBng bng, BooleanSupplier isAllowed) {
+        if (isAllowed.getAsBoolean()) {
+            bng.restartEmpty();
+        } else {
+            loop.after(1_000, () -> restartWhen(bng, isAllowed));
+        }
     }
 
     private void loseQuorum(Set<Integer> segments) {
@@ -117,11 +148,11 @@ final class ApiSchedule {
         Map<Integer, SegmentImage> backup = new TreeMap<>();
         SEGMENTS.forEach(segment -> backup.put(segment, cluster.image(segment)));
         log("writes will be lost from now on");
-        limits.backedUp();
+        topology.observers.forEach(ApiObserver::backedUp);
         cluster.run(random.between(1_000, 2 * LEASE_MILLIS));
         loseQuorum(SEGMENTS);
         cluster.clocks.restart();
-        limits.writesLost();
+        topology.observers.forEach(ApiObserver::writesLost);
         Repairs repairs = new Repairs(run, cluster);
         if (random.chance(0.7)) {
             log("restore begins");
@@ -131,6 +162,7 @@ final class ApiSchedule {
             repairs.recover(backup, backup);
         }
         log("repair ends");
+        topology.observers.forEach(ApiObserver::repaired);
         topology.bngs.forEach(ApiBng::outageEnded);
     }
 

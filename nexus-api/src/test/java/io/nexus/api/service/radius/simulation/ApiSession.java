@@ -1,6 +1,8 @@
 package io.nexus.api.service.radius.simulation;
 
 import io.nexus.api.v1.Allocation;
+import java.util.ArrayList;
+import java.util.List;
 
 /** One row of an {@link ApiBng}'s session table. A session is <em>stale</em> once its subscriber has left without telling the BNG. */
 final class ApiSession {
@@ -11,6 +13,9 @@ final class ApiSession {
 
     /** When the BNG first sent the Allocate or Confirm. */
     final long requestedMillis;
+
+    /** The ids of the BNGs that have had the session. */
+    final List<String> gateways = new ArrayList<>();
 
     /** Changes when a standby takes the session over. */
     ApiBng bng;
@@ -26,6 +31,7 @@ final class ApiSession {
     ApiSession(ApiSubscriber subscriber, ApiBng bng, ApiReply granted, long requestedMillis) {
         this.subscriber = subscriber;
         this.bng = bng;
+        gateways.add(bng.id);
         this.address = granted.address();
         this.stored = granted;
         this.requestedMillis = requestedMillis;

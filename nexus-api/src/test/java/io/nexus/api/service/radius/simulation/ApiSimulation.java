@@ -1,7 +1,10 @@
 package io.nexus.api.service.radius.simulation;
 
+import io.nexus.statemachine.rows.UnitRow;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * One seeded run: two or three BNGs call the API of three nodes, under the faults of an {@link ApiSchedule}. {@link ApiSafetyChecker}
@@ -14,26 +17,31 @@ final class ApiSimulation {
 
     /** Every third seed has roomy pools, and every fourth loses writes. */
     static Setup setup(long seed, int featureLevel) {
+        return setup(seed, featureLevel, seed % 3 == 0 ? PoolSize.ROOMY : PoolSize.SMALL);
+    }
+
+    static Setup setup(long seed, int featureLevel, PoolSize size) {
         boolean losesWrites = seed % 4 == 0;
         // Both of these models spare the nodes the session records of RADIUS.
         Model model = new Model(true, !losesWrites, losesWrites, Set.of(), false, false);
-        return new Setup(
-                seed,
-                featureLevel,
-                Population.IDENTIFIED,
-                seed % 3 == 0 ? PoolSize.ROOMY : PoolSize.SMALL,
-                random -> model,
-                Faults::random);
+        return new Setup(seed, featureLevel, Population.IDENTIFIED, size, random -> model, Faults::random);
     }
 
     static RadiusSimulation.Result run(Setup setup) {
+        return run(setup, Fleet.RENEWING);
+    }
+
+    static RadiusSimulation.Result run(Setup setup, Fleet fleet) {
         Run run = new Run(setup);
         Outages outages = new Outages(run);
         PoolSettings settings = PoolSettings.random(run.setupRandom());
         try (SimulatedCluster cluster = new SimulatedCluster(run, outages)) {
             cluster.detectFailures();
             String source = createPools(run, cluster, settings);
-            ApiTopology topology = new ApiTopology(run, cluster, source);
+            if (fleet.has(ApiBng.Protocol.RADIUS)) {
+                cluster.await(RadiusEndpoint.putIsp(cluster.nodes().get(0), run.isp(), List.of(source)));
+            }
+            ApiTopology topology = new ApiTopology(run, cluster, source, fleet);
             SpareAddresses spare = new SpareAddresses(run.loop(), cluster.capacities());
             ApiLimits limits = new ApiLimits(run, cluster, topology, spare);
             ApiSafetyChecker safety = new ApiSafetyChecker(run, cluster, topology, limits);
@@ -48,8 +56,19 @@ final class ApiSimulation {
                         .address();
             }
 
-            new ApiSchedule(run, cluster, outages, topology, limits).run();
-            new ApiRecovery(run, cluster, topology, limits, spare).check();
+            SyncProgress progress = new SyncProgress(run.loop(), cluster);
+            ApiSchedule schedule = new ApiSchedule(run, cluster, outages, topology, progress);
+            ApiRecovery recovery = new ApiRecovery(run, cluster, topology, spare);
+            if (fleet.has(ApiBng.Protocol.SYNC)) {
+                SyncRecovery tables = watchSynchronization(run, cluster, topology, progress, source);
+                schedule.run();
+                tables.settle();
+                recovery.check();
+                tables.compare();
+            } else {
+                schedule.run();
+                recovery.check();
+            }
 
             List<String> pools = cluster.pools().stream()
                     .map(pool -> pool.spec().cidr() + " ttl " + pool.spec().defaultTtlSeconds() + " in segment "
@@ -65,6 +84,20 @@ final class ApiSimulation {
                     safety.logins(),
                     run.loop().tasks());
         }
+    }
+
+    private static SyncRecovery watchSynchronization(
+            Run run, SimulatedCluster cluster, ApiTopology topology, SyncProgress progress, String source) {
+        Map<String, UnitRow> rows = new TreeMap<>();
+        SyncLimits limits = new SyncLimits(run, cluster, topology, progress, rows);
+        SyncSafetyChecker safety = new SyncSafetyChecker(run, cluster, topology, limits, rows);
+        topology.observers.addAll(List.of(limits, safety));
+        cluster.listenToRows((address, row) -> rows.compute(address, (key, before) -> row));
+        cluster.listenToRows(safety::rowChanged);
+        if (topology.bngs.stream().allMatch(ApiBng::synchronizes)) {
+            limits.provoke(source);
+        }
+        return new SyncRecovery(run, cluster, topology, rows);
     }
 
     /** The API serves each address family by itself, so a run has one. Returns the id of the pool or pool group. */

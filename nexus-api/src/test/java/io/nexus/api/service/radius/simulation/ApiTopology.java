@@ -10,14 +10,23 @@ final class ApiTopology {
     final List<ApiSubscriber> subscribers = new ArrayList<>();
     final List<ApiObserver> observers = new ArrayList<>();
     private final Run run;
+    private final String realm;
     private int names;
 
     /** @param source the id of the pool or pool group */
-    ApiTopology(Run run, SimulatedCluster cluster, String source) {
+    ApiTopology(Run run, SimulatedCluster cluster, String source, Fleet fleet) {
         this.run = run;
+        realm = fleet.has(ApiBng.Protocol.RADIUS) ? "@" + Isp.REALM : "";
         RandomStream random = run.setupRandom();
         for (int left = random.between(2, 3); left > 0; left--) {
-            bngs.add(new ApiBng(run, cluster, "api-" + (bngs.size() + 1), source, observers));
+            bngs.add(new ApiBng(
+                    run,
+                    cluster,
+                    "api-" + (bngs.size() + 1),
+                    source,
+                    observers,
+                    fleet.protocolOf(bngs.size()),
+                    fleet.mistake()));
         }
         for (int left = random.between(run.poolSize().linesMin, run.poolSize().linesMax); left > 0; left--) {
             add();
@@ -31,7 +40,7 @@ final class ApiTopology {
     }
 
     private ApiSubscriber add() {
-        ApiSubscriber subscriber = new ApiSubscriber(run, this, "sub" + names++);
+        ApiSubscriber subscriber = new ApiSubscriber(run, this, "sub" + names++ + realm);
         subscribers.add(subscriber);
         return subscriber;
     }

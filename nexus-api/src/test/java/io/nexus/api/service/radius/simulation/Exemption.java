@@ -49,6 +49,12 @@ enum Exemption {
     FORGOTTEN_MOVE(Category.SAFETY),
     /** A standby BNG has not named itself for a session, so Nexus cannot tell its calls from the failed BNG's. */
     UNNAMED_STANDBY(Category.SAFETY),
+    /** An operator has released the lease of a BNG that synchronizes, or all its leases, or has resumed a learning pool. */
+    OPERATOR_ORDER(Category.SAFETY),
+    /** A BNG that synchronizes has not reached the pool for {@code leases.silent_bng_max}. */
+    LONG_SILENCE(Category.SAFETY),
+    /** A BNG that synchronizes began to use the pool in lost writes, and was cut off while the pool learned. */
+    UNKNOWN_CUT_OFF_BNG(Category.SAFETY),
 
     /** Leases whose end Nexus cannot prove fill the pools, for up to {@code leases.silent_bng_max}. */
     POOL_AWAITS_EVIDENCE(Category.RECOVERY),

@@ -7,4 +7,7 @@ interface LeaseKeeper {
 
     /** The BNG has taken the session over or read it from its saved table, or an outage has ended. */
     void verify(ApiSession session);
+
+    /** The BNG has started, or has taken over from another. */
+    default void start() {}
 }

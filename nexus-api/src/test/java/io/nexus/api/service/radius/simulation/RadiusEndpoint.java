@@ -125,8 +125,13 @@ final class RadiusEndpoint {
                         return result.attributes();
                     });
         }
+        return overHttp(attributes, packet.isAccessRequest(), receivedMillis);
+    }
+
+    CompletableFuture<Map<String, List<String>>> overHttp(
+            Map<String, List<String>> attributes, boolean isAccessRequest, long receivedMillis) {
         CallContext deadline = node.context().withDeadline(System.nanoTime() + TimeUnit.HOURS.toNanos(1));
-        if (packet.isAccessRequest()) {
+        if (isAccessRequest) {
             return access.accept(new RadiusPacket(attributes, "", "", 0), DEFAULT_OPTIONS, deadline);
         }
         attributes.put(RadiusPacket.PATH, List.of("node " + name));

@@ -19,6 +19,7 @@ import io.nexus.statemachine.rows.CollisionRow;
 import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.NexusIndexRule;
 import io.nexus.statemachine.rows.RowKeys;
+import io.nexus.statemachine.rows.SyncRow;
 import io.nexus.statemachine.rows.UnitRow;
 import io.nexus.statemachine.storage.InMemoryNodeStore;
 import java.util.ArrayList;
@@ -53,6 +54,7 @@ final class SimulatedCluster implements AutoCloseable {
     private final List<LockstepRecords> records = new ArrayList<>();
     private final List<SimulatedNode> nodes = new ArrayList<>();
     private final List<BiConsumer<String, @Nullable UnitRow>> rowListeners = new ArrayList<>();
+    private BiConsumer<Integer, SyncRow> syncListener = (segment, row) -> {};
     private ExpiryLimits limits = ExpiryLimits.DEFAULT;
     private boolean isInstalling;
     private boolean isNodeDown;
@@ -67,7 +69,12 @@ final class SimulatedCluster implements AutoCloseable {
         leaders.timestamps(clocks::timestamp);
         leaders.featureLevel(featureLevel);
         leaders.listen(directory::learn);
-        store.listen((position, updates) -> updates.forEach(update -> rowChanged(update.key(), update.after())));
+        store.listen((position, updates) -> updates.forEach(update -> {
+            rowChanged(update.key(), update.after());
+            if (update.key()[0] == RowKeys.SYNC && update.after() != null) {
+                syncListener.accept(position.stream(), SyncRow.decode(update.after()));
+            }
+        }));
         Lookups atLeaders = new ScanningLookups(store, directory, leaders, LocalCluster.SEGMENTS);
         boolean hasRecords = !run.model().isImpatient() && !run.model().hasDisasters();
         for (int node = 0; node < NODES; node++) {
@@ -105,7 +112,11 @@ final class SimulatedCluster implements AutoCloseable {
 
     /** Shortens the time for which a silent BNG keeps its leases, as an operator may. */
     void limitSilence(long millis) {
-        limits = new ExpiryLimits(millis, ExpiryLimits.DEFAULT.graceMillis());
+        limitSilence(millis, ExpiryLimits.DEFAULT.graceMillis());
+    }
+
+    void limitSilence(long millis, long graceMillis) {
+        limits = new ExpiryLimits(millis, graceMillis);
         suspendExpiry(isNodeDown || isDropAnnounced);
     }
 
@@ -132,6 +143,11 @@ final class SimulatedCluster implements AutoCloseable {
     /** Tells the listener of each change to the row of an address. A free address has the row null. */
     void listenToRows(BiConsumer<String, @Nullable UnitRow> listener) {
         rowListeners.add(listener);
+    }
+
+    /** Tells the listener the segment and the new row whenever the row of a BNG that synchronizes changes. */
+    void listenToSyncRows(BiConsumer<Integer, SyncRow> listener) {
+        syncListener = listener;
     }
 
     private void rowChanged(byte[] key, byte @Nullable [] value) {

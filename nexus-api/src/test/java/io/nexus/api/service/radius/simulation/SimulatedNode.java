@@ -16,6 +16,7 @@ import io.nexus.api.service.access.CallContextFactory;
 import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.allocation.BngReleaseService;
+import io.nexus.api.service.bng.SyncService;
 import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.directory.StorePoolDirectory;
 import io.nexus.api.service.lookup.LookupService;
@@ -53,6 +54,7 @@ final class SimulatedNode {
     final PoolService pools;
     final CatalogueServices catalogue;
     final BngReleaseService gateways;
+    final SyncService sync;
     final RecordService records;
     final AccessControl access;
     final InstantSource clock;
@@ -125,6 +127,7 @@ final class SimulatedNode {
                 new IspService(directory.catalogueDirectory(), ages, router),
                 ages);
         gateways = new BngReleaseService(router, ages, InstantSource.system());
+        sync = new SyncService(router, ages, allocations.reclaimConflicts(), clock);
     }
 
     /** Returns the context of an unlimited call. */

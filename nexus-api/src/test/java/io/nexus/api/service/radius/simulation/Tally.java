@@ -74,6 +74,10 @@ final class Tally {
         return Set.copyOf(scenarios);
     }
 
+    synchronized Set<Exemption> exemptions() {
+        return Set.copyOf(excused.keySet());
+    }
+
     void requireNoCrash() {
         if (!crashes.isEmpty()) {
             throw crashes.get(0);

@@ -52,7 +52,8 @@ final class Trace {
 
     /** Describes a violation with the latest events of its line and its address. */
     String describe(String what, @Nullable Line line, @Nullable String address, long atMillis) {
-        Pattern named = Pattern.compile(address == null ? "(?!)" : Pattern.quote(address) + "\\b");
+        Pattern named = Pattern.compile(
+                address == null ? "(?!)" : Pattern.quote(address.replaceFirst(":/.*", ":")) + "(?!\\w)");
         List<String> events = entries.stream()
                 .filter(entry -> entry.atMillis() <= atMillis + Bng.DRAIN_MILLIS)
                 .filter(entry -> entry.isGlobal()

@@ -29,6 +29,8 @@ record Violation(Kind kind, String description) {
         /** The allocation that billing made has ended, or its subscriber has got another address. */
         PERMANENT_ADDRESS_LOST(Category.SAFETY),
 
+        /** The leases and claims of a BNG that synchronizes differ from its table. */
+        TABLE_DIFFERS(Category.RECOVERY),
         LOCKED_OUT(Category.RECOVERY),
         POOL_DID_NOT_RESUME(Category.RECOVERY),
         LEASE_NEVER_ENDED(Category.RECOVERY),

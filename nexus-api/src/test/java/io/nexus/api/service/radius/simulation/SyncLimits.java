@@ -1,0 +1,121 @@
+package io.nexus.api.service.radius.simulation;
+
+import io.nexus.statemachine.command.SyncCommand;
+import io.nexus.statemachine.model.ExpiryLimits;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.rows.UnitRow;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Causes an operator's orders and a short {@code silent_bng_max}, and decides whether one of the guarantee's three limits applies to a session. */
+final class SyncLimits implements ApiObserver {
+    /** The repair of one pool ends up to this long before that of the last. */
+    private static final int REPAIR_MILLIS = 5_000;
+
+    private final Run run;
+    private final SimulatedCluster cluster;
+    private final ApiTopology topology;
+    private final SyncProgress progress;
+    private final Map<String, UnitRow> rows;
+    private final Set<ApiSubscriber> released = new HashSet<>();
+    private final Map<String, Long> releasedBngs = new HashMap<>();
+    private Map<String, UnitRow> backup = Map.of();
+    private long silenceMillis = ExpiryLimits.DEFAULT.silenceMillis();
+    private long repairedMillis;
+    private boolean hasEndedWait;
+
+    /** @param rows the leaders' current rows by address */
+    SyncLimits(
+            Run run, SimulatedCluster cluster, ApiTopology topology, SyncProgress progress, Map<String, UnitRow> rows) {
+        this.run = run;
+        this.cluster = cluster;
+        this.topology = topology;
+        this.progress = progress;
+        this.rows = rows;
+    }
+
+    /** Most runs get neither, so that nothing but lost writes can excuse their results. */
+    void provoke(String source) {
+        RandomStream random = run.random("operator");
+        if (random.chance(0.1)) {
+            silenceMillis = 180_000;
+            cluster.limitSilence(silenceMillis, 30_000);
+        } else if (random.chance(0.15)) {
+            run.loop().after(random.between(60_000, 400_000), null, () -> order(random, source));
+        }
+    }
+
+    private void order(RandomStream random, String source) {
+        ApiSubscriber subscriber = random.oneOf(topology.subscribers);
+        ApiSession session = subscriber.session();
+        if (session == null || subscriber.permanentAddress != null) {
+            return;
+        }
+        boolean isOfBng = random.chance(0.4);
+        String gateway = session.bng.id;
+        run.trace().log(null, () -> "the operator releases " + (isOfBng ? gateway : subscriber));
+        if (isOfBng) {
+            releasedBngs.put(gateway, Long.MAX_VALUE);
+        } else {
+            released.add(subscriber);
+        }
+        var unused = (isOfBng
+                        ? ApiRequest.releaseGateway(gateway, source)
+                        : ApiRequest.release(session.allocation(), source, "", ""))
+                .serve(cluster.nodes().get(0), "operator", 0)
+                .thenRun(() -> releasedBngs.replace(gateway, run.loop().now()));
+    }
+
+    @Override
+    public void backedUp() {
+        backup = Map.copyOf(rows);
+    }
+
+    @Override
+    public void repaired() {
+        repairedMillis = run.loop().now();
+    }
+
+    @Override
+    public void waitEnded() {
+        hasEndedWait = true;
+    }
+
+    boolean wasReleased(ApiSubscriber subscriber) {
+        return released.contains(subscriber);
+    }
+
+    /** Returns the limit under which the session may have lost its claim, or null. */
+    @Nullable
+    Exemption ofUnprotected(ApiSession session) {
+        PoolEntry pool = cluster.poolOf(session.address);
+        for (String gateway : session.gateways) {
+            if (session.requestedMillis <= releasedBngs.getOrDefault(gateway, 0L)) {
+                return Exemption.OPERATOR_ORDER;
+            } else if (progress.longestSilenceMillis(gateway, pool.segment(), session.requestedMillis)
+                    >= silenceMillis) {
+                return Exemption.LONG_SILENCE;
+            }
+        }
+        if (session.requestedMillis >= repairedMillis) {
+            return null;
+        }
+        return session.gateways.stream().anyMatch(gateway -> isUnknownAndCutOff(gateway, pool))
+                ? Exemption.UNKNOWN_CUT_OFF_BNG
+                : hasEndedWait ? Exemption.OPERATOR_ORDER : null;
+    }
+
+    private boolean isUnknownAndCutOff(String gateway, PoolEntry pool) {
+        return backup.entrySet().stream()
+                        .noneMatch(row -> row.getValue()
+                                        .claims()
+                                        .has(claim -> claim.isSynchronized()
+                                                && claim.gateway().equals(gateway))
+                                && cluster.poolOf(row.getKey()).equals(pool))
+                && progress.longestSilenceMillis(gateway, pool.segment(), repairedMillis)
+                        >= SyncCommand.OUTAGE_MILLIS - REPAIR_MILLIS;
+    }
+}

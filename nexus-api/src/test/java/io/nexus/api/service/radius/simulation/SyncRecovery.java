@@ -1,0 +1,73 @@
+package io.nexus.api.service.radius.simulation;
+
+import io.nexus.api.service.radius.simulation.Violation.Kind;
+import io.nexus.statemachine.command.SyncCommand;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.UnitRow;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Checks that, after the faults, the pools resume by themselves and the leases equal the tables of the BNGs that synchronize.
+ *
+ * @param rows the leaders' current rows by address
+ */
+record SyncRecovery(Run run, SimulatedCluster cluster, ApiTopology topology, Map<String, UnitRow> rows) {
+    /** Lets the last BNG restart, and the last retry arrive. */
+    void settle() {
+        run.heal();
+        for (int waited = 0; waited < 30 && !topology.bngs.stream().allMatch(ApiBng::isUp); waited++) {
+            cluster.run(10_000);
+        }
+        cluster.run(70_000);
+        if (topology.bngs.stream().allMatch(ApiBng::synchronizes)) {
+            // An empty pool begins its short wait only at its first request.
+            cluster.learningPools().stream()
+                    .filter(pool -> cluster.learning(pool).untilMillis() + SyncCommand.CALL_INTERVAL_MILLIS
+                            < run.loop().now())
+                    .forEach(pool -> run.finding(Kind.POOL_DID_NOT_RESUME, null, null)
+                            .report(pool.spec().cidr() + " still learns: " + cluster.learning(pool)));
+        }
+        topology.sessions().filter(ApiSession::isStale).toList().forEach(stale -> stale.bng.hangUp(stale));
+        requestTables();
+    }
+
+    /** Only a table shows a lost release. Few runs wait for the periodic one, because that doubles their time. */
+    private void requestTables() {
+        if (run.random("operator").chance(0.03)) {
+            run.trace().reached(SyncScenario.PERIODIC_TABLE);
+            cluster.run(TimeUnit.MINUTES.toMillis(15));
+        } else {
+            cluster.pools()
+                    .forEach(pool -> topology.bngs.forEach(
+                            bng -> cluster.commit(pool.segment(), new SyncCommand.RequestTable(bng.id, 0))));
+        }
+    }
+
+    void compare() {
+        topology.sessions().filter(session -> session.bng.synchronizes()).forEach(session -> {
+            if (!(rows.get(session.address) instanceof AllocationRow lease
+                    && !lease.stage().isOffer()
+                    && lease.holder().subscriber().equals(session.subscriber.name)
+                    && lease.attachment().gateway().equals(session.bng.id))) {
+                run.finding(Kind.TABLE_DIFFERS, session.subscriber, session.address)
+                        .report(session + " has no lease");
+            }
+        });
+        topology.bngs.stream()
+                .filter(ApiBng::synchronizes)
+                .forEach(bng -> rows.forEach((address, row) -> {
+                    boolean isKept = row.claims()
+                                    .has(claim -> claim.isSynchronized()
+                                            && claim.gateway().equals(bng.id))
+                            || (row instanceof AllocationRow lease
+                                    && !lease.stage().isOffer()
+                                    && lease.attachment().gateway().equals(bng.id));
+                    if (isKept
+                            && !bng.pending().contains(row.holder().subscriber())
+                            && bng.sessions().stream().noneMatch(session -> session.address.equals(address))) {
+                        run.finding(Kind.TABLE_DIFFERS, null, address).report(bng.id + " has no session on " + address);
+                    }
+                }));
+    }
+}

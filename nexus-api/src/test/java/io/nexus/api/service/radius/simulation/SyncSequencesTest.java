@@ -1,0 +1,183 @@
+package io.nexus.api.service.radius.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexus.api.v1.SessionEnd;
+import io.nexus.api.v1.SyncGatewayResponse;
+import io.nexus.api.v1.TablePage;
+import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.Reason;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Fixed sequences of calls of BNGs that synchronize, each for one way to harm a session. The pool has one address. */
+class SyncSequencesTest {
+    private final Run run = new Run(new Setup(
+            1,
+            FeatureLevel.HIGHEST,
+            Population.IDENTIFIED,
+            PoolSize.SMALL,
+            random -> new Model(true, false, true, Set.of(), false, false),
+            random -> Faults.NONE));
+    private final SimulatedCluster cluster = new SimulatedCluster(run, new Outages(run));
+    private final Repairs repairs = new Repairs(run, cluster);
+    private final String pool = Isp.source(run, cluster, PoolSettings.DEFAULT, "v4", List.of("10.0.0.0/30"), 0, 600);
+    private final Map<String, String> processes = new HashMap<>();
+    private int requests;
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    @Test
+    void move_endsTheEarlierSession_onceTheNewerIsListed() {
+        ApiReply stale = allocate("a");
+        ApiReply running = allocate("b");
+        assertThat(table("a", stale)).isEmpty();
+
+        table("b", running);
+
+        assertThat(sync("a", null).getEndList())
+                .extracting(SessionEnd::getReason)
+                .containsExactly("MOVED");
+    }
+
+    @Test
+    void releaseOfAnUnusedOffer_sparesTheSessionAtThatBng() {
+        allocate("a");
+
+        release("a", call(ApiRequest.offer("ann", pool, "a", true)));
+
+        assertThat(newcomer()).isEqualTo(Reason.POOL_EXHAUSTED);
+        table("a");
+        assertThat(newcomer()).isNull();
+    }
+
+    @Test
+    void standbyThatHadAnEarlierSession_keepsTheOneThatItTakesOver() {
+        table("a", allocate("a"));
+        ApiReply running = allocate("b");
+        table("b", running);
+
+        processes.put("a", "after takeover");
+
+        assertThat(sync("a", null).getEndList()).isEmpty();
+        assertThat(table("a", running)).isEmpty();
+    }
+
+    @Test
+    void lateReleaseOfTheStandbysOwnSession_sparesTheOneThatItTookOver() {
+        ApiReply taken = allocate("a");
+        ApiReply ended = allocate("b");
+        table("b", taken);
+        table("a");
+
+        release("b", ended);
+
+        assertThat(newcomer()).isEqualTo(Reason.POOL_EXHAUSTED);
+    }
+
+    @Test
+    void releaseThatOvertakesTheStandbysTable_sparesTheSessionThatItTookOver() {
+        ApiReply taken = allocate("a");
+        ApiReply ended = allocate("b");
+        table("b", ended);
+        TablePage page = read("b", taken);
+
+        release("b", ended);
+        sync("b", page);
+        table("a");
+
+        assertThat(newcomer()).isEqualTo(Reason.POOL_EXHAUSTED);
+    }
+
+    @Test
+    void leaseThatReturnsToAStaleSession_endsNoNewerOne() {
+        ApiReply stale = allocate("a");
+        ApiReply running = allocate("b");
+        allocate("late");
+        table("standby", stale);
+        table("late");
+
+        table("standby", stale);
+
+        assertThat(table("b", running)).isEmpty();
+    }
+
+    @Test
+    void restoredPoolWithOnlyAnOffer_learns() {
+        call(ApiRequest.offer("ann", pool, "a", true));
+
+        repairs.restore(backUp());
+        cluster.run(20_000);
+
+        assertThat(cluster.learningPools()).hasSize(1);
+    }
+
+    @Test
+    void lostMoves_endOnlyTheEarlierSession_whicheverIsListedFirst() {
+        allocate("a");
+        Map<Integer, SegmentImage> survivor = backUp();
+        allocate("b");
+        ApiReply stale = allocate("a");
+        ApiReply running = allocate("b");
+        repairs.recover(survivor, survivor);
+
+        table("a", stale);
+        table("b", running);
+        cluster.run(40_000);
+
+        assertThat(table("a", stale)).hasSize(1);
+        assertThat(table("b", running)).isEmpty();
+    }
+
+    private ApiReply allocate(String gateway) {
+        return call(ApiRequest.allocate("ann", pool, gateway, true));
+    }
+
+    private void release(String gateway, ApiReply grant) {
+        call(ApiRequest.release(grant.allocation(), pool, gateway, grant.token()));
+    }
+
+    /** Returns why another subscriber gets no address, or null. */
+    private @Nullable Reason newcomer() {
+        return call(ApiRequest.allocate("bob", pool, "c", true)).refusal();
+    }
+
+    /** Sends a complete table, and returns the sessions to end. */
+    private List<SessionEnd> table(String gateway, ApiReply... sessions) {
+        return sync(gateway, read(gateway, sessions)).getEndList();
+    }
+
+    private TablePage read(String gateway, ApiReply... sessions) {
+        return TablePage.newBuilder()
+                .setToken(sync(gateway, null).getTableToken())
+                .setLast(true)
+                .addAllSessions(Stream.of(sessions).map(ApiReply::allocation).toList())
+                .build();
+    }
+
+    private SyncGatewayResponse sync(String gateway, @Nullable TablePage page) {
+        return call(ApiRequest.sync(gateway, processes.getOrDefault(gateway, "first"), page))
+                .sync();
+    }
+
+    private ApiReply call(ApiRequest request) {
+        CompletableFuture<ApiReply> reply = request.serve(cluster.nodes().get(0), "request-" + requests++, 0);
+        cluster.run(500);
+        return reply.getNow(null);
+    }
+
+    private Map<Integer, SegmentImage> backUp() {
+        int segment = cluster.pools().iterator().next().segment();
+        return Map.of(segment, cluster.image(segment));
+    }
+}

@@ -1,0 +1,93 @@
+package io.nexus.api.service.radius.simulation;
+
+import static io.nexus.api.service.radius.simulation.RadiusSimulationProperties.property;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexus.api.service.radius.simulation.Violation.Kind;
+import io.nexus.crdt.BaseSeed;
+import io.nexus.statemachine.model.FeatureLevel;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongFunction;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Runs the {@link ApiSimulation} with BNGs that synchronize, in small pools. See docs/development/api-simulation.md. */
+class SyncSimulationProperties {
+    private static final int FIXED_SEEDS = 100;
+
+    /** A search for the harm of a broken rule gives up after this many seeds. */
+    private static final int SEARCH_SEEDS = 1_000;
+
+    private final long first = property("seed", BaseSeed.get(), 0, Long.MAX_VALUE);
+    private final long runs =
+            property("nexus.seeds", System.getProperty("seed", "").isEmpty() ? FIXED_SEEDS : 1, 1, 1_000_000);
+
+    @Test
+    void bngsThatAllSynchronize_haveTheGuarantee() {
+        Tally tally = requirePass("Synchronizing", runs, seed -> Fleet.SYNCHRONIZING);
+
+        assertThat(tally.exemptions())
+                .isSubsetOf(Exemption.OPERATOR_ORDER, Exemption.LONG_SILENCE, Exemption.UNKNOWN_CUT_OFF_BNG);
+        if (first == 1 && runs == FIXED_SEEDS) {
+            assertThat(tally.scenarios())
+                    .contains(SyncScenario.values())
+                    .contains(
+                            ApiScenario.STANDBY_TAKEOVER,
+                            ApiScenario.RESTART_WITH_TABLE,
+                            ApiScenario.RESTART_WITHOUT_TABLE,
+                            ApiScenario.PARTITION_LONGER_THAN_LEASE,
+                            ApiScenario.POOL_WITHOUT_TTL,
+                            Scenario.RESTORE,
+                            Scenario.FORCED_RECOVERY,
+                            Scenario.OUTAGE_LONGER_THAN_LEASE,
+                            Scenario.GROUP_ACROSS_SEGMENTS,
+                            Scenario.POOL_EXHAUSTED);
+        }
+    }
+
+    @Test
+    void besideRenewalsAndRadius_eachBngKeepsItsOwnGuarantee() {
+        requirePass("Mixed", Math.max(1, runs / 4), Fleet::mixed);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void bngThatBreaksARule_losesAClaim(ClientMistake mistake) {
+        assertThat(firstHarmfulSeed(new Fleet(List.of(ApiBng.Protocol.SYNC), mistake)))
+                .isPresent();
+    }
+
+    @Test
+    void seed_alwaysGivesTheSameRun() {
+        RadiusSimulation.Result once = ApiSimulation.run(setup(4), Fleet.mixed(4));
+
+        assertThat(ApiSimulation.run(setup(4), Fleet.mixed(4))).isEqualTo(once);
+    }
+
+    /** Returns the first seed that leaves a session without its claim. */
+    static Optional<Long> firstHarmfulSeed(Fleet fleet) {
+        return LongStream.rangeClosed(1, SEARCH_SEEDS)
+                .filter(seed -> ApiSimulation.run(setup(seed), fleet).counts().containsKey(Kind.LEASE_ENDED_IN_USE))
+                .boxed()
+                .findFirst();
+    }
+
+    private Tally requirePass(String name, long count, LongFunction<Fleet> fleet) {
+        LongStream seeds = LongStream.range(first, first + count);
+        Tally tally = Tally.of(
+                count > FIXED_SEEDS ? seeds.parallel() : seeds,
+                SyncSimulationProperties::setup,
+                setup -> ApiSimulation.run(setup, fleet.apply(setup.seed())));
+        System.out.println(name + " BNGs from seed " + first + ": " + tally.summary());
+        tally.requireNoCrash();
+        tally.requireNoFailure();
+        return tally;
+    }
+
+    private static Setup setup(long seed) {
+        return ApiSimulation.setup(seed, FeatureLevel.HIGHEST, PoolSize.SMALL);
+    }
+}
