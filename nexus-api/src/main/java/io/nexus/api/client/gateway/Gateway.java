@@ -10,6 +10,7 @@ import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.ReleaseRequest;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +22,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs inside a BNG and keeps subscribers online while the cluster is unreachable.
+ * Runs inside a BNG and keeps subscribers online while the cluster is unreachable. From feature level 4, prefer
+ * {@link #synchronizing}, whose leases need no renewals. The constructors create a gateway that renews each lease:
  *
  * <ul>
  *   <li>{@link #find} reads a local cache that a watch keeps up to date, and reports its staleness.
@@ -109,6 +111,19 @@ public final class Gateway implements AutoCloseable {
         this.feed = client.watch(groups::filter, cache);
         tick();
         pruneSessions(clock);
+    }
+
+    /**
+     * Creates a gateway that synchronizes the BNG's session table, and starts calling in the background. The cluster need not
+     * be reachable. The caller still owns the client, and closes it after the gateway.
+     *
+     * @param gatewayId the BNG's id, which only one gateway may use at a time
+     * @param saved the leases of all sessions that are already running; the cluster ends the BNG's other leases
+     * @throws IllegalArgumentException if the id is empty
+     */
+    public static SyncingGateway synchronizing(
+            NexusClient client, String gatewayId, Collection<SessionLease> saved, SyncingGateway.Listener listener) {
+        return new SyncingGateway(client, gatewayId, saved, listener);
     }
 
     /* --------------- Cache lookups --------------- */
