@@ -96,7 +96,7 @@ public final class BenchCluster implements NodeControl, AutoCloseable {
         return credentials == null ? ClientSecurity.plaintext() : credentials.clientSecurity();
     }
 
-    /** Returns the CPU time that the running node processes have used. */
+    @Override
     public double cpuSeconds() {
         return cluster.nodes().stream()
                 .flatMap(node -> node.handle().stream())

@@ -55,6 +55,18 @@ class BenchSystemTest {
     }
 
     @Test
+    void keepLeases_comparesRenewalsWithTables() throws IOException {
+        String command = "bench keep-leases --subscribers 3000 --bngs 3 --warmup 0 --duration 1 --timeout 30";
+        assertThat(run(command.split(" "))).isEqualTo(2);
+        assertThat(err.toString()).contains("requires --cluster");
+
+        int code = run((command + " --output json --cluster 1 --base-port " + FreePorts.base()).split(" "));
+        assertThat(code).as(err.toString()).isZero();
+        assertThat(new ObjectMapper().readTree(out.toString()).at("/figures").findValuesAsText("name"))
+                .contains("table of 300", "table of 30", "synchronizing / renewing", "log entries per round of calls");
+    }
+
+    @Test
     void peers_measuresTheEchoAndNexus(@TempDir Path dir) throws IOException {
         Path json = dir.resolve("peers.json");
         int code = run(

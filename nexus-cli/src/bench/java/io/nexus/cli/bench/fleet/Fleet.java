@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
 
@@ -148,6 +149,11 @@ public final class Fleet implements AutoCloseable {
                         ExitCode.USAGE,
                         "The cluster has no node " + idOrName + ". Its nodes are "
                                 + nodes.stream().map(FleetNode::name).toList() + "."));
+    }
+
+    /** Returns unary calls to the node, whatever the transport of the run. */
+    public UnaryGrpcCalls unaryCalls(FleetNode node, Duration timeout) {
+        return new UnaryGrpcCalls(Objects.requireNonNull(connections.get(node.id())), timeout);
     }
 
     public Calls calls(FleetNode node) {

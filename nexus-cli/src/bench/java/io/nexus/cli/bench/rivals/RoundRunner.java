@@ -1,5 +1,6 @@
 package io.nexus.cli.bench.rivals;
 
+import io.nexus.cli.bench.fleet.CompilerClock;
 import io.nexus.cli.bench.load.Job;
 import io.nexus.cli.bench.load.LoadModel;
 import io.nexus.cli.bench.load.LoadResult;

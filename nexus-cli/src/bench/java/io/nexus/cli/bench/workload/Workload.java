@@ -23,6 +23,7 @@ public interface Workload {
             case SYNC -> new SyncWorkload();
             case CATCHUP -> new CatchUpWorkload();
             case SCALE -> new ScaleWorkload();
+            case KEEP_LEASES -> new KeepLeasesWorkload();
         };
     }
 }

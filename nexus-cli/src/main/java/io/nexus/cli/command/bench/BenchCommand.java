@@ -184,6 +184,12 @@ public final class BenchCommand implements Callable<Integer> {
                 blockLength == 0 || (workload == Workloads.NEARLY_FULL && cluster > 0),
                 "--block-length requires nearly-full and --cluster, because a pool cannot be deleted for an hour after"
                         + " its blocks are released.");
+        if (workload == Workloads.KEEP_LEASES) {
+            require(
+                    cluster > 0,
+                    "keep-leases requires --cluster, because its tables could end the leases of real BNGs.");
+            require(bngs == 0 || bngs >= 3, "keep-leases needs at least 3 BNGs.");
+        }
         if (cluster == 0) {
             server.warnIgnored("--cluster is not given", "--dir", "--base-port");
         } else {

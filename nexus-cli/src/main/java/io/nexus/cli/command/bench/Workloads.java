@@ -30,7 +30,9 @@ public enum Workloads {
     /** Time until a restarted node has caught up. */
     CATCHUP(20_000),
     /** Rates, memory and restart time as the leases grow tenfold. */
-    SCALE(100_000);
+    SCALE(100_000),
+    /** CPU time for renewing leases, and for keeping them by synchronization. */
+    KEEP_LEASES(100_000);
 
     private final int subscribers;
 

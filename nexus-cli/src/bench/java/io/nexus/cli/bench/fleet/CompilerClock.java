@@ -1,4 +1,4 @@
-package io.nexus.cli.bench.rivals;
+package io.nexus.cli.bench.fleet;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Reads the CPU time of the JIT compiler threads of this process's children from Linux's {@code /proc}. Not thread-safe. */
-final class CompilerClock {
+public final class CompilerClock {
     /** Matches {@code utime} and {@code stime}, fields 14 and 15 in proc(5). Linux cuts a thread's name to 15 characters. */
     private static final Pattern COMPILER_STAT =
             Pattern.compile("\\d+ \\(C[12] CompilerThre\\)(?: \\S+){11} (\\d+) (\\d+) ");
@@ -21,13 +21,13 @@ final class CompilerClock {
     /** Keeps the last reading of each thread, because the JVM ends idle compiler threads. */
     private final Map<Path, Long> ticks = new HashMap<>();
 
-    double seconds() {
+    public double seconds() {
         ProcessHandle.current().children().forEach(child -> readThreads(Path.of("/proc/" + child.pid(), "task")));
         return ticks.values().stream().mapToLong(Long::longValue).sum() / TICKS_PER_SECOND;
     }
 
     /** Returns whether any reading has found a compiler thread. */
-    boolean hasFoundCompiler() {
+    public boolean hasFoundCompiler() {
         return !ticks.isEmpty();
     }
 
