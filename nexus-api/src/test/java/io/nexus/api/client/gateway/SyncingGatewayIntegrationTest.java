@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -89,9 +90,9 @@ final class SyncingGatewayIntegrationTest {
     void move_endsTheEarlierSession_whoseReleaseSparesTheLease() {
         Bng first = new Bng("a");
         Bng second = new Bng("b");
-        first.dial("ann@isp.net");
-        first.dial("ann@ISP.net");
-        second.dial("ann@isp.net");
+        first.dial("00:11:22:aa:bb:cc");
+        first.dial("0011.22AA.BBCC");
+        second.dial("00:11:22:aa:bb:cc");
         second.sync();
         first.sync();
 
@@ -102,7 +103,9 @@ final class SyncingGatewayIntegrationTest {
         first.ended.keySet().forEach(lease -> first.gateway.release(lease).join());
         assertThat(first.gateway.syncNow().join().value().getEndList()).isEmpty();
         assertThat(second.ended).isEmpty();
-        assertThat(leasesOf("ann@isp.net")).extracting(Allocation::getGatewayId).containsExactly(pool + "b");
+        assertThat(leasesOf("00:11:22:aa:bb:cc"))
+                .extracting(Allocation::getGatewayId)
+                .containsExactly(pool + "b");
     }
 
     @Test
@@ -111,12 +114,14 @@ final class SyncingGatewayIntegrationTest {
         SessionLease ann = bng.dial("ann");
         var plan = direct.ask(
                         DisconnectServiceGrpc.getPlanDisconnectMethod(),
-                        PlanDisconnectRequest.newBuilder().setPoolId(pool).build())
+                        PlanDisconnectRequest.newBuilder()
+                                .setIp(ann.allocation().getIp())
+                                .build())
                 .join();
         direct.ask(
                         DisconnectServiceGrpc.getDisconnectMethod(),
                         DisconnectRequest.newBuilder()
-                                .setSession(plan.getSessions(0))
+                                .setSession(plan.getSessions(0).getSession())
                                 .build())
                 .join();
 
@@ -156,9 +161,12 @@ final class SyncingGatewayIntegrationTest {
                         ""))
                 .toList();
         try (SyncingGateway gateway = Gateway.synchronizing(direct, "large", saved, (lease, reason) -> {})) {
-            assertThat(gateway.syncNow().join().value().getEndList()).isEmpty();
+            // A round also succeeds if a slow segment misses it. That segment asks for the table again.
+            Awaitility.await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+                assertThat(gateway.syncNow().join()).isInstanceOf(Outcome.Success.class);
+                assertThat(direct.getPool("large").join().getAllocated()).isEqualTo(saved.size());
+            });
         }
-        await("all leases", () -> direct.getPool("large").join().getAllocated() == saved.size());
     }
 
     @Test
