@@ -5,6 +5,7 @@ import io.nexus.api.client.NexusClient;
 import io.nexus.api.client.NexusClientException;
 import io.nexus.api.client.Outcome;
 import io.nexus.api.client.call.Failure;
+import io.nexus.api.v1.SessionEnd;
 import io.nexus.api.v1.SyncGatewayRequest;
 import io.nexus.api.v1.SyncGatewayResponse;
 import io.nexus.api.v1.TablePage;
@@ -40,6 +41,7 @@ final class SyncLoop {
     private final SyncingGateway.Listener listener;
     private final AtomicReference<CompletableFuture<?>> latestRound =
             new AtomicReference<>(CompletableFuture.completedFuture(true));
+    private final AtomicLong rounds = new AtomicLong();
     private final AtomicLong leaks = new AtomicLong();
 
     // Only the current round uses these three fields.
@@ -71,6 +73,7 @@ final class SyncLoop {
 
     /** Runs a round after the current one, in place of the timer's next. Returns the outcome of its last call. */
     CompletableFuture<Outcome<SyncGatewayResponse>> runRound() {
+        long number = rounds.incrementAndGet();
         CompletableFuture<Boolean> finished = new CompletableFuture<>();
         return latestRound
                 .getAndSet(finished)
@@ -79,15 +82,14 @@ final class SyncLoop {
                     long pause =
                             outcome instanceof Outcome.Success ? outcome.value().getNextCallMs() : RETRY_MILLIS;
                     client.later(
-                            () -> runRoundUnlessReplaced(finished),
-                            Duration.ofMillis(Math.max(PAUSE_MILLIS_MIN, pause)));
+                            () -> runRoundUnlessReplaced(number), Duration.ofMillis(Math.max(PAUSE_MILLIS_MIN, pause)));
                     finished.complete(true);
                 })
                 .copy();
     }
 
-    private void runRoundUnlessReplaced(CompletableFuture<?> previous) {
-        if (!closed && previous.equals(latestRound.get())) {
+    private void runRoundUnlessReplaced(long number) {
+        if (!closed && number == rounds.get()) {
             var unused = runRound();
         }
     }
@@ -139,23 +141,21 @@ final class SyncLoop {
                     new Outcome.NotDone<>(Failure.CLIENT_CLOSED, CLOSED_MESSAGE, Optional.empty()));
         }
         long startedBefore = table.started();
-        CompletableFuture<SyncGatewayResponse> call = client.syncGateway(request);
-        return call.handle((response, thrown) -> {
-                    if (thrown == null) {
-                        hasOptedIn = true;
-                        needsUpgrade = false;
-                        response.getEndList()
-                                .forEach(end -> table.named(end, startedBefore)
-                                        .forEach(lease -> tellToEnd(lease, end.getReason())));
-                    } else if (thrown instanceof NexusClientException failure
+        CompletableFuture<SyncGatewayResponse> call = client.syncGateway(request)
+                .whenComplete((response, thrown) -> {
+                    needsUpgrade = thrown instanceof NexusClientException failure
                             && (failure.reason().equals(UPGRADE_REQUIRED)
-                                    || failure.code() == Status.Code.UNIMPLEMENTED)) {
-                        needsUpgrade = true;
-                        return CompletableFuture.completedFuture(SyncLoop.<SyncGatewayResponse>upgradeRequired());
+                                    || failure.code() == Status.Code.UNIMPLEMENTED);
+                    if (needsUpgrade) {
+                        hasOptedIn = false;
+                    } else if (thrown == null) {
+                        hasOptedIn = true;
+                        for (SessionEnd end : response.getEndList()) {
+                            table.named(end, startedBefore).forEach(lease -> tellToEnd(lease, end.getReason()));
+                        }
                     }
-                    return Outcome.of(call);
-                })
-                .thenCompose(outcome -> outcome);
+                });
+        return Outcome.of(call).thenApply(outcome -> needsUpgrade ? upgradeRequired() : outcome);
     }
 
     private void tellToEnd(SessionLease lease, String reason) {

@@ -22,6 +22,7 @@ import io.nexus.api.v1.SyncGatewayRequest;
 import io.nexus.api.v1.SyncGatewayResponse;
 import io.nexus.api.v1.SyncServiceGrpc;
 import io.nexus.api.v1.TablePage;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collections;
@@ -72,7 +73,7 @@ final class SyncingGatewayTest {
 
     @BeforeEach
     void start() throws Exception {
-        server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+        server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .addService(ServerServiceDefinition.builder(SyncServiceGrpc.SERVICE_NAME)
                         .addMethod(SyncServiceGrpc.getSyncGatewayMethod(), into(syncs))
                         .build())
