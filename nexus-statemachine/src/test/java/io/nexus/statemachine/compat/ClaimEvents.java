@@ -44,7 +44,10 @@ final class ClaimEvents implements EventSource {
         SyncEvents sync = new SyncEvents(script, choose, pool, grants);
         return List.of(
                 session -> sync.sendTable(() -> call(session)),
-                session -> sync.sendTable(script::applyDue),
+                session -> {
+                    call(session);
+                    sync.sendTable(script::applyDue);
+                },
                 session -> sync.sendOperatorCommand(),
                 this::call,
                 this::call,

@@ -45,6 +45,7 @@ final class GrantScript {
     /** Needs feature level 4. */
     void bindToGateways() {
         script.accept(new DedupCommand.Once(create(bound("edge", Role.BNG, "bng-1")), 7));
+        script.accept(create(bound("edge", Role.BNG, "bng-1")));
         script.reject(create(bound("edge", Role.BNG, "bng-2")));
         script.reject(create(bound("admin", Role.ADMIN, "bng-1")));
         script.reject(create(bound("long", Role.BNG, "b".repeat(65))));

@@ -10,6 +10,7 @@ import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.SessionCommand;
+import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.rows.Suspicion;
@@ -70,7 +71,9 @@ final class RuleCoverage implements RuleListener {
                     .map(envelope -> DedupCommand.unwrap(envelope.command()))
                     .noneMatch(RuleCoverage::selectsOlderRules);
             replica.apply(batch);
-            if (batch.commands().stream().anyMatch(envelope -> ClaimCommand.Call.in(envelope.command()) != null)) {
+            if (batch.commands().stream()
+                    .anyMatch(envelope -> ClaimCommand.Call.in(envelope.command()) != null
+                            || envelope.command() instanceof SyncCommand)) {
                 noteStoredCauses(replica.rows());
             }
         }

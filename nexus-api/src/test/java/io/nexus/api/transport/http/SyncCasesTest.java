@@ -14,6 +14,7 @@ import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.RowKeys;
+import io.nexus.statemachine.rows.Suspicion;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -57,7 +58,7 @@ final class SyncCasesTest {
     @EnumSource(ClaimFixture.Layout.class)
     void disconnect_isRepeatedUntilTheRelease(ClaimFixture.Layout layout) {
         node.create(layout, FeatureLevel.LEVEL_4);
-        bng.call();
+        bng.list();
         Allocation ann = node.first.allocate("ann");
         node.cluster
                 .router
@@ -124,7 +125,7 @@ final class SyncCasesTest {
         bng.send(table);
 
         assertLeased(pending, later);
-        assertThat(node.row(gone)).isInstanceOf(FormerRow.class);
+        assertThat(node.row(gone).suspicion().cause()).isEqualTo(Suspicion.Cause.UNLISTED);
     }
 
     @Test
