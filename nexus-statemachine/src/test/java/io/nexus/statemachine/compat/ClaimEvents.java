@@ -41,14 +41,8 @@ final class ClaimEvents implements EventSource {
 
     @Override
     public List<Consumer<RadiusSession>> events() {
-        SyncEvents sync = new SyncEvents(script, choose, pool, grants);
+
         return List.of(
-                session -> sync.sendTable(() -> call(session)),
-                session -> {
-                    call(session);
-                    sync.sendTable(script::applyDue);
-                },
-                session -> sync.sendOperatorCommand(),
                 this::call,
                 this::call,
                 this::call,
@@ -57,6 +51,31 @@ final class ClaimEvents implements EventSource {
                 this::stopRenewing,
                 session -> pool.expireAll(),
                 session -> script.apply(new ClaimCommand.ReleaseDeclines(pool.instance())));
+    }
+
+    /** Returns a source whose every event ends with a table, so that most tables differ from the claims. */
+    static EventSource withTables(CommandScript script, Choices choose, WorkloadPool pool) {
+        ClaimEvents calls = new ClaimEvents(script, choose, pool);
+        SyncEvents sync = new SyncEvents(script, choose, pool, calls.grants);
+        return new EventSource() {
+            @Override
+            public void prepare(RadiusSession first) {
+                calls.prepare(first);
+            }
+
+            @Override
+            public List<Consumer<RadiusSession>> events() {
+                return calls.events().stream()
+                        .map(event -> event.andThen(session -> {
+                            calls.call(session);
+                            sync.sendTable(() -> calls.call(session));
+                            if (choose.oneIn(4)) {
+                                sync.sendOperatorCommand();
+                            }
+                        }))
+                        .toList();
+            }
+        };
     }
 
     private void call(RadiusSession session) {

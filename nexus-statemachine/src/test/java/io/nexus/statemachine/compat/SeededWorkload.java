@@ -51,6 +51,13 @@ record SeededWorkload(String name, int segment, ObjLongConsumer<Replica> steps) 
     static final List<SeededWorkload> WITH_CLAIMS = List.of(
             sessions("claims", List.of(ClaimEvents::new)),
             sessions(
+                    "tables",
+                    List.of(
+                            ClaimEvents::withTables,
+                            OperatorEvents::new,
+                            LostWriteEvents::new,
+                            ClaimEvents::withTables)),
+            sessions(
                     "combined-claims",
                     List.of(
                             ClaimEvents::new,

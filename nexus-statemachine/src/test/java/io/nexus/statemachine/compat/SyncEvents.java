@@ -14,9 +14,11 @@ record SyncEvents(CommandScript script, Choices choose, WorkloadPool pool, List<
     /** Sends a table or an answer, and runs other requests between its pages. A page may be missing or repeated. */
     void sendTable(Runnable meanwhile) {
         String gateway = choose.of("bng-1", "bng-1", "bng-2");
+        script.advanceClock(1); // A token does not cover the claims of its own log entry.
         if (!(call(gateway, null) instanceof Outcome.Synchronized first)) {
             return;
         }
+        script.advanceClock(1);
         long table = script.lastCommandId();
         List<Prefix> asked = choose.oneIn(2) ? first.asked() : List.of();
         int last = asked.isEmpty() ? choose.below(3) : 0;
