@@ -3997,8 +3997,8 @@ components:
         in_use:
           $ref: '#/components/schemas/Allocation'
           description: >-
-            The `allocation` of the latest response. If a restore or recovery has lost it, the cluster creates it again.
-            `pool_id` must then name a pool. Ignored below feature level 3.
+            The `allocation` of the latest response. If it was lost or has ended without proof, the cluster creates it again.
+            `pool_id` may name a pool group from level 4. Ignored below feature level 3.
         retry_age_ms: {type: integer, description: 'Ignored. Send the header `X-Nexus-Retry-Age-Ms` instead.'}
 
     RenewBodyV1:

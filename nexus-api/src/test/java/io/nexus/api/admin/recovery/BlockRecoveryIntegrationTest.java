@@ -11,9 +11,11 @@ import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.Block;
 import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.api.v1.ListBlocksRequest;
+import io.nexus.api.v1.PoolServiceGrpc;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.RecoverEvent;
 import io.nexus.api.v1.RecoverRequest;
+import io.nexus.api.v1.RepairPoolRequest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -60,6 +62,13 @@ final class BlockRecoveryIntegrationTest {
             assertThat(recover(nodes, 2, execute)).anyMatch(RecoverEvent::hasResult);
 
             assertThat(blocks(client)).extracting(Block::getState).containsExactly("PAUSED");
+            client.ask(
+                            PoolServiceGrpc.getRepairPoolMethod(),
+                            RepairPoolRequest.newBuilder()
+                                    .setPoolId("p")
+                                    .setAction("resume")
+                                    .build())
+                    .join(); // the pool waits for its BNGs
             login(client, "joe", "bng-3"); // must not bind the block that bng-2 still announces
             assertThat(blocks(client)).singleElement().satisfies(block -> {
                 assertThat(block.getPrefix()).isEqualTo("10.0.0.0/28");

@@ -102,7 +102,7 @@ final class TwoGatewaysIntegrationTest {
     void cutOffBng_queuesAnAllocateOfAnotherBngsLease(boolean hasId) {
         long granted = bng("bng-1", hasId).dial().getLastRenewed();
         // A node adds up to two seconds to a request's age, and the new session must be the later one even then.
-        await("an older session", () -> !hasId || Instant.now().getEpochSecond() > granted + 3);
+        await("an older session", () -> Instant.now().getEpochSecond() > granted + 3);
         Bng second = bng("bng-2", hasId);
         second.awaitCached("bng-1");
         second.wire.cut();
