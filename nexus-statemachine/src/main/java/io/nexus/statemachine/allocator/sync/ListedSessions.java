@@ -163,8 +163,10 @@ final class ListedSessions {
                     claim.is(State.ACTIVE) && leaseClaims.liveness(pool).isLive(claim));
             boolean isOwned = hasLease && !target.row().stage().isOffer() && (owner != null || isAtOtherRadiusBng());
             // A standby may still have the claim of an earlier session, whose state says nothing about the listed one.
-            boolean isKnown =
-                    own != null && !isLost && listed.generation() <= own.grant().generation();
+            boolean isKnown = own != null
+                    && !isLost
+                    && listed.generation() <= own.grant().generation()
+                    && !(own.is(State.DISPLACED) && own.end() == Claim.End.UNLISTED);
             if (own != null && isKnown && (own.hasToEnd() || own.end() == Claim.End.RELEASED)) {
                 keep(own.hasToEnd() ? own : own.in(State.DISCONNECTED));
             } else if (own != null && isKnown && isOwned && own.end() == Claim.End.NONE) {

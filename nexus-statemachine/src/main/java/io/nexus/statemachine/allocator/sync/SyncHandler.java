@@ -167,12 +167,15 @@ public final class SyncHandler {
                         pools,
                         pool -> !pool.lostWrites().isLearning()
                                 && completeAt(row) >= pool.lostWrites().endedMillis()));
+        // While two processes call, a change of process makes no table due.
+        boolean namesEndings =
+                row.caller().hasRival() ? page != null && page.isLast() && result == PageResult.TAKEN : hasListed(row);
         return new Outcome.Synchronized(
                 token(row.current().token().epoch()),
                 !hasBacklog && wantsTable(row, pools),
                 hasBacklog || open.isCutShort(),
                 result,
-                Stream.concat(hasListed(row) ? open.endings().stream() : Stream.empty(), listed.conflicts().stream())
+                Stream.concat(namesEndings ? open.endings().stream() : Stream.empty(), listed.conflicts().stream())
                         .distinct()
                         .toList(),
                 open.asked(),

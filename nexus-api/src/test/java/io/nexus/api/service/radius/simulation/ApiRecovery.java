@@ -67,9 +67,10 @@ record ApiRecovery(Run run, SimulatedCluster cluster, ApiTopology topology, Spar
     private boolean hasRoom(long sinceMillis) {
         PoolEntry pool = cluster.pools().iterator().next();
         String family = Answer.attributeOf(pool.spec().cidr().toString());
+        boolean rowsDecide = pool.spec().defaultTtlSeconds() == 0
+                || topology.bngs.stream().anyMatch(bng -> bng.protocol == ApiBng.Protocol.RADIUS);
         return offline().stream().anyMatch(subscriber -> subscriber.permanentAddress != null)
-                || (pool.spec().defaultTtlSeconds() == 0
-                                || topology.bngs.stream().anyMatch(bng -> bng.protocol == ApiBng.Protocol.RADIUS)
+                || (rowsDecide
                         ? spare.hasAvailableSince(family, sinceMillis, Set.of())
                         : spare.exceeds(family, topology.sessions().map(session -> session.address)));
     }

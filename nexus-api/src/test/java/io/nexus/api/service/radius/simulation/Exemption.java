@@ -64,6 +64,8 @@ enum Exemption {
     COLLISION_AWAITS_OPERATOR(Category.RECOVERY),
     /** A learning pool waits for a BNG that no longer reports to it, until the operator ends the wait. */
     LEARNING_AWAITS_SILENT_BNG(Category.RECOVERY),
+    /** A BNG that Nexus cannot ask has the subscriber's lease, so only a claim protects the session at a BNG that synchronizes. */
+    LEASE_AT_UNASKED_BNG(Category.RECOVERY),
 
     /** A packet of the line or one of its commands was lost, repeated, buffered or sent through the second proxy. */
     FAULT(Category.QUALITY),

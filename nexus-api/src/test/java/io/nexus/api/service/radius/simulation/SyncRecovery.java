@@ -44,6 +44,15 @@ record SyncRecovery(Run run, SimulatedCluster cluster, ApiTopology topology, Map
         }
     }
 
+    private boolean isLeasedToUnaskedBng(ApiSubscriber subscriber) {
+        return rows.values().stream()
+                .anyMatch(row -> row instanceof AllocationRow lease
+                        && lease.holder().subscriber().equals(subscriber.name)
+                        && topology.bngs.stream()
+                                .anyMatch(bng -> !bng.synchronizes()
+                                        && bng.id.equals(lease.attachment().gateway())));
+    }
+
     void compare() {
         topology.sessions().filter(session -> session.bng.synchronizes()).forEach(session -> {
             if (!(rows.get(session.address) instanceof AllocationRow lease
@@ -51,6 +60,7 @@ record SyncRecovery(Run run, SimulatedCluster cluster, ApiTopology topology, Map
                     && lease.holder().subscriber().equals(session.subscriber.name)
                     && lease.attachment().gateway().equals(session.bng.id))) {
                 run.finding(Kind.TABLE_DIFFERS, session.subscriber, session.address)
+                        .unless(Exemption.LEASE_AT_UNASKED_BNG, isLeasedToUnaskedBng(session.subscriber))
                         .report(session + " has no lease");
             }
         });

@@ -74,6 +74,31 @@ class SyncSequencesTest {
     }
 
     @Test
+    void takeoverAfterManyRestarts_sparesTheNewerSession() {
+        ApiReply stale = allocate("a");
+        ApiReply running = allocate("b");
+        table("b", running);
+        for (int restart = 0; restart < 5; restart++) {
+            processes.put("a", "restart " + restart);
+            assertThat(table("a", stale)).hasSize(1);
+        }
+
+        processes.put("a", "after takeover");
+
+        assertThat(sync("a", null).getEndList()).isEmpty();
+    }
+
+    @Test
+    void sessionThatReturnsToItsFirstBng_outlastsALateAllocate() {
+        ApiReply running = allocate("a");
+        table("b", running);
+        table("a");
+        allocate("late");
+
+        assertThat(table("a", running)).isEmpty();
+    }
+
+    @Test
     void lateReleaseOfTheStandbysOwnSession_sparesTheOneThatItTookOver() {
         ApiReply taken = allocate("a");
         ApiReply ended = allocate("b");
