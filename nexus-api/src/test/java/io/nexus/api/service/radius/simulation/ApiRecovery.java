@@ -48,12 +48,19 @@ record ApiRecovery(Run run, SimulatedCluster cluster, ApiTopology topology, Spar
                                     .anyMatch(bng -> !bng.isDone()
                                             && !bng.awaitsTable()
                                             && !renewsIn(pool, bng.bng().name())))
+                    .unless(
+                            Exemption.LEARNING_AWAITS_SILENT_BNG,
+                            hasRadius() && cluster.learning(pool).untilMillis() > loop().now())
                     .report(pool.spec().cidr() + " still learns: " + cluster.learning(pool));
         }
         if (!learning.isEmpty()) {
             topology.observers.forEach(ApiObserver::waitEnded);
             new Repairs(run, cluster).endLearning();
         }
+    }
+
+    private boolean hasRadius() {
+        return topology.bngs.stream().anyMatch(bng -> bng.protocol == ApiBng.Protocol.RADIUS);
     }
 
     private boolean renewsIn(PoolEntry pool, String gateway) {
@@ -67,8 +74,7 @@ record ApiRecovery(Run run, SimulatedCluster cluster, ApiTopology topology, Spar
     private boolean hasRoom(long sinceMillis) {
         PoolEntry pool = cluster.pools().iterator().next();
         String family = Answer.attributeOf(pool.spec().cidr().toString());
-        boolean rowsDecide = pool.spec().defaultTtlSeconds() == 0
-                || topology.bngs.stream().anyMatch(bng -> bng.protocol == ApiBng.Protocol.RADIUS);
+        boolean rowsDecide = pool.spec().defaultTtlSeconds() == 0 || hasRadius();
         return offline().stream().anyMatch(subscriber -> subscriber.permanentAddress != null)
                 || (rowsDecide
                         ? spare.hasAvailableSince(family, sinceMillis, Set.of())
