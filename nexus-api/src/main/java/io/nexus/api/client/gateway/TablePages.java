@@ -10,8 +10,8 @@ import java.util.List;
 final class TablePages {
     private static final int ENTRIES_MAX = 2_000;
 
-    /** Half of a node's request limit, which leaves room for one more entry, the token and the asked addresses. */
-    private static final int FULL_BYTES = 512 << 10;
+    /** A page may take 500 KiB in the log, where each session also has the gateway id. */
+    private static final int FULL_BYTES = 320 << 10;
 
     private final String token;
     private final Iterator<Allocation> sessions;
