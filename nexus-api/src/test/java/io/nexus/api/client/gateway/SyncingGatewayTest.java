@@ -204,7 +204,7 @@ final class SyncingGatewayTest {
                 .toList();
 
         assertThat(pages)
-                .allMatch(page -> page.getSerializedSize() < 600_000
+                .allMatch(page -> page.getSerializedSize() < 330_000
                         && Math.max(page.getSessionsCount(), page.getPendingCount()) <= 2_000);
         assertThat(pages).flatMap(TablePage::getSessionsList).hasSize(4_001);
         assertThat(pages).flatMap(TablePage::getPendingList).hasSize(2_001);
@@ -221,7 +221,7 @@ final class SyncingGatewayTest {
     }
 
     private static SyncGatewayResponse.Builder response() {
-        return SyncGatewayResponse.newBuilder().setTableToken("table").setNextCallMs(3_600_000);
+        return SyncGatewayResponse.newBuilder().setTableToken("table").setNextCallMs(3_330_000);
     }
 
     private static <Q, R> ServerCallHandler<Q, R> into(Queue<Exchange<Q, R>> calls) {
