@@ -54,4 +54,3 @@ eventually nexus lookup jane
 kill "$restarted"
 follow stop
 nexus explain 198.51.100.3 | grep -i declined
-nexus pool delete lab
