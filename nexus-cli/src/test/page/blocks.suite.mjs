@@ -26,7 +26,8 @@ export function blocksSuite({ cluster, allocate, signedIn }) {
         await tab.assertIntact();
         await tab.screenshot("pool-blocks");
 
-        assert.match(await tab.visit({ view: "bng", id: "quay-bng" }), /Blocks[^]*10\.90\.0\.0\/26\s+quay\s+bound[^]*2001:db8:90[\da-f:]+\/56/);
+        assert.match(await tab.visit({ view: "bng", id: "quay-bng" }), /Blocks[^]*10\.90\.0\.0\/26\s+quay\s+bound/);
+        assert.match(await tab.visit({ view: "bng", id: "quay-bng", pool: "quay6" }), /2001:db8:90[\da-f:]+\/56/);
 
         await cluster.api("POST", "pools/quay/blocks/release", { all: true });
         assert.match(await tab.visit({ view: "pool", id: "quay" }), /blocks are paused until[^]*10\.90\.0\.0\/26\s+–\s+resting/);

@@ -9,7 +9,7 @@ const IP = "203.0.113.7";
 const FIRST = `=${markup("first")}`;
 
 /** @param {any} shared see page.test.mjs */
-export function historySuite({ cluster, allocate, release, keys, signedIn }) {
+export function historySuite({ cluster, allocate, keys, signedIn }) {
   describe("history view", () => {
     /** @type {import("./browser.mjs").Tab} */
     let tab;
@@ -21,7 +21,7 @@ export function historySuite({ cluster, allocate, release, keys, signedIn }) {
       await cluster.api("POST", "pools", { id: "reported", cidr: "203.0.113.0/28", hold_seconds: 0 });
       await cluster.api("POST", "pools", { id: "reported-vpn", cidr: "203.0.113.16/28", space: "reported" });
       await allocate(FIRST, "reported", { ip: IP, gateway_id: "bng-reported", circuit_id: markup("circuit") });
-      await release(FIRST, "reported");
+      await cluster.api("DELETE", `allocations/${encodeURIComponent(FIRST)}?pool_id=reported&gateway_id=bng-reported`);
       await allocate("successor", "reported", { ip: IP });
       during = (await cluster.api("GET", `history/${IP}`)).tenures[0].from;
       tab = await signedIn();
@@ -45,7 +45,7 @@ export function historySuite({ cluster, allocate, release, keys, signedIn }) {
       await tab.screenshot("history");
       await tab.assertIntact();
 
-      const [, ...words] = (await tab.page.locator(".command code").first().innerText()).split(" ");
+      const [, ...words] = (await tab.page.locator("#view .command code").first().innerText()).split(" ");
       assert.ok((await cluster.nexus(...words)).includes(FIRST), "the command gives the same answer");
     });
 
