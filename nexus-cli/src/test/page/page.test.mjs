@@ -55,13 +55,13 @@ describe("status page", () => {
       cluster.nexus("key", "create", "wall", "--role", "monitor"),
       cluster.nexus("key", "create", "shops-noc", "--role", "reader", "--pool", "shops"),
       cluster.api("POST", "pools", { id: "homes", cidr: "100.64.0.0/24" }),
-      cluster.api("POST", "pools", { id: "shops", cidr: "100.127.0.0/16" }), // so large that a slow run raises no forecast alert
+      cluster.api("POST", "pools", { id: "shops", cidr: "100.64.128.0/17" }), // so large that a slow run raises no forecast alert
       cluster.api("POST", "pools", { id: "homes-v6", cidr: "2001:db8::/40", prefix: 56 }),
     ]);
     Object.assign(keys, { reader, tenant, monitor, shopsReader });
     await allocate("jane@isp.example", "homes", { ip: "100.64.0.7", gateway_id: "bng-1", circuit_id: "olt-3/1/4", ttl: 3600 });
     await allocate("jane@isp.example", "homes-v6", { ip: "2001:db8:0:700::/56" });
-    await allocate("bakery", "shops", { ip: "100.127.0.5" });
+    await allocate("bakery", "shops", { ip: "100.64.128.5" });
     tab = await open();
     await tab.signIn(reader);
   });
@@ -77,7 +77,7 @@ describe("status page", () => {
   it("shows the nodes, segments and pools", async () => {
     await tab.sees("#state h2", HEALTHY);
     assert.deepEqual(await tab.poolIds(), ["homes", "homes-v6", "shops"]);
-    await tab.sees("#pools tr:has-text('shops')", /1 of 65\D?533/);
+    await tab.sees("#pools tr:has-text('shops')", /1 of 32\D?765/);
     assert.ok(await tab.page.locator("#ring").isHidden());
     await tab.screenshot("overview");
 
@@ -129,7 +129,7 @@ describe("status page", () => {
     assert.deepEqual(await tenant.poolIds(), ["shops"]);
     assert.match(await tenant.search("jane@isp.example"), /Nothing matches/);
     assert.match(await tenant.search("100.64.0.7"), /No pool in the scope/);
-    assert.match(await tenant.search("100.127.0.5"), /Allocated to bakery[^]*cannot read the history/);
+    assert.match(await tenant.search("100.64.128.5"), /Allocated to bakery[^]*cannot read the history/);
     await tenant.follow("Overview");
     await allocate("outsider", "homes");
     await allocate("florist", "shops");
