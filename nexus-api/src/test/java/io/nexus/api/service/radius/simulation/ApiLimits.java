@@ -140,7 +140,8 @@ final class ApiLimits implements ApiObserver {
 
     @Nullable
     Exemption ofDuplicate(ApiSession earlier, ApiSession later) {
-        if (lastResortsOf(earlier).anyMatch(reuse -> reuse.subscriber.equals(later.subscriber.name))
+        if (hasLostRadiusAddress(earlier)
+                || lastResortsOf(earlier).anyMatch(reuse -> reuse.subscriber.equals(later.subscriber.name))
                 || lastResortsOf(later).anyMatch(reuse -> reuse.subscriber.equals(earlier.subscriber.name))) {
             doubled.add(later);
             return Exemption.FULL_POOL;
@@ -150,6 +151,9 @@ final class ApiLimits implements ApiObserver {
 
     @Nullable
     Exemption ofUnprotected(ApiSession session) {
+        if (hasLostRadiusAddress(session)) {
+            return Exemption.FULL_POOL;
+        }
         return forgotten.contains(session) ? Exemption.FORGOTTEN_ADDRESS : ofStandby(session);
     }
 
@@ -205,6 +209,12 @@ final class ApiLimits implements ApiObserver {
                                                 && claim.gateway()
                                                         .equals(session.allocation()
                                                                 .getGatewayId()))));
+    }
+
+    /** A RADIUS session has no claim that the next lease of its address could inherit. */
+    private boolean hasLostRadiusAddress(ApiSession session) {
+        return session.bng.protocol == ApiBng.Protocol.RADIUS
+                && lastResortsOf(session).findAny().isPresent();
     }
 
     private boolean isOvertaken(ApiSession session) {

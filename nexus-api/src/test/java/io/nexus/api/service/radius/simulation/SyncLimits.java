@@ -1,6 +1,7 @@
 package io.nexus.api.service.radius.simulation;
 
 import io.nexus.statemachine.command.SyncCommand;
+import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.UnitRow;
@@ -8,6 +9,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Causes an operator's orders and a short {@code silent_bng_max}, and decides whether one of the guarantee's three limits applies to a session. */
@@ -103,18 +105,25 @@ final class SyncLimits implements ApiObserver {
         if (session.requestedMillis >= repairedMillis) {
             return null;
         }
+        if (!topology.bngs.stream().allMatch(ApiBng::synchronizes)
+                && restoredClaims(pool).noneMatch(Claim::isSynchronized)) {
+            return Exemption.FORGOTTEN_ADDRESS; // the pool serves the other BNGs without waiting for tables
+        }
         return session.gateways.stream().anyMatch(gateway -> isUnknownAndCutOff(gateway, pool))
                 ? Exemption.UNKNOWN_CUT_OFF_BNG
                 : hasEndedWait ? Exemption.OPERATOR_ORDER : null;
     }
 
-    private boolean isUnknownAndCutOff(String gateway, PoolEntry pool) {
+    private Stream<Claim> restoredClaims(PoolEntry pool) {
         return backup.entrySet().stream()
-                        .noneMatch(row -> row.getValue()
-                                        .claims()
-                                        .has(claim -> claim.isSynchronized()
-                                                && claim.gateway().equals(gateway))
-                                && cluster.poolOf(row.getKey()).equals(pool))
+                .filter(row -> cluster.poolOf(row.getKey()).equals(pool))
+                .flatMap(row -> row.getValue().claims().all().stream());
+    }
+
+    private boolean isUnknownAndCutOff(String gateway, PoolEntry pool) {
+        return restoredClaims(pool)
+                        .noneMatch(claim ->
+                                claim.isSynchronized() && claim.gateway().equals(gateway))
                 && progress.longestSilenceMillis(gateway, pool.segment(), repairedMillis)
                         >= SyncCommand.OUTAGE_MILLIS - REPAIR_MILLIS;
     }

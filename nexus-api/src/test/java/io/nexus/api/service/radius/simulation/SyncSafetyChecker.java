@@ -61,16 +61,18 @@ final class SyncSafetyChecker implements ApiObserver {
     @Override
     public void refused(ApiSession session, ApiReply reply) {
         if (session.bng.synchronizes() && !session.isStale()) {
-            boolean isOrdered = limits.wasReleased(session.subscriber)
-                    && reply.sync().getEndList().stream()
-                            .anyMatch(end -> SyncLoop.names(end, session)
-                                    && end.getReason().equals("OPERATOR"));
+            boolean isOrdered = limits.wasReleased(session.subscriber) && hasReason(reply, session, "OPERATOR");
             finding(Kind.RUNNING_SESSION_ENDED, session)
                     .unless(Exemption.OPERATOR_ORDER, isOrdered)
-                    .unless(exposed.get(session))
+                    .unless(hasReason(reply, session, "CONFLICT") ? limitOf(session) : exposed.get(session))
                     .unless(affected.get(session))
                     .report(session + " got " + reply);
         }
+    }
+
+    private static boolean hasReason(ApiReply reply, ApiSession session, String reason) {
+        return reply.sync().getEndList().stream()
+                .anyMatch(end -> SyncLoop.names(end, session) && end.getReason().equals(reason));
     }
 
     @Override
