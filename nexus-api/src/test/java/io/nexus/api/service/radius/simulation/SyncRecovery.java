@@ -2,10 +2,12 @@ package io.nexus.api.service.radius.simulation;
 
 import io.nexus.api.service.radius.simulation.Violation.Kind;
 import io.nexus.statemachine.command.SyncCommand;
+import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.UnitRow;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * Checks that, after the faults, the pools resume by themselves and the leases equal the tables of the BNGs that synchronize.
@@ -45,12 +47,13 @@ record SyncRecovery(Run run, SimulatedCluster cluster, ApiTopology topology, Map
     }
 
     private boolean isLeasedToUnaskedBng(ApiSubscriber subscriber) {
+        Predicate<String> isUnasked =
+                gateway -> topology.bngs.stream().anyMatch(bng -> !bng.synchronizes() && bng.id.equals(gateway));
         return rows.values().stream()
+                .filter(row -> row.holder().subscriber().equals(subscriber.name))
                 .anyMatch(row -> row instanceof AllocationRow lease
-                        && lease.holder().subscriber().equals(subscriber.name)
-                        && topology.bngs.stream()
-                                .anyMatch(bng -> !bng.synchronizes()
-                                        && bng.id.equals(lease.attachment().gateway())));
+                        ? isUnasked.test(lease.attachment().gateway())
+                        : row.claims().has(claim -> claim.is(Claim.State.ACTIVE) && isUnasked.test(claim.gateway())));
     }
 
     void compare() {
