@@ -169,7 +169,11 @@ final class ListedSessions {
                     && !(own.is(State.DISPLACED) && own.end() == Claim.End.UNLISTED);
             if (own != null && isKnown && (own.hasToEnd() || own.end() == Claim.End.RELEASED)) {
                 keep(own.hasToEnd() ? own : own.in(State.DISCONNECTED));
-            } else if (own != null && isKnown && isOwned && own.end() == Claim.End.NONE) {
+            } else if (own != null
+                    && isKnown
+                    && isOwned
+                    && own.end() == Claim.End.NONE
+                    && !target.row().attachment().gateway().isEmpty()) {
                 agree(own);
             } else if (transaction
                             .history()

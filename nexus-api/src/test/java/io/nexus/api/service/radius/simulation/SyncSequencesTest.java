@@ -138,6 +138,19 @@ class SyncSequencesTest {
     }
 
     @Test
+    void billingsAddress_returnsToItsBng_whichOptsInAgainAfterALongSilence() {
+        call(ApiRequest.provision("ann", pool));
+        ApiReply running = allocate("a");
+        cluster.limitSilence(180_000, 30_000);
+        cluster.run(300_000);
+
+        table("a", running);
+        table("a", running);
+
+        assertThat(sync("a", null).getAskedList()).isEmpty();
+    }
+
+    @Test
     void restoredPoolWithOnlyAnOffer_learns() {
         call(ApiRequest.offer("ann", pool, "a", true));
 
