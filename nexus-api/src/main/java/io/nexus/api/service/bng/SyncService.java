@@ -2,6 +2,7 @@ package io.nexus.api.service.bng;
 
 import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problem;
+import io.nexus.api.error.Problems;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.Outcomes;
 import io.nexus.api.service.RequestValidator;
@@ -105,6 +106,7 @@ public final class SyncService {
             return Futures.successes(calls)
                     .thenCompose(answers ->
                             answers.isEmpty() ? Futures.all(calls) : CompletableFuture.completedFuture(answers))
+                    .thenCompose(answers -> failIfRefused(calls).thenApply(done -> answers))
                     .thenCompose(answers -> conflicts
                             .reportListed(
                                     gateway,
@@ -150,6 +152,18 @@ public final class SyncService {
                             "The ids of this page are too long for one log entry. Nothing was changed. Send at most 500 sessions per page.")
                     .exception();
         }
+    }
+
+    /** A segment that refuses the BNG, as at the limit of BNGs, does not keep its leases. Other answers must not hide that. */
+    private static CompletableFuture<?> failIfRefused(List<CompletableFuture<Answer>> calls) {
+        return Futures.all(calls.stream()
+                .map(call -> call.handle((answer, thrown) -> {
+                    if (thrown != null && Problems.of(thrown).reason() == Reason.INVALID_FIELD) {
+                        throw Problems.of(thrown).exception();
+                    }
+                    return true;
+                }))
+                .toList());
     }
 
     private static String required(String field, String value) {

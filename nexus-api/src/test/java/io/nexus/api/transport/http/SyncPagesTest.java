@@ -151,6 +151,21 @@ final class SyncPagesTest {
         assertThatThrownBy(new SyncCaller(node.cluster, "extra", "first")::call)
                 .hasMessageContaining("limit of " + LearningRow.BNGS_MAX + " BNGs");
         assertThat(bng.list(ann).getTableWanted()).isFalse();
+
+        long fullSegments = segmentsWithPools();
+        for (int i = 0; segmentsWithPools() == fullSegments; i++) {
+            node.http.pool("later" + i, "10.9." + i + ".0/24");
+        }
+        assertThatThrownBy(new SyncCaller(node.cluster, "extra", "first")::call)
+                .as("although the segment of a new pool has room")
+                .hasMessageContaining("limit of " + LearningRow.BNGS_MAX + " BNGs");
+    }
+
+    private long segmentsWithPools() {
+        return node.cluster.directory.all().stream()
+                .map(pool -> pool.segment())
+                .distinct()
+                .count();
     }
 
     private void assertRefused(TablePage.Builder page, String message) {
