@@ -2,6 +2,7 @@ package io.nexus.cli.command.allocation;
 
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.client.NexusClientException;
+import io.nexus.api.mapping.ProtoMapper;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.SearchLease;
 import io.nexus.api.v1.SearchRequest;
@@ -52,6 +53,7 @@ record ReleaseWarnings(List<SearchLease> leasesInUse) {
                 ? Optional.of(SearchLease.newBuilder()
                         .setAddress(released.getIp())
                         .setGatewayId(released.getGatewayId())
+                        .setBngSynchronizes(ProtoMapper.isSynchronized(released))
                         .build())
                 : Optional.empty();
     }
@@ -77,6 +79,8 @@ record ReleaseWarnings(List<SearchLease> leasesInUse) {
                 + (sessions.isEmpty() ? "at " + lease.getGatewayId() : sessions)
                 + "). If it is still up, end it on the BNG now,"
                 + " because Nexus may give the address to another subscriber. Use `nexus disconnect` instead of a"
-                + " release while a subscriber is online.";
+                + " release while a subscriber is online."
+                // Without the search, a permanent allocation does not show whether its BNG synchronizes.
+                + (sessions.isEmpty() ? " This warning does not apply to a BNG that synchronizes." : "");
     }
 }
