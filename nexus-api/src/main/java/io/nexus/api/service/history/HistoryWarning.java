@@ -16,7 +16,7 @@ public record HistoryWarning(String poolId, Doubt doubt) {
         String cause = switch (doubt.kind()) {
             case LOST_WRITES -> "a restore or recovery may have lost sessions and their ends";
             case MISDATED -> "a clock was wrong or a report was replayed, so entries may be misdated";
-            case SUSPECT -> "no Stop proved the end of an earlier session, which may have kept the address";
+            case SUSPECT -> "no Stop or release proved the end of an earlier session, which may have kept the address";
             case RESTORING -> "a restore has not loaded all entries yet";
         };
         return "The history of pool " + poolId + " may be wrong from " + from + " until " + to + ": " + cause

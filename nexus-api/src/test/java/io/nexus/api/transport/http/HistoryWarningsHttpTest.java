@@ -182,7 +182,8 @@ class HistoryWarningsHttpTest extends RadiusHttpTestBase {
         advanceTo(50);
         line("eve", 3).query("pool_id=p").up().report("Stop");
         assertThat(at(19, 30, 50)).containsExactly("ann", "SUSPECT", "SUSPECT");
-        assertThat(http.get(path(30) + "&format=csv").body()).contains(",reason,warnings\r\n,,", "no Stop proved");
+        assertThat(http.get(path(30) + "&format=csv").body())
+                .contains(",reason,warnings\r\n,,", "no Stop or release proved");
 
         advanceTo(7 * 86_400 + 1_000_100);
         assertThat(storedNotes()).isZero();
