@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexus.api.client.NexusClient;
+import io.nexus.api.client.NexusClientException;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.LookupRequest;
 import io.nexus.api.v1.SyncGatewayRequest;
@@ -60,6 +61,28 @@ class RestoredSyncTest {
                     .isZero();
             assertThat(run(node, "key", "list")).contains("gateway=bng-1");
             run(node, "verify");
+        }
+    }
+
+    @Test
+    void poolWithoutABngInTheBackup_learnsBeforeItServesABngThatSynchronizes() throws Exception {
+        String backup = dir.resolve("backup").toString();
+        try (EmbeddedNode node = new EmbeddedNode(dir.resolve("first"))) {
+            run(node, "pool", "create", "homes", "--cidr", "100.64.0.0/28");
+            run(node, "backup", backup);
+        }
+        try (EmbeddedNode node = new EmbeddedNode(dir.resolve("second"));
+                NexusClient client = new NexusClient(List.of(node.grpc()), Duration.ofSeconds(3))) {
+            assertThat(run(node, "restore", backup)).contains("no BNG to wait for in 1 pool");
+            AllocateRequest newcomer = AllocateRequest.newBuilder()
+                    .setPoolId("homes")
+                    .setSubscriberId("bob")
+                    .setGatewayId("bng-2")
+                    .setSynchronizes(true)
+                    .build();
+
+            assertThatThrownBy(client.allocate(newcomer)::join).hasCauseInstanceOf(NexusClientException.class);
+            assertThat(run(node, "pool", "show", "homes")).contains("learning", "bng-2");
         }
     }
 

@@ -49,12 +49,13 @@ public final class LearningReport {
         }
         if (serving < pools.size()) {
             server.print(
-                    "Let accounting reach the cluster. `nexus alerts` shows the progress, and `nexus pool resume` ends the wait.");
+                    "Let the BNGs' accounting or API calls reach the cluster. `nexus alerts` shows the progress, and `nexus pool resume` ends the wait.");
         }
         if (serving > 0) {
-            server.print(
-                    "The API can allocate at once in " + Plurals.count(serving, "pool")
-                            + ", at some risk of repeating a lost allocation. `nexus pool learn POOL --wait DURATION` makes it wait.");
+            server.print("Nexus knows no BNG to wait for in " + Plurals.count(serving, "pool")
+                    + ". Such a pool starts to learn when RADIUS or a BNG that synchronizes uses it."
+                    + " Until then, other API clients can allocate, at some risk of repeating a lost allocation."
+                    + " `nexus pool learn POOL --wait DURATION` makes them wait.");
         }
     }
 }
