@@ -34,6 +34,19 @@ final class SyncCasesTest {
         node.close();
     }
 
+    /** An import splits a pool only after such a release of each lease, so the BNG's pool ids stay valid. */
+    @Test
+    void conditionalRelease_sparesAnImportedLeaseAfterTheOptIn() {
+        node.create(ClaimFixture.Layout.POOL, FeatureLevel.LEVEL_4);
+        Allocation ann =
+                node.first.allocate(node.first.request("ann").setIp("10.0.0.2").setImported(true));
+        bng.call();
+
+        assertThat(node.anonymous.release(node.anonymous.end(ann).setUnusedSince(ann.getLastRenewed())))
+                .isEqualTo("GENERATION_CHANGED");
+        assertLeased(ann);
+    }
+
     @ParameterizedTest
     @EnumSource(ClaimFixture.Layout.class)
     void cutOffBng_keepsItsAddressesInAFullPool(ClaimFixture.Layout layout) {
