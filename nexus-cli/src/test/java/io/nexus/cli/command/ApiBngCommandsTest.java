@@ -128,6 +128,9 @@ final class ApiBngCommandsTest {
         assertThat(nexus.ok("bng list")).containsPattern("edge +\\d.* never +0 +0 +0");
         assertThat(nexus.ok("bng show edge")).contains("LAST TABLE");
         assertThat(nexus.ok("bng request-table edge")).contains("at its next call");
+        SyncGatewayRequest.Builder emptyTable = call("edge");
+        emptyTable.getTableBuilder().setToken(sync("edge").getTableToken()).setLast(true);
+        send(emptyTable); // Nexus names no session to end while a table is due
         assertThat(nexus.ok("allocate kim --pool homes --gateway edge")).contains("with its session");
         nexus.ok("allocate lee --pool fixed --gateway edge");
 
@@ -174,12 +177,16 @@ final class ApiBngCommandsTest {
     }
 
     private static SyncGatewayResponse sync(String bng) {
+        return send(call(bng));
+    }
+
+    private static SyncGatewayRequest.Builder call(String bng) {
+        return SyncGatewayRequest.newBuilder().setGatewayId(bng).setProcessId("p");
+    }
+
+    private static SyncGatewayResponse send(SyncGatewayRequest.Builder request) {
         try (NexusClient client = new NexusClient(ClientSettings.only(List.of(node.grpc()), Duration.ofSeconds(30)))) {
-            return client.syncGateway(SyncGatewayRequest.newBuilder()
-                            .setGatewayId(bng)
-                            .setProcessId("p")
-                            .build())
-                    .join();
+            return client.syncGateway(request.build()).join();
         }
     }
 
