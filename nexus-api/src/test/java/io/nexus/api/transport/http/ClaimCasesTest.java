@@ -264,6 +264,34 @@ final class ClaimCasesTest {
         assertThat(first.reclaim(ann)).isEqualTo(GONE);
     }
 
+    @ParameterizedTest
+    @MethodSource("setups")
+    void releaseAfterAMoveFromRadius_returnsTheLeaseToTheRadiusSession(Layout layout, int level) {
+        nexus.create(layout, level);
+        RadiusLine line =
+                new RadiusLine(nexus.http, "ann", 1).query("pool_id=p").up();
+        nexus.pass(5);
+        Allocation ann = second.allocate("ann");
+        assertThat(second.release(ann)).isEqualTo(OK);
+
+        assertThat(nexus.fill(16).contains(ann.getIp())).isEqualTo(nexus.byLevel(true, false));
+        line.report("Stop");
+        assertThat(nexus.fill(1)).hasSize(nexus.byLevel(0, 1));
+    }
+
+    @Test
+    void reportOfAnEarlierRadiusSession_displacesNoApiSession() {
+        nexus.create(Layout.POOL, 4);
+        RadiusLine line =
+                new RadiusLine(nexus.http, "ann", 1).query("pool_id=p").up();
+        nexus.pass(5);
+        Allocation ann = second.allocate("ann");
+        nexus.http.post("/api/v1/gateways/bng-2/release", "{}");
+        line.report("Interim-Update");
+
+        assertThat(second.reclaim(ann)).isEqualTo(OK);
+    }
+
     @Test
     void releaseGateway_sparesMorePermanentAddressesThanOneBatchHolds() {
         nexus.create(Layout.POOL, 4);

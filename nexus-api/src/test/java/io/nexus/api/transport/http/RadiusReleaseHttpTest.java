@@ -47,12 +47,12 @@ class RadiusReleaseHttpTest extends RadiusHttpTestBase {
     }
 
     @Test
-    void releaseOfABng_provesTheEnd() {
+    void releaseOfABng_leavesSuspectAddresses() {
         createPool(NO_HOLD);
         user(1).up();
         assertThat(http.post("/api/v1/gateways/bng-1/release", "{}").status()).isEqualTo(200);
 
-        assertThat(user(2).up().ip()).isEqualTo(FIRST);
+        assertThat(user(2).up().ip()).isEqualTo("10.1.0.3");
     }
 
     @Test

@@ -135,7 +135,9 @@ public final class ClaimIndex {
         }
         return lease.claims().isNone()
                 ? mayBeProvisioned(lease) && lease.usage().binding() == null
-                : lease.claims().isProvisioned() || lease.claims().all().size() > 1;
+                : lease.claims().isProvisioned()
+                        || lease.claims().all().size() > 1
+                        || lease.usage().binding() != null;
     }
 
     /** True if a permanent allocation was imported, or has come to its BNG after its creation. */

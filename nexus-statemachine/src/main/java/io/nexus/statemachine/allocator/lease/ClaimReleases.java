@@ -2,6 +2,7 @@ package io.nexus.statemachine.allocator.lease;
 
 import io.nexus.crdt.Internal;
 import io.nexus.crdt.Token;
+import io.nexus.statemachine.allocator.index.BngIndex;
 import io.nexus.statemachine.allocator.index.ClaimIndex;
 import io.nexus.statemachine.allocator.index.RecentCommands;
 import io.nexus.statemachine.allocator.session.ClaimLiveness;
@@ -9,19 +10,23 @@ import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.PoolState;
 import io.nexus.statemachine.allocator.state.ReleasePolicy;
 import io.nexus.statemachine.allocator.state.UnitState;
+import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.Claim.State;
 import io.nexus.statemachine.model.Claims;
 import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Stage;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.Suspicion;
+import java.util.Comparator;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>The lease passes to another BNG that has an active claim, or returns to one that has not been told to end its session.
  *   <li>A provisioned lease stays, without a BNG.
+ *   <li>The lease returns to a RADIUS session at another BNG, because nothing has told that BNG to end it.
  *   <li>The lease becomes the offer of another BNG that has one.
  *   <li>The lease ends, and its other claims leave the address suspect.
  * </ol>
@@ -189,6 +195,7 @@ public record ClaimReleases(BatchTransaction transaction) {
                     ? null
                     : rest.newest(claim -> claim.is(State.ACTIVE) && liveness.isLive(claim));
             Claim offer = rest.newest(claim -> claim.is(State.OFFERED) && liveness.isLive(claim));
+            Attachment radius = radiusSessionElsewhere(row);
             if (active != null || rest.isProvisioned()) {
                 pass(
                         lease,
@@ -196,6 +203,8 @@ public record ClaimReleases(BatchTransaction transaction) {
                         row.type(),
                         row.stage(),
                         row.expiresAtMillis());
+            } else if (radius != null) {
+                pass(lease, radius, row.type(), row.stage(), row.expiresAtMillis());
             } else if (offer != null && row.usage().sessions().isEmpty()) {
                 Stage again =
                         ReleasePolicy.isKept(lease.pool().terms(), row) ? Stage.OFFERED_KEPT : Stage.OFFERED_AGAIN;
@@ -212,6 +221,24 @@ public record ClaimReleases(BatchTransaction transaction) {
         }
         transaction.claims().write(lease, rest);
         return true;
+    }
+
+    /** Returns where the lease was before an API call took it from a RADIUS session that has not stopped; otherwise null. */
+    private static @Nullable Attachment radiusSessionElsewhere(AllocationRow lease) {
+        LeaseUsage.Binding binding = lease.usage().binding();
+        String gateway = lease.attachment().gateway();
+        if (binding == null || binding.isAt(gateway)) {
+            return null;
+        }
+        return lease.usage().sessions().stream()
+                .filter(session -> session.isUser()
+                        && BngIndex.isIndexed(session)
+                        && !session.bng().hasLabel(gateway))
+                .map(AccountingSession::bng)
+                .flatMap(bng -> Stream.of(bng.name(), bng.ipv4(), bng.ipv6()))
+                .max(Comparator.comparing(binding::isAt))
+                .map(label -> new Attachment(label, ""))
+                .orElse(null);
     }
 
     private void pass(UnitState lease, Attachment to, AllocType type, Stage stage, long deadline) {

@@ -234,7 +234,7 @@ public record LeaseClaims(BatchTransaction transaction) {
         if (!row.stage().isOffer()) {
             old = old.without(claim -> claim.otherHolder() != null && claim.end() == Claim.End.RELEASED);
         }
-        if (!row.stage().isOffer() && !gateway.isEmpty()) {
+        if (!row.stage().isOffer() && !row.claims().isNone()) {
             Claim same = old.newest(claim -> claim.isAt(gateway) && claim.is(State.ACTIVE) && claim.mayContinue());
             if (same != null) { // the request may be a late one, while the earlier session goes on
                 own = own.changing(
@@ -251,7 +251,7 @@ public record LeaseClaims(BatchTransaction transaction) {
                         Stream.concat(old.all().stream(), own.all().stream()).toList())));
     }
 
-    /** Lets RADIUS take over the claim of a BNG that sends accounting, and displaces the claims at other BNGs. */
+    /** Lets RADIUS take over the claim of a BNG that sends accounting. A later login displaces the claims at other BNGs. */
     public void yieldToRadius(UnitState lease) {
         AllocationRow row = lease.row();
         String gateway = row.attachment().gateway();
@@ -271,11 +271,17 @@ public record LeaseClaims(BatchTransaction transaction) {
                 session -> session.state() == AccountingSession.State.OPEN
                         && session.bng().hasLabel(gateway)
                         && session.seenAtMillis() >= row.attachedAtMillis());
-        Claims next = hasStarted ? displaced(others).afterSessionCameUp() : displaced(others);
+        long loginAt = row.usage().sessions().stream()
+                .mapToLong(AccountingSession::loginAtMillis)
+                .max()
+                .orElse(0);
+        boolean isNewest =
+                !others.has(claim -> claim.mayContinue() && claim.grant().atMillis() > loginAt);
+        Claims next = !isNewest ? others : hasStarted ? displaced(others).afterSessionCameUp() : displaced(others);
         write(
                 lease,
                 kept == null ? next : next.plus(kept),
-                others.has(Claim::mayContinue) ? nextGeneration(lease) : row.generation());
+                isNewest && others.has(Claim::mayContinue) ? nextGeneration(lease) : row.generation());
     }
 
     /** Returns what the end of a lease leaves behind, given what it would leave without claims. This changes nothing. */

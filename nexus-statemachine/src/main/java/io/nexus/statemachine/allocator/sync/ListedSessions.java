@@ -161,7 +161,9 @@ final class ListedSessions {
             boolean hasLease = target.isAllocated() && target.row().holder().equals(holder);
             Claim owner = claims.newest(claim ->
                     claim.is(State.ACTIVE) && leaseClaims.liveness(pool).isLive(claim));
-            boolean isOwned = hasLease && !target.row().stage().isOffer() && (owner != null || isAtOtherRadiusBng());
+            boolean isOwned = hasLease
+                    && !target.row().stage().isOffer()
+                    && (owner != null || (isAtOtherRadiusBng() && (own == null || !own.is(State.ACTIVE))));
             // A standby may still have the claim of an earlier session, whose state says nothing about the listed one.
             boolean isKnown = own != null
                     && !isLost
