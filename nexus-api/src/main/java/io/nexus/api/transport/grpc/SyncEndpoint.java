@@ -1,7 +1,7 @@
 package io.nexus.api.transport.grpc;
 
 import io.grpc.stub.StreamObserver;
-import io.nexus.api.service.bng.SyncService;
+import io.nexus.api.service.sync.SyncService;
 import io.nexus.api.v1.SyncGatewayRequest;
 import io.nexus.api.v1.SyncGatewayResponse;
 import io.nexus.api.v1.SyncServiceGrpc;

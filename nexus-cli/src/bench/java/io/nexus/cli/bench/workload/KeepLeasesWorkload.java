@@ -80,7 +80,8 @@ final class KeepLeasesWorkload implements Workload {
             }
         });
         context.progress().step("idle");
-        Cost idle = cost(context, () -> Thread.sleep(plan.duration().toMillis()));
+        Cost idle =
+                cost(context, () -> TimeUnit.NANOSECONDS.sleep(plan.duration().toNanos()));
 
         double forRenewals = renewing.cpuMillisAbove(idle) / renewals * rate;
         double forCalls = Math.max(0, calling.cpuMillisAbove(idle)) / rounds / CALL_INTERVAL_SECONDS;

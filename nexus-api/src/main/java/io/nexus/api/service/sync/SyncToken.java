@@ -1,4 +1,4 @@
-package io.nexus.api.service.bng;
+package io.nexus.api.service.sync;
 
 import io.nexus.api.error.Problem;
 import io.nexus.statemachine.codec.ByteReader;
