@@ -201,12 +201,7 @@ final class ClaimCasesTest {
                 .setLastRenewed(ann.getLastRenewed() + 5)
                 .build();
         nexus.pass(10);
-        PoolEntry pool = nexus.entry();
-        nexus.cluster
-                .router
-                .submit(pool.segment(), 7, new LearningCommand.Begin(pool.instance(), 7, 0, 0), Long.MAX_VALUE)
-                .join();
-        nexus.pass(1);
+        loseWrites();
 
         assertThat(ClaimFixture.result(() -> second.allocate("ann")))
                 .isEqualTo(nexus.byLevel(OK, "SEGMENT_RECOVERING"));
@@ -277,6 +272,49 @@ final class ClaimCasesTest {
         assertThat(nexus.fill(16).contains(ann.getIp())).isEqualTo(nexus.byLevel(true, false));
         line.report("Stop");
         assertThat(nexus.fill(1)).hasSize(nexus.byLevel(0, 1));
+    }
+
+    private void loseWrites() {
+        PoolEntry pool = nexus.entry();
+        nexus.cluster
+                .router
+                .submit(pool.segment(), 7, new LearningCommand.Begin(pool.instance(), 7, 0, 0), Long.MAX_VALUE)
+                .join();
+        nexus.pass(1);
+    }
+
+    @Test
+    void supersededLeaseOfACutOffBng_keepsTheAddressSuspect() {
+        nexus.create(Layout.POOL, 4);
+        Allocation ann = first.allocate("ann");
+        Allocation bob = ann.toBuilder()
+                .setSubscriberId("bob")
+                .setGeneration(0)
+                .setLastRenewed(ann.getLastRenewed() + 5)
+                .build();
+        nexus.pass(10);
+        loseWrites();
+        assertThat(second.reclaim(bob)).isEqualTo(OK);
+        assertThat(second.release(bob)).isEqualTo(OK);
+
+        assertThat(nexus.isSuspect(ann)).isTrue();
+    }
+
+    @Test
+    void lostRedial_withinTheSecondOfTheRelease_isReclaimed() {
+        nexus.create(Layout.POOL, 4);
+        Allocation earlier = first.allocate("ann");
+        nexus.pass(5);
+        nexus.cluster.clockMillis.addAndGet(100);
+        assertThat(first.release(earlier)).isEqualTo(OK);
+        Allocation redial = earlier.toBuilder()
+                .setGeneration(earlier.getGeneration() + 2)
+                .setLastRenewed(earlier.getLastRenewed() + 5)
+                .build();
+        nexus.pass(10);
+        loseWrites();
+
+        assertThat(first.reclaim(redial)).isEqualTo(OK);
     }
 
     @Test

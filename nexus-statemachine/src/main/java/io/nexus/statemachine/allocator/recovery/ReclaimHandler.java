@@ -140,7 +140,7 @@ public record ReclaimHandler(
                         target.pool(),
                         target.unit(),
                         inUse.holder(),
-                        millis,
+                        countsAny ? millis : millis + 999, // a redial may follow a release within the second
                         entry -> countsAny
                                 || (!isUnproven
                                         && entry.reason() != EndReason.GATEWAY_RELEASED
@@ -222,6 +222,7 @@ public record ReclaimHandler(
         PoolState pool = target.pool();
         long since = Math.max(
                 pool.lostWrites().endedMillis() - 1, transaction.history().lastEnd(pool, target.unit()));
+        AllocationRow superseded = target.isAllocated() ? target.row() : null;
         if (target.isAllocated()) {
             since = Math.max(since, target.row().attachedAtMillis());
             deduplicator.rememberEnd(target, transaction.clockMillis());
@@ -252,8 +253,11 @@ public record ReclaimHandler(
             row = row.withClaims(
                     row.claims().provisioned(lease.type() == AllocType.PERMANENT && pool.ttlSeconds() > 0));
         }
-        return Accepted.of(
-                true, transaction.allocate(pool, target.unit(), row, false).allocation());
+        UnitState created = transaction.allocate(pool, target.unit(), row, false);
+        if (isFromBng && superseded != null) {
+            transaction.claims().inheritSuperseded(created, superseded);
+        }
+        return Accepted.of(true, created.allocation());
     }
 
     private static RequestedLease requestedLease(Command.Allocate inUse, PoolState pool) {

@@ -251,6 +251,18 @@ public record LeaseClaims(BatchTransaction transaction) {
                         Stream.concat(old.all().stream(), own.all().stream()).toList())));
     }
 
+    /** Keeps the claims of a restored lease as lapsed ones. Lost writes may have taken its address while its BNG was cut off. */
+    public void inheritSuperseded(UnitState lease, AllocationRow superseded) {
+        Claims own = of(lease);
+        Stream<Claim> lapsed = superseded.claims().all().stream()
+                .filter(claim -> claim.state() != State.OFFERED)
+                .map(claim -> claim.moved(superseded.holder(), lease.row().holder())
+                        .in(State.DISPLACED)
+                        .ended(Claim.End.NONE, transaction.clockMillis()))
+                .filter(claim -> claim.otherHolder() != null);
+        write(lease, own.withAll(Stream.concat(lapsed, own.all().stream()).toList()));
+    }
+
     /** Lets RADIUS take over the claim of a BNG that sends accounting. A later login displaces the claims at other BNGs. */
     public void yieldToRadius(UnitState lease) {
         AllocationRow row = lease.row();
