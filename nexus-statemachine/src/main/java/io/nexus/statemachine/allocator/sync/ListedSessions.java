@@ -148,6 +148,11 @@ final class ListedSessions {
                             use.holder().iaid()));
         }
 
+        /** True for the claim of the BNG from which a standby has taken the session over. */
+        private boolean isOfListedSession(Claim claim) {
+            return listed.generation() != 0 && claim.mayKnow(listed.generation());
+        }
+
         private boolean isOwn(Claim claim) {
             return claim.isAt(gateway) && !claim.is(State.OFFERED);
         }
@@ -199,7 +204,9 @@ final class ListedSessions {
             } else if (!isLost
                     && (isOwned
                             ? owner == null || !owner.mayKnow(listed.generation())
-                            : own != null && own.is(State.CONTESTED) && claims.mayHaveNewestSession())) {
+                            : own != null
+                                    && own.is(State.CONTESTED)
+                                    && claims.without(this::isOfListedSession).mayHaveNewestSession())) {
                 protect(claim(State.CONTESTED));
             } else if (hasLease) {
                 takeLease(isLost);

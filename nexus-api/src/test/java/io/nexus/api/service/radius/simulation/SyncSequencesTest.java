@@ -51,6 +51,20 @@ class SyncSequencesTest {
     }
 
     @Test
+    void standbyWhoseTableCrossesTheReleaseOfTheFailedBng_getsTheLease() {
+        ApiReply running = allocate("a");
+        TablePage crossing = read("b", running);
+        call(ApiRequest.releaseGateway("a", pool));
+        sync("b", crossing);
+        assertThat(sync("b", null).getAskedList()).hasSize(1);
+
+        table("b", running);
+
+        assertThat(sync("b", null).getAskedList()).isEmpty();
+        assertThat(newcomer()).isEqualTo(Reason.POOL_EXHAUSTED);
+    }
+
+    @Test
     void releaseOfAnUnusedOffer_sparesTheSessionAtThatBng() {
         allocate("a");
 
