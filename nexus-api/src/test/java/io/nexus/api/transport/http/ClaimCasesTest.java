@@ -274,6 +274,19 @@ final class ClaimCasesTest {
         assertThat(nexus.fill(1)).hasSize(nexus.byLevel(0, 1));
     }
 
+    @Test
+    void oneCallAfterASilence_settlesNoUnprovenRelease() {
+        nexus.create(Layout.POOL, 4);
+        Allocation earlier = first.allocate("ann");
+        Allocation running = first.allocate("ann");
+        assertThat(first.release(earlier)).isEqualTo(OK);
+        nexus.pass(2 * TTL - 10);
+        assertThat(first.renew(running)).isEqualTo(GONE);
+        nexus.pass(20);
+
+        assertThat(first.reclaim(running)).isEqualTo(OK);
+    }
+
     private void loseWrites() {
         PoolEntry pool = nexus.entry();
         nexus.cluster

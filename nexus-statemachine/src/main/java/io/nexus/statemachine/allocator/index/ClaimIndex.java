@@ -1,6 +1,7 @@
 package io.nexus.statemachine.allocator.index;
 
 import io.nexus.crdt.Internal;
+import io.nexus.statemachine.allocator.session.ClaimLiveness;
 import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Claim;
@@ -35,6 +36,9 @@ public final class ClaimIndex {
 
         /** Counts the claims for which renewals are due, by their lease time in seconds. */
         final NavigableMap<Long, Integer> leaseTimes = new TreeMap<>();
+
+        /** Counts the other claims that have a lease time. */
+        final NavigableMap<Long, Integer> otherLeaseTimes = new TreeMap<>();
     }
 
     /** True if the claim depends on its BNG's calls. The others only wait for {@code silent_bng_max}. */
@@ -80,11 +84,16 @@ public final class ClaimIndex {
                 }
             }
             if (leaseMillis > 0) {
-                bng.leaseTimes.merge(
-                        (leaseMillis + 999) / 1_000, by, (count, more) -> count + more == 0 ? null : count + more);
+                count(bng.leaseTimes, leaseMillis, by);
+            } else if (claim.leaseMillis() > 0) {
+                count(bng.otherLeaseTimes, claim.leaseMillis(), by);
             }
         }
         return claims.size();
+    }
+
+    private static void count(Map<Long, Integer> leaseTimes, long millis, int by) {
+        leaseTimes.merge((millis + 999) / 1_000, by, (count, more) -> count + more == 0 ? null : count + more);
     }
 
     private static void set(RoaringBitmap units, int unit, int by) {
@@ -170,5 +179,16 @@ public final class ClaimIndex {
     public long renewalMillis(String gateway) {
         NavigableMap<Long, Integer> leaseTimes = bngs.getOrDefault(gateway, EMPTY).leaseTimes;
         return leaseTimes.isEmpty() ? 0 : leaseTimes.lastKey() * 500;
+    }
+
+    /** Returns half the shortest lease time of the BNG's claims. A longer pause in its calls may hide a renewal. */
+    public long shortestRenewalMillis(String gateway) {
+        OfBng bng = bngs.getOrDefault(gateway, EMPTY);
+        long seconds = Math.min(shortest(bng.leaseTimes), shortest(bng.otherLeaseTimes));
+        return seconds == Long.MAX_VALUE ? ClaimLiveness.DEFAULT_LEASE_MILLIS / 2 : seconds * 500;
+    }
+
+    private static long shortest(NavigableMap<Long, Integer> leaseTimes) {
+        return leaseTimes.isEmpty() ? Long.MAX_VALUE : leaseTimes.firstKey();
     }
 }

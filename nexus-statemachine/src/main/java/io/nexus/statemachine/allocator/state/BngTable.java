@@ -2,7 +2,6 @@ package io.nexus.statemachine.allocator.state;
 
 import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.index.BngIndex;
-import io.nexus.statemachine.allocator.session.ClaimLiveness;
 import io.nexus.statemachine.allocator.session.ReportInterval;
 import io.nexus.statemachine.allocator.session.SessionLiveness;
 import io.nexus.statemachine.model.Bng;
@@ -95,9 +94,9 @@ public final class BngTable {
     }
 
     /** Records a call of a BNG on the API. A pause of over 1.5 renewal intervals starts its heard period again. */
-    void called(Bng bng, int conflicts, long nowMillis) {
+    void called(Bng bng, long renewalMillis, int conflicts, long nowMillis) {
         BngRow row = touch(bng, 0, nowMillis);
-        long since = ReportInterval.isWithin(nowMillis - row.heard().untilMillis(), callMillis(row))
+        long since = ReportInterval.isWithin(nowMillis - row.heard().untilMillis(), renewalMillis)
                 ? row.heard().sinceMillis()
                 : nowMillis;
         put(new BngRow(
@@ -113,14 +112,9 @@ public final class BngTable {
     }
 
     /** True if the row shows a call that is recent enough to stand for this one. */
-    boolean hasJustCalled(Bng bng, long nowMillis) {
+    boolean hasJustCalled(Bng bng, long renewalMillis, long nowMillis) {
         BngRow row = rows.get(bng);
-        return row != null
-                && nowMillis - row.reportedAtMillis() < Math.min(BngRow.PRECISION_MILLIS, callMillis(row) / 8);
-    }
-
-    private static long callMillis(BngRow row) {
-        return row.requestedMillis() == 0 ? ClaimLiveness.DEFAULT_LEASE_MILLIS / 2 : row.requestedMillis();
+        return row != null && nowMillis - row.reportedAtMillis() < Math.min(BngRow.PRECISION_MILLIS, renewalMillis / 8);
     }
 
     /**

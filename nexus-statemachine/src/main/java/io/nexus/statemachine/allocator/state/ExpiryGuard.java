@@ -337,10 +337,11 @@ public final class ExpiryGuard {
 
     /** Records a call of a BNG on the API, and the address conflicts that it has shown. */
     public void called(PoolState pool, Bng bng, int conflicts) {
+        long renewalMillis = pool.bngs().claims().shortestRenewalMillis(bng.name());
         if (pool.bngs().claims().contains(bng.name())
-                && (conflicts > 0 || !pool.bngTable().hasJustCalled(bng, nowMillis))) {
+                && (conflicts > 0 || !pool.bngTable().hasJustCalled(bng, renewalMillis, nowMillis))) {
             touched.put(pool.instance(), pool);
-            pool.bngTable().called(bng, conflicts, nowMillis);
+            pool.bngTable().called(bng, renewalMillis, conflicts, nowMillis);
         }
     }
 
