@@ -287,6 +287,24 @@ final class ClaimCasesTest {
         assertThat(first.reclaim(running)).isEqualTo(OK);
     }
 
+    @Test
+    void poolWithLostWrites_waitsForASilentBngWhoseOnlySessionHasMoved() {
+        nexus.create(Layout.POOL, 4);
+        Allocation ann = first.allocate("ann");
+        Allocation moved = ann.toBuilder()
+                .setGeneration(ann.getGeneration() + 2)
+                .setLastRenewed(ann.getLastRenewed() + 5)
+                .build();
+        nexus.pass(10);
+        loseWrites();
+        for (int seconds = 0; seconds < 2 * TTL; seconds += TTL / 4) {
+            assertThat(second.reclaim(moved)).isEqualTo(OK);
+            nexus.pass(TTL / 4);
+        }
+
+        assertThat(ClaimFixture.result(() -> second.allocate("bob"))).isEqualTo("SEGMENT_RECOVERING");
+    }
+
     private void loseWrites() {
         PoolEntry pool = nexus.entry();
         nexus.cluster

@@ -383,7 +383,14 @@ public final class LearningHandler {
         Map<Bng, BngProgress> bngs = new TreeMap<>();
         long until = row.untilMillis();
         for (BngProgress each : row.bngs()) {
-            if (each.isDone() || pool.bngs().hasReports(each.bng()) || (each.awaitsTable() && !each.isSilent(now))) {
+            // A BNG whose restored sessions have all moved may be cut off with others that the pool has lost.
+            boolean isUnheard = each.firstMillis() == 0
+                    && each.bng().isOnApi()
+                    && pool.bngs().claims().contains(each.bng().name());
+            if (each.isDone()
+                    || pool.bngs().hasReports(each.bng())
+                    || isUnheard
+                    || (each.awaitsTable() && !each.isSilent(now))) {
                 bngs.put(each.bng(), each);
             } else { // its unknown sessions still need time to report
                 long from = each.isSilent(now) ? now : each.firstMillis();
