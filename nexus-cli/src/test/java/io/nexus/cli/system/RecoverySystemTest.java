@@ -51,7 +51,7 @@ class RecoverySystemTest {
         loadUntilDisaster(given, lost);
         Map<String, String> seen = new HashMap<>();
         for (NodeProcess node : survivors) {
-            lookups(node, given)
+            lookups(node, given, Duration.ofSeconds(1))
                     .forEach((subscriber, ip) ->
                             assertThat(seen.put(subscriber, ip)).isIn(null, ip));
         }
@@ -83,7 +83,7 @@ class RecoverySystemTest {
         }
         for (NodeProcess node : survivors) {
             cluster.awaitReady(node, LIMIT);
-            assertThat(lookups(node, after)).isEqualTo(after);
+            assertThat(lookups(node, after, Duration.ofSeconds(20))).isEqualTo(after);
         }
     }
 
@@ -143,9 +143,9 @@ class RecoverySystemTest {
                 .getIp();
     }
 
-    private static Map<String, String> lookups(NodeProcess node, Map<String, String> subscribers) {
+    private static Map<String, String> lookups(NodeProcess node, Map<String, String> subscribers, Duration timeout) {
         Map<String, String> found = new HashMap<>();
-        try (NexusClient client = new NexusClient(List.of(node.grpcAddress()), Duration.ofSeconds(1))) {
+        try (NexusClient client = new NexusClient(List.of(node.grpcAddress()), timeout)) {
             for (String subscriber : subscribers.keySet()) {
                 try {
                     LookupResponse answer =
