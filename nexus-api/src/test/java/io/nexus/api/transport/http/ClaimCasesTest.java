@@ -305,6 +305,21 @@ final class ClaimCasesTest {
         assertThat(ClaimFixture.result(() -> second.allocate("bob"))).isEqualTo("SEGMENT_RECOVERING");
     }
 
+    @Test
+    void sessionThatALateReleaseHasHit_isReclaimedAfterItsDeadline() {
+        nexus.create(Layout.POOL, 4);
+        Allocation other = first.allocate("bob");
+        Allocation earlier = first.allocate("ann");
+        Allocation running = first.allocate("ann");
+        assertThat(first.release(earlier)).isEqualTo(OK);
+        for (int seconds = 0; seconds < TTL * 3 / 2; seconds += TTL / 4) {
+            nexus.pass(TTL / 4);
+            assertThat(first.renew(other)).isEqualTo(OK);
+        }
+
+        assertThat(first.reclaim(running)).isEqualTo(OK);
+    }
+
     private void loseWrites() {
         PoolEntry pool = nexus.entry();
         nexus.cluster

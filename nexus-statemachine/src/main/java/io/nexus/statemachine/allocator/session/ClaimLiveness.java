@@ -38,11 +38,13 @@ public record ClaimLiveness(long nowMillis, long silenceMillis, Function<Bng, @N
             return false;
         }
         long lapsedMillis = nowMillis - claim.expiresAtMillis();
+        // The release may have hit a session whose deadline is still a lease time away.
+        long leadMillis = claim.end() == Claim.End.UNPROVEN_RELEASE ? claim.leaseMillis() : 0;
         boolean mayBeProbable = claim.end() == Claim.End.NONE || claim.end() == Claim.End.UNPROVEN_RELEASE;
         return claim.state() == Claim.State.OFFERED
                 || lapsedMillis >= silenceMillis
                 || (claim.end() == Claim.End.UNLISTED && lapsedMillis >= leaseMillis(claim))
-                || (mayBeProbable && lapsedMillis >= leaseMillis(claim) && couldReclaim(claim));
+                || (mayBeProbable && lapsedMillis >= leaseMillis(claim) + leadMillis && couldReclaim(claim));
     }
 
     /** True if the BNG has called without an outage for half a lease time since the lapse, in which a renewal falls due. */
