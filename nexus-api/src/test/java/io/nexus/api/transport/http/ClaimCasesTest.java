@@ -320,6 +320,17 @@ final class ClaimCasesTest {
         assertThat(first.reclaim(running)).isEqualTo(OK);
     }
 
+    @Test
+    void lateReleaseOfALostSession_doesNotFreeANewOneWithItsGeneration() {
+        nexus.create(Layout.POOL, 4);
+        loseWrites();
+        Allocation running = first.allocate("ann");
+        assertThat(first.release(running)).isEqualTo(OK);
+
+        assertThat(nexus.isSuspect(running)).isTrue();
+        assertThat(first.reclaim(running)).isEqualTo(OK);
+    }
+
     private void loseWrites() {
         PoolEntry pool = nexus.entry();
         nexus.cluster

@@ -173,10 +173,18 @@ public record ClaimReleases(BatchTransaction transaction) {
                         && (token != null || generation != 0)
                 : sentMillis >= pool.lostWrites().endedMillis()
                         && (token != null
-                                || !claim.grant().isRepeat()
+                                || !(claim.grant().isRepeat() || mayRepeatLostGrant(pool, claim))
                                 || sentMillis - claim.grant().atMillis() >= RecentCommands.RETENTION_MILLIS);
         return claims.without(isMeant.and(isProved))
                 .changing(isMeant, claim -> claim.ended(Claim.End.UNPROVEN_RELEASE, now));
+    }
+
+    /** A restored pool repeats generations. A lost session releases within a lease time, and that release may come late. */
+    private static boolean mayRepeatLostGrant(PoolState pool, Claim claim) {
+        long sinceLoss = claim.grant().atMillis() - pool.lostWrites().endedMillis();
+        return pool.lostWrites().isAvoiding()
+                && sinceLoss >= 0
+                && sinceLoss < claim.leaseMillis() + RecentCommands.RETENTION_MILLIS;
     }
 
     /** Stores the claims that remain after a release of this BNG. Returns false if the caller has to end the lease. */
