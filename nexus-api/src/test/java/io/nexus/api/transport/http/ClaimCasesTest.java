@@ -5,10 +5,12 @@ import static io.nexus.api.transport.http.ClaimFixture.TTL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.client.call.Caller;
+import io.nexus.api.local.LocalCluster;
 import io.nexus.api.transport.http.ClaimFixture.Layout;
 import io.nexus.api.v1.AllocType;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.Allocation;
+import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.statemachine.allocator.lease.BngReleaseHandler;
 import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.model.Claims;
@@ -329,6 +331,28 @@ final class ClaimCasesTest {
 
         assertThat(nexus.isSuspect(running)).isTrue();
         assertThat(first.reclaim(running)).isEqualTo(OK);
+    }
+
+    @Test
+    void releaseOfALostSession_sparesBillingsAddressInAPoolWithoutTtl() {
+        nexus.create(Layout.POOL, 4);
+        nexus.pool = "static";
+        nexus.http.pool(nexus.pool, "10.8.0.0/28");
+        Allocation joe = nexus.anonymous.allocate(permanent("joe").setPoolId(nexus.pool));
+        nexus.pass(10);
+        loseWrites();
+        ReleaseRequest release = ReleaseRequest.newBuilder()
+                .setSubscriberId("joe")
+                .setPoolId(nexus.pool)
+                .setGatewayId("bng-1")
+                .build();
+
+        assertThat(ClaimFixture.result(() -> nexus.cluster
+                        .allocations
+                        .release(release, LocalCluster.deadline())
+                        .join()))
+                .isEqualTo(GONE);
+        assertThat(nexus.row(joe)).isInstanceOf(AllocationRow.class);
     }
 
     private void loseWrites() {

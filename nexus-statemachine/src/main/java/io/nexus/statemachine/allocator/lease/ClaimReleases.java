@@ -63,11 +63,13 @@ public record ClaimReleases(BatchTransaction transaction) {
         boolean isOwner = row.attachment().gateway().equals(gateway);
         if (!claims.has(claim -> claim.isAt(gateway))) {
             // A caller may allocate without its gateway id, and in a pool without a lease time that is permanent too.
+            // After lost writes, it is more likely that the claim on billing's allocation is lost.
             boolean isOfOther = claims.isProvisioned()
                     && (!row.claims().isNone()
                             || ClaimIndex.mayBeProvisioned(row)
                             || (row.type() == AllocType.PERMANENT
-                                    && lease.pool().ttlSeconds() > 0));
+                                    && (lease.pool().ttlSeconds() > 0
+                                            || lease.pool().lostWrites().isUnverified(row))));
             return isOfOther || !row.attachment().mayBeAt(gateway)
                     ? Result.NOT_OWNER
                     : lease.matchesGeneration(generation) ? Result.LEASE_ENDS : Result.OUTDATED;

@@ -122,7 +122,12 @@ public final class RecoveryProgress {
                 || command instanceof Command.Confirm
                 || command instanceof TakeSeat
                 || command instanceof KeepSeat;
-        return beginsSession && row != null && !row.settled() ? recovering() : rejection(command, transaction, pools);
+        // Until the pool knows of the loss, it would take the release of an earlier session for proof.
+        boolean endsSession =
+                command instanceof Command.Release release && !release.gateway().isEmpty();
+        return (beginsSession || endsSession) && row != null && !row.settled()
+                ? recovering()
+                : rejection(command, transaction, pools);
     }
 
     /** Why a command that needs all of the pool's leases has to wait; null if it need not. */
