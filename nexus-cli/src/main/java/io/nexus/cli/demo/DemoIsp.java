@@ -41,7 +41,7 @@ public final class DemoIsp {
         if (guests == 0) {
             createPool("hotspot", "203.0.113.0/27", Map.of("hold_seconds", 0));
         } else {
-            http.send("DELETE", "allocations/guest-" + guests + "?gateway_id=wlan-1", Map.of());
+            http.send("DELETE", "allocations/guest-" + guests + "?pool_id=hotspot&gateway_id=wlan-1", Map.of());
         }
         Instant now = Instant.now();
         reportedTime = Instant.ofEpochMilli((lastHandover.toEpochMilli() + now.toEpochMilli()) / 2);
