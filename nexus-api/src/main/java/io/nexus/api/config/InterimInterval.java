@@ -9,7 +9,7 @@ import java.util.stream.Stream;
  * @param seconds positive for a fixed interval
  */
 public record InterimInterval(int seconds) {
-    /** A third of the lease, or the shorter interval that the BNG has shown. */
+    /** The shortest of 1,200 seconds, a third of the lease, and the interval that the BNG has shown. */
     public static final InterimInterval AUTO = new InterimInterval(-1);
 
     /** Nexus adds no interval. */

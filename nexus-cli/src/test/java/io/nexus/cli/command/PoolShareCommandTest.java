@@ -159,6 +159,24 @@ class PoolShareCommandTest {
                 .doesNotContain("9999-");
     }
 
+    @Test
+    void wayBack_namesALeaseDurationThatCoversTheSessionsOfAnEarlierTtl() {
+        nexus.ok("pool create p6 --range 10.6.0.1-8");
+        nexus.ok("allocate billed --pool p6 --ip 10.6.0.8 --ttl 999999");
+        assertThat(nexus.ok("export --pool p6 -f radippool")).doesNotContain("Set lease_duration");
+        assertThat(new Line(6, "early", 1).login("s1")).containsPattern("Acct-Interim-Interval[^}]*\"1200\"");
+        assertThat(nexus.ok("export --pool p6 -f radippool")).contains("Set lease_duration = 86400 ");
+        new Line(6, "early", 1).report("Interim-Update");
+        nexus.ok("pool update p6 --ttl 600");
+        new Line(6, "late", 2).report("Interim-Update");
+
+        assertThat(List.of(
+                        "export --pool p6 -f radippool",
+                        "pool share p6 --old all --dry-run",
+                        "pool share p6 --old all --radippool main"))
+                .allSatisfy(command -> assertThat(nexus.ok(command)).contains("Set lease_duration = 86400 "));
+    }
+
     /** A subscriber's line at the BNG of one pool. Its reported address ends with its NAS-Port. */
     private record Line(int pool, String user, int port) {
         Map<String, String> bng() {

@@ -82,11 +82,19 @@ final class Answers {
         }
         List<String> differences = new ArrayList<>();
         for (String line : lines) {
-            JsonNode recorded = JSON.readTree(line);
+            JsonNode recorded = withCorrectedInterval(JSON.readTree(line));
             String request = recorded.get("request").asText();
             compare(request + ": ", recorded, ask(caller, request), differences);
         }
         return differences;
+    }
+
+    /** Up to version 0.3.0, the automatic interval had no limit; see "Corrected results" in compatibility.md. */
+    private static JsonNode withCorrectedInterval(JsonNode recorded) {
+        if (recorded.at("/body/0/reply:Acct-Interim-Interval/value") instanceof ArrayNode seconds) {
+            seconds.set(0, Long.toString(Math.min(seconds.get(0).asLong(), 1_200)));
+        }
+        return recorded;
     }
 
     /** Waits until the first request, which lists the pools with their counts, gets its recorded answer. */

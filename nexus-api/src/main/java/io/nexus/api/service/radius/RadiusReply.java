@@ -70,7 +70,7 @@ final class RadiusReply {
             reply.put(
                     RadiusLease.INTERIM_INTERVAL,
                     List.of(Long.toString(
-                            Math.min(shownSeconds, shortestLeaseSeconds / RadiusLease.REPORTS_PER_LEASE))));
+                            Math.min(shownSeconds, RadiusLease.automaticIntervalSeconds(shortestLeaseSeconds)))));
         }
         putDnsServers(reply, isp == null || isp.dns().isEmpty() ? dnsServers : isp.dns());
         if (isp != null) {

@@ -19,6 +19,7 @@ import io.nexus.cli.common.Responses;
 import io.nexus.cli.output.Colors;
 import io.nexus.cli.output.JsonOutput;
 import io.nexus.cli.output.Table;
+import io.nexus.cli.transfer.export.LeaseDurationAdvice;
 import io.nexus.cli.transfer.export.RadippoolFormat.PoolKey;
 import io.nexus.cli.transfer.export.RadippoolStatements;
 import io.nexus.cli.transfer.export.ReportedSessions;
@@ -135,6 +136,8 @@ final class PoolShareCommand implements Callable<Integer> {
             }
             // Read after the update, the leases include every login that Nexus has served from the share.
             PoolUse use = PoolUse.read(client, id);
+            boolean handsOver = old != null && !shrinks && wanted.range() != null;
+            ReportedSessions sessions = handsOver ? ReportedSessions.read(client, List.of(pool)) : null;
             if (poolName != null && !isDryRun) {
                 RadippoolStatements sql = new RadippoolStatements(poolName, server::printExact);
                 List<String> rows = filter(
@@ -146,13 +149,18 @@ final class PoolShareCommand implements Callable<Integer> {
                     sql.delete(others);
                     sql.showRemaining(others);
                 }
-                if (applies) {
+                if (sessions != null) {
                     sql.deleteExpired(filter(rows, address -> use.contains(address) && !current.contains(address)));
-                    sql.insert(rows, use.leases(), ReportedSessions.read(client, List.of(pool)), poolKey);
+                    sql.insert(rows, use.leases(), sessions, poolKey);
                 }
                 sql.unpin(filter(rows, address -> !use.contains(address)));
             }
             show(wanted, use);
+            if (sessions != null) {
+                LeaseDurationAdvice leaseDuration = new LeaseDurationAdvice(sessions);
+                use.leases().values().forEach(leaseDuration::add);
+                leaseDuration.text().ifPresent(this::note);
+            }
             advise(current, wanted, applies);
         }
         return 0;

@@ -72,6 +72,7 @@ public final class RadippoolFormat implements LeaseFormat {
     private final Map<String, String> nasAddresses;
     private final @Nullable String macExample;
     private ReportedSessions sessions = new ReportedSessions();
+    private LeaseDurationAdvice leaseDuration = new LeaseDurationAdvice(sessions);
     private long guessedMacs;
     private final Set<String> keys = new HashSet<>();
     private final Map<String, String> poolNames = new HashMap<>();
@@ -97,6 +98,7 @@ public final class RadippoolFormat implements LeaseFormat {
     /** Supplies what the options leave open. */
     public void use(ReportedSessions reported) {
         sessions = reported;
+        leaseDuration = new LeaseDurationAdvice(reported);
     }
 
     @Override
@@ -160,6 +162,7 @@ public final class RadippoolFormat implements LeaseFormat {
     @Override
     public String line(Allocation allocation) {
         String poolName = poolNames.getOrDefault(allocation.getPoolId(), allocation.getPoolId());
+        leaseDuration.add(allocation);
         long guessedBefore = guessedMacs;
         Holder holder = holder(allocation);
         String nas = holder.nas;
@@ -280,6 +283,7 @@ public final class RadippoolFormat implements LeaseFormat {
         if (poolKey != PoolKey.port && !sessions.isEmpty()) {
             notes.add("To keep the stock pool_key, export with --pool-key port.");
         }
+        leaseDuration.text().ifPresent(notes::add);
         if (guessedMacs > 0) {
             notes.add(Plurals.count(guessedMacs, "MAC address", "MAC addresses")
                     + " of unknown notation: written as aa:bb:cc:dd:ee:ff. If the BNG sends another, give --mac-format,"

@@ -16,6 +16,12 @@ public final class RadiusLease {
     /** The shortest Acct-Interim-Interval that RFC 2869, section 5.16, allows. */
     private static final long REPORT_SECONDS_MIN = 60;
 
+    /**
+     * The longest interval that Nexus chooses by itself. Three fit into the default lease_duration of rlm_sqlippool, and a
+     * restored pool must wait for a report of every session.
+     */
+    private static final long AUTOMATIC_REPORT_SECONDS_MAX = 1_200;
+
     public static final String INTERIM_INTERVAL = "Acct-Interim-Interval";
 
     /** The lease time in pools that define none. */
@@ -29,6 +35,11 @@ public final class RadiusLease {
     public static long seconds(PoolSpec pool) {
         long seconds = pool.defaultTtlSeconds() == 0 ? DEFAULT_LEASE_SECONDS : pool.defaultTtlSeconds();
         return Math.max(seconds, REPORTS_PER_LEASE * REPORT_SECONDS_MIN);
+    }
+
+    /** The Acct-Interim-Interval for a lease time, unless the operator has set one. */
+    public static long automaticIntervalSeconds(long leaseSeconds) {
+        return Math.min(leaseSeconds / REPORTS_PER_LEASE, AUTOMATIC_REPORT_SECONDS_MAX);
     }
 
     /** The shortest lease that outlasts the report interval which the ISP sets itself; 0 if it sets none. */
