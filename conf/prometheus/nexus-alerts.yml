@@ -346,7 +346,7 @@ groups:
           summary: '{{ $labels.job }} keeps dropping RADIUS packets as {{ $labels.cause }}.'
           runbook_url: docs/operations/runbook.md#nexusradiusdropping
 
-      # A node tries a silent AAA server again every 30 seconds, and the gauge is 0 meanwhile.
+      # The gauge drops to 0 for a moment if a failing server answers a single request.
       - alert: NexusRadiusUpstreamSilent
         expr: max by (job, instance) (max_over_time(nexus_radius_silent_upstreams[1m])) > 0
         for: 3m

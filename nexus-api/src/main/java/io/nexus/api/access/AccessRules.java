@@ -33,6 +33,7 @@ public final class AccessRules {
                 "GET /health",
                 "GET /ready",
                 "GET /writable",
+                "GET /forwarding",
                 "GET /",
                 "GET /page/{file}");
         add(rules, needs(PUBLIC).scoped().andAudited(), "nexus.v1.ClusterService/Join");

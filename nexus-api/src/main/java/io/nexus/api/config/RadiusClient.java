@@ -116,7 +116,7 @@ public record RadiusClient(
     }
 
     /** Returns the secrets with which the entry's requests may reach its upstreams. */
-    Stream<SharedSecret> upstreamSecrets() {
+    public Stream<SharedSecret> upstreamSecrets() {
         return overrides.upstream != null
                 ? Stream.of(overrides.upstream)
                 : Stream.concat(

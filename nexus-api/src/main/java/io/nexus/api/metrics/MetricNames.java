@@ -138,7 +138,7 @@ public final class MetricNames {
                     "type"),
             counter(RADIUS_DROPS, "UDP packets that were dropped or left unanswered", "cause"),
             gauge(RADIUS_PENDING, "UDP requests in flight"),
-            gauge(RADIUS_SILENT_UPSTREAMS, "Ports of AAA servers that are skipped because they do not respond"),
+            gauge(RADIUS_SILENT_UPSTREAMS, "Ports of AAA servers that do not respond to this node"),
             counter(
                     RADIUS_REFUSALS,
                     "RADIUS requests refused as UNAUTHENTICATED, PERMISSION_DENIED or RATE_LIMITED",

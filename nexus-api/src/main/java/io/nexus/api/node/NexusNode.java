@@ -145,7 +145,8 @@ public final class NexusNode implements AutoCloseable {
                 credentials,
                 this::problems,
                 () -> warnings(opened, access, expiry),
-                new StartupBacklog(this::pendingRadiusRequests, System::nanoTime));
+                new StartupBacklog(this::pendingRadiusRequests, System::nanoTime),
+                this::forwardsRadius);
         readiness = ready;
         PeerServer peerServer = startServers(opened, access, ready);
         opened.bootstrap().start();
@@ -197,6 +198,7 @@ public final class NexusNode implements AutoCloseable {
         endpoints = servers;
         peerServer.add(services.usageSampler);
         peerServer.add(services.counterCollector);
+        peerServer.add(services.upstreams);
         peerServer.add(services.journal);
         PeerTls peerTls = base.peerTls();
         if (peerTls != null) {
@@ -219,6 +221,11 @@ public final class NexusNode implements AutoCloseable {
                 .addKeyValue("http", setup.addresses().httpAddr())
                 .log("Listening");
         return peerServer;
+    }
+
+    private boolean forwardsRadius() {
+        RadiusSubsystem subsystem = radius;
+        return subsystem == null || subsystem.forwards();
     }
 
     private int pendingRadiusRequests() {

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -43,6 +44,7 @@ final class NodeReadiness implements Readiness {
     private final Supplier<List<Warning>> warnings;
     private final FormerMembership formerMembership;
     private final StartupBacklog backlog;
+    private final BooleanSupplier forwardsRadius;
     private final BitSet caughtUpOnce = new BitSet();
     private volatile boolean stopping;
 
@@ -56,7 +58,9 @@ final class NodeReadiness implements Readiness {
             CredentialCatchUp credentials,
             Supplier<List<String>> runningProblems,
             Supplier<List<Warning>> warnings,
-            StartupBacklog backlog) {
+            StartupBacklog backlog,
+            BooleanSupplier forwardsRadius) {
+        this.forwardsRadius = forwardsRadius;
         this.backlog = backlog;
         this.base = base;
         this.gate = base.gate();
@@ -79,6 +83,11 @@ final class NodeReadiness implements Readiness {
                 || state == State.OUTDATED
                 || base.setup().config().security().authentication() != SecurityConfig.Authentication.REQUIRE;
         return credentials.hasCatalogue() && admitsReaders && formerMembership.reason() == null;
+    }
+
+    @Override
+    public boolean forwardsRadius() {
+        return forwardsRadius.getAsBoolean();
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.nexus.api.config.RadiusClients;
 import io.nexus.api.config.RadiusConfig;
 import io.nexus.api.consensus.FatalHandler;
 import io.nexus.api.service.Readiness;
+import io.nexus.api.service.radius.report.UpstreamSurvey;
 import io.nexus.api.transport.radius.ClusterDecisions;
 import io.nexus.api.transport.radius.CountingListener;
 import io.nexus.api.transport.radius.RadiusEndpoint;
@@ -27,6 +28,7 @@ final class RadiusSubsystem implements AutoCloseable {
     private final NodeBase base;
     private final Readiness readiness;
     private final RadiusEndpoint endpoint;
+    private final UpstreamSurvey upstreams;
 
     RadiusSubsystem(
             RadiusConfig config,
@@ -39,6 +41,7 @@ final class RadiusSubsystem implements AutoCloseable {
         this.config = config;
         this.base = base;
         this.readiness = readiness;
+        this.upstreams = services.upstreams;
         InetAddress source = config.sourceAddr().isEmpty() ? null : InetAddress.getByName(config.sourceAddr());
         endpoint = new RadiusEndpoint(
                 source,
@@ -52,6 +55,7 @@ final class RadiusSubsystem implements AutoCloseable {
                                 base.setup().self(base.identity().nodeId()).name(),
                                 base.radiusClients()),
                         readiness::canCommit,
+                        upstreams,
                         new CountingListener(services.radiusCounters),
                         services.clock,
                         base.meters(),
@@ -95,6 +99,10 @@ final class RadiusSubsystem implements AutoCloseable {
         return endpoint.pendingRequests();
     }
 
+    boolean forwards() {
+        return upstreams.local().getUnservedEntriesCount() == 0;
+    }
+
     List<Warning> warnings() {
         String self = base.identity().nodeId();
         RadiusClients clients = base.radiusClients().get();
@@ -110,10 +118,10 @@ final class RadiusSubsystem implements AutoCloseable {
         }
         List<Warning> warnings = new ArrayList<>();
         problems.forEach(text -> warnings.add(Kind.RADIUS_CLIENTS.about(self, text)));
-        for (InetSocketAddress port : endpoint.silentUpstreams()) {
+        for (String port : endpoint.silentUpstreams()) {
             warnings.add(Kind.RADIUS_UPSTREAM_SILENT.about(
                     self,
-                    "the RADIUS upstream " + new HostPort(port.getHostString(), port.getPort()) + " does not respond;"
+                    "the RADIUS upstream " + port + " does not respond;"
                             + " check that it runs, and that it has this node as a client with the secret of"
                             + " upstream_secret_file, or else the BNGs' secret"));
         }

@@ -72,6 +72,7 @@ import io.nexus.api.service.radius.report.CounterCollector;
 import io.nexus.api.service.radius.report.CurrentConflicts;
 import io.nexus.api.service.radius.report.RadiusCounters;
 import io.nexus.api.service.radius.report.RadiusReportService;
+import io.nexus.api.service.radius.report.UpstreamSurvey;
 import io.nexus.api.service.radius.session.SessionRecordCloser;
 import io.nexus.api.service.read.LookupThreads;
 import io.nexus.api.service.read.ReplicaFreshness;
@@ -153,6 +154,7 @@ final class Services implements AutoCloseable {
     final RadiusCounters radiusCounters;
     final CounterCollector counterCollector;
     final RadiusReportService radiusReports;
+    final UpstreamSurvey upstreams;
     final BackupMonitor backups;
     final AlertService alerts;
     final CollisionService collisions;
@@ -228,6 +230,7 @@ final class Services implements AutoCloseable {
                 keyspaceThreads);
         radiusReports = new RadiusReportService(
                 counterCollector, bngs, base.store(), DropCause.adviceByLabel(), clock, keyspaceThreads);
+        upstreams = new UpstreamSurvey(self, this::memberChannels);
         backups = new BackupMonitor(base.store(), router, InstantSource.system());
         alerts = newAlertService(readiness);
         collisions = new CollisionService(router);
@@ -288,6 +291,7 @@ final class Services implements AutoCloseable {
                 new CollisionAlerts(base.store(), base.pools(), base.meters(), System::nanoTime),
                 reservedRoom,
                 () -> gate.whenOpen(running -> conflicts.survey()),
+                upstreams,
                 bngMonitor,
                 backups,
                 new CredentialExpiry(base.credentials()::credentials, gate.credentialClock()),

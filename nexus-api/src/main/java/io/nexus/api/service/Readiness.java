@@ -31,6 +31,11 @@ public interface Readiness {
         return writeObstacles().isEmpty();
     }
 
+    /** Returns false while all AAA servers of an entry in the RADIUS clients file are silent. */
+    default boolean forwardsRadius() {
+        return true;
+    }
+
     /** Returns the problems that do not prevent the node from serving. */
     List<Warning> warnings();
 }

@@ -63,6 +63,7 @@ import io.nexus.api.service.radius.report.CounterCollector;
 import io.nexus.api.service.radius.report.CurrentConflicts;
 import io.nexus.api.service.radius.report.RadiusCounters;
 import io.nexus.api.service.radius.report.RadiusReportService;
+import io.nexus.api.service.radius.report.UpstreamSurvey;
 import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.api.service.record.RecordService;
 import io.nexus.api.service.search.SearchIndex;
@@ -94,6 +95,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -222,6 +224,7 @@ public final class LocalCluster implements AutoCloseable {
                                 leaseClock,
                                 () -> TimeUnit.MILLISECONDS.toNanos(clockMillis.get()),
                                 threads)::survey,
+                        new UpstreamSurvey(NODE, Map::of),
                         bngMonitor,
                         new BackupMonitor(store, router, leaseClock),
                         new CredentialExpiry(access::credentials, leaseClock),
@@ -392,6 +395,11 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     private final class Ready implements Readiness {
+        @Override
+        public boolean forwardsRadius() {
+            return notReady.isEmpty();
+        }
+
         @Override
         public boolean servesLookups() {
             return true;

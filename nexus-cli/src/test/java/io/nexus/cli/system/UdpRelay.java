@@ -1,5 +1,6 @@
 package io.nexus.cli.system;
 
+import io.nexus.api.transport.radius.codec.RadiusMessage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramPacket;
@@ -42,14 +43,14 @@ final class UdpRelay implements AutoCloseable {
             // RFC 5080, section 2.2.2: the source and the identifier distinguish a request from a retransmission.
             Map<String, DatagramPacket> held = new LinkedHashMap<>();
             while (held.size() < heldRequests) {
-                DatagramPacket request = receive(listener);
+                DatagramPacket request = receiveRequest();
                 held.put(request.getSocketAddress() + "#" + request.getData()[1], request);
             }
             for (DatagramPacket request : held.values()) {
                 relay(request);
             }
             while (true) {
-                relay(receive(listener));
+                relay(receiveRequest());
             }
         } catch (IOException e) {
             if (!listener.isClosed()) {
@@ -67,6 +68,15 @@ final class UdpRelay implements AutoCloseable {
         } catch (SocketTimeoutException unanswered) {
             // The client retransmits.
         }
+    }
+
+    /** Drops Status-Server, which would count as a held request, or block the relay if the server ignores it. */
+    private DatagramPacket receiveRequest() throws IOException {
+        DatagramPacket request = receive(listener);
+        while (request.getData()[0] == RadiusMessage.STATUS_SERVER) {
+            request = receive(listener);
+        }
+        return request;
     }
 
     private static DatagramPacket receive(DatagramSocket socket) throws IOException {

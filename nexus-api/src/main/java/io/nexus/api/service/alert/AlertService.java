@@ -8,6 +8,7 @@ import io.nexus.api.service.bng.BngMonitor;
 import io.nexus.api.service.directory.CatalogueDirectory;
 import io.nexus.api.service.radius.report.CurrentConflicts;
 import io.nexus.api.service.radius.report.CurrentConflicts.Conflict;
+import io.nexus.api.service.radius.report.UpstreamSurvey;
 import io.nexus.api.v1.Alert;
 import io.nexus.api.v1.ListAlertsResponse;
 import io.nexus.statemachine.model.Credential;
@@ -45,6 +46,7 @@ public final class AlertService {
             CollisionAlerts collisions,
             ReservedRoom reservedRoom,
             Supplier<CompletableFuture<CurrentConflicts.Survey>> conflicts,
+            UpstreamSurvey upstreams,
             BngMonitor bngs,
             BackupMonitor backups,
             CredentialExpiry credentials,
@@ -69,11 +71,16 @@ public final class AlertService {
     }
 
     public CompletableFuture<ListAlertsResponse> list(Caller caller, CallContext context) {
-        return Futures.guarded(
-                () -> sources.conflicts.get().thenApplyAsync(conflicts -> list(conflicts, caller, context), executor));
+        return Futures.guarded(() -> sources.conflicts
+                .get()
+                .thenCombineAsync(
+                        sources.upstreams.views(),
+                        (conflicts, upstreams) -> list(conflicts, upstreams, caller, context),
+                        executor));
     }
 
-    private ListAlertsResponse list(CurrentConflicts.Survey survey, Caller caller, CallContext context) {
+    private ListAlertsResponse list(
+            CurrentConflicts.Survey survey, List<UpstreamSurvey.View> upstreams, Caller caller, CallContext context) {
         boolean isUnlimited = context.scope().isUnlimited();
         ListAlertsResponse.Builder response =
                 ListAlertsResponse.newBuilder().addAllUnreachableNodes(survey.unreachableNodes());
@@ -102,6 +109,7 @@ public final class AlertService {
         }
         if (isUnlimited) {
             alerts.addAll(sources.backups.alerts());
+            alerts.addAll(UpstreamAlerts.of(upstreams, sources.nodes::name));
             alerts.addAll(sources.nodes.alerts());
         }
 

@@ -68,7 +68,7 @@ public record NodeAlerts(
                 .build();
     }
 
-    private String name(String nodeId) {
+    String name(String nodeId) {
         return members.get().stream()
                 .filter(node -> node.nodeId().equals(nodeId) && !node.name().isEmpty())
                 .map(NodeEntry::name)

@@ -5,12 +5,17 @@ import io.nexus.api.config.RadiusClients;
 import io.nexus.api.consensus.FatalHandler;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
+import io.nexus.api.peer.v1.ProbeResult;
+import io.nexus.api.peer.v1.UpstreamHealth;
+import io.nexus.api.peer.v1.UpstreamPortHealth;
+import io.nexus.api.service.radius.report.UpstreamSurvey;
 import io.nexus.api.transport.radius.codec.RadiusMessage;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -18,13 +23,16 @@ import org.jspecify.annotations.Nullable;
 /** Serves RADIUS over UDP on one thread, which owns all state of the requests and never blocks. */
 public final class RadiusEndpoint implements AutoCloseable {
     private static final long STOP_TIMEOUT_MILLIS = 5_000;
+    private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final UdpLoop loop;
     private final RequestGate gate;
     private final RequestDispatcher dispatcher;
     private final FatalHandler fatal;
+    private final Supplier<RadiusClients> clients;
+    private final UpstreamSurvey upstreams;
     private volatile int pendingRequests;
-    private volatile List<InetSocketAddress> silentUpstreams = List.of();
+    private long checkedNanos;
     private @Nullable Thread thread;
 
     /**
@@ -38,6 +46,7 @@ public final class RadiusEndpoint implements AutoCloseable {
             Supplier<RadiusClients> clients,
             RadiusDecisions decisions,
             BooleanSupplier canServe,
+            UpstreamSurvey upstreams,
             PacketMonitor.Listener listener,
             InstantSource clock,
             Meters meters,
@@ -52,8 +61,12 @@ public final class RadiusEndpoint implements AutoCloseable {
         dispatcher = new RequestDispatcher(
                 loop, dependencies.decisions(), monitor, dependencies.canServe(), dependencies.clock());
         fatal = dependencies.fatal();
+        clients = dependencies.clients();
+        upstreams = dependencies.upstreams();
+        checkedNanos = loop.nanos();
         meters.gauge(MetricNames.RADIUS_PENDING, () -> pendingRequests);
-        meters.gauge(MetricNames.RADIUS_SILENT_UPSTREAMS, () -> silentUpstreams.size());
+        meters.gauge(
+                MetricNames.RADIUS_SILENT_UPSTREAMS, () -> silentUpstreams().size());
     }
 
     /** Opens the port for Access-Requests, and returns its address. Call it before {@link #start}. */
@@ -89,7 +102,20 @@ public final class RadiusEndpoint implements AutoCloseable {
     private void tick() {
         dispatcher.tick();
         pendingRequests = dispatcher.pendingRequests();
-        silentUpstreams = dispatcher.silentUpstreams();
+        if (loop.nanos() - checkedNanos >= CHECK_NANOS) {
+            checkedNanos = loop.nanos();
+            checkUpstreams();
+        }
+    }
+
+    /** Only the other nodes can tell whether a server ignores all probes, or only those of this node. */
+    private void checkUpstreams() {
+        UpstreamPorts ports = dispatcher.upstreamPorts();
+        UpstreamHealth health = ports.check(clients.get());
+        upstreams.publish(health);
+        if (health.getPortsList().stream().anyMatch(port -> port.getProbe() == ProbeResult.PROBE_UNANSWERED)) {
+            var unused = upstreams.views().thenAcceptAsync(ports::compare, loop::execute);
+        }
     }
 
     /** Returns the number of unanswered requests at the last tick. Any thread may call this. */
@@ -97,9 +123,12 @@ public final class RadiusEndpoint implements AutoCloseable {
         return pendingRequests;
     }
 
-    /** Returns the AAA servers' ports that are skipped because they do not respond. Any thread may call this. */
-    public List<InetSocketAddress> silentUpstreams() {
-        return silentUpstreams;
+    /** Returns the AAA servers' ports that do not respond, as {@code HOST:PORT}. Any thread may call this. */
+    public List<String> silentUpstreams() {
+        return upstreams.local().getPortsList().stream()
+                .filter(UpstreamPortHealth::getSilent)
+                .map(UpstreamPortHealth::getName)
+                .toList();
     }
 
     /** Closes the ports. Pending requests stay unanswered, so their BNGs repeat them at another node. */

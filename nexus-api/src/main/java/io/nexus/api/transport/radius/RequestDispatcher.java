@@ -457,14 +457,13 @@ final class RequestDispatcher {
             }
         }
         cache.evict(now);
-        upstreams.tick();
     }
 
     int pendingRequests() {
         return pending.size();
     }
 
-    List<InetSocketAddress> silentUpstreams() {
-        return upstreams.silentPorts();
+    UpstreamPorts upstreamPorts() {
+        return upstreams.ports();
     }
 }

@@ -1,5 +1,6 @@
 package io.nexus.api.transport.radius;
 
+import io.nexus.api.peer.v1.ProbeResult;
 import io.nexus.api.transport.radius.codec.Attribute;
 import io.nexus.api.transport.radius.codec.PacketSigner;
 import io.nexus.api.transport.radius.codec.RadiusMessage;
@@ -8,15 +9,21 @@ import java.net.InetSocketAddress;
 import java.net.ProtocolException;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends Status-Server (RFC 5997) to a silent port of an AAA server, from a socket of its own. Not thread-safe. */
+/**
+ * Sends Status-Server (RFC 5997) to one port of an AAA server, from a socket of its own. Many servers ignore such probes, so
+ * missing responses prove a fault only if the port is closed, or is known to answer probes. Not thread-safe.
+ */
 final class StatusProbe {
     private static final Logger LOG = LoggerFactory.getLogger(StatusProbe.class);
-    private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final int ATTEMPTS = 3;
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final List<Attribute> ATTRIBUTES = List.of(Attribute.text(Attribute.NAS_IDENTIFIER, "nexus"));
 
@@ -24,21 +31,68 @@ final class StatusProbe {
     private final Network network;
     private final Runnable onResponse;
     private Network.@Nullable Socket socket;
-    private long dueNanos;
+    private long sentNanos;
+    /** The probes since the last response, including the one in flight. */
+    private long unanswered;
+
+    private ProbeResult result = ProbeResult.PROBE_PENDING;
+    private boolean expectsResponse;
+    /** The probe in flight has met a closed port, or has no route. */
+    private boolean isUndeliverable;
+    /** The same for the previous probe, whose outcome is final. */
+    private boolean wasUndeliverable;
 
     StatusProbe(InetSocketAddress address, Network network, Runnable onResponse) {
         this.address = address;
         this.network = network;
         this.onResponse = onResponse;
-        this.dueNanos = network.nanos();
+        this.sentNanos = network.nanos() - INTERVAL_NANOS;
     }
 
-    /** Sends a new request every five seconds, and stops waiting for the previous one. */
-    void sendIfDue(PacketSigner signer) {
-        if (network.nanos() - dueNanos < 0) {
+    ProbeResult result() {
+        return result;
+    }
+
+    /** Returns whether the unanswered probes prove a fault. */
+    boolean isFailing() {
+        return unanswered > ATTEMPTS && (expectsResponse || wasUndeliverable);
+    }
+
+    /** Records that the port has answered a BNG's request. */
+    void requestAnswered() {
+        isUndeliverable = false;
+        wasUndeliverable = false;
+        if (unanswered > ATTEMPTS) {
+            result = ProbeResult.PROBE_IGNORED;
+            expectsResponse = false;
+        }
+    }
+
+    /** Learns from the results of all nodes whether the port answers probes. */
+    void compare(Set<ProbeResult> results) {
+        if (result == ProbeResult.PROBE_UNANSWERED) {
+            expectsResponse = results.contains(ProbeResult.PROBE_ANSWERED)
+                    || (expectsResponse && !results.contains(ProbeResult.PROBE_IGNORED));
+        }
+    }
+
+    /**
+     * Sends a new probe if its time has come, and stops waiting for the previous one.
+     *
+     * @param isUrgent a response would return the port to service
+     */
+    void sendIfDue(PacketSigner signer, boolean isUrgent) {
+        boolean retries = isUrgent || isFailing() || (unanswered > 0 && unanswered <= ATTEMPTS);
+        if (network.nanos() - sentNanos < (retries ? RETRY_NANOS : INTERVAL_NANOS)) {
             return;
         }
-        dueNanos = network.nanos() + INTERVAL_NANOS;
+        sentNanos = network.nanos();
+        if (unanswered > 0 && result != ProbeResult.PROBE_IGNORED) {
+            result = unanswered < ATTEMPTS ? ProbeResult.PROBE_PENDING : ProbeResult.PROBE_UNANSWERED;
+        }
+        unanswered++;
+        wasUndeliverable = isUndeliverable;
+        isUndeliverable = false;
         close();
         byte[] authenticator = new byte[RadiusMessage.AUTHENTICATOR_BYTES];
         RANDOM.nextBytes(authenticator);
@@ -46,9 +100,12 @@ final class StatusProbe {
                 new RadiusMessage(RadiusMessage.STATUS_SERVER, RANDOM.nextInt(256), authenticator, ATTRIBUTES);
         try {
             socket = network.connect(
-                    address, (ignored, from, buffer, size) -> receive(signer, authenticator, buffer, size), () -> {});
+                    address,
+                    (ignored, from, buffer, size) -> receive(signer, authenticator, buffer, size),
+                    () -> isUndeliverable = true);
             socket.send(signer.signRequest(request), address);
         } catch (IOException e) {
+            isUndeliverable = true;
             LOG.atDebug().addKeyValue("upstream", address).setCause(e).log("Failed to send Status-Server");
         }
     }
@@ -57,6 +114,9 @@ final class StatusProbe {
     private void receive(PacketSigner signer, byte[] authenticator, byte[] buffer, int size) {
         try {
             if (signer.verifyResponse(RadiusMessage.parse(buffer, size), authenticator) != PacketSigner.Verdict.WRONG) {
+                unanswered = 0;
+                expectsResponse = true;
+                result = ProbeResult.PROBE_ANSWERED;
                 onResponse.run();
             }
         } catch (ProtocolException e) {

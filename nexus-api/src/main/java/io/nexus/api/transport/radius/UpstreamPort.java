@@ -1,5 +1,6 @@
 package io.nexus.api.transport.radius;
 
+import io.nexus.api.config.HostPort;
 import io.nexus.api.transport.radius.codec.PacketSigner;
 import io.nexus.api.transport.radius.codec.RadiusMessage;
 import java.io.IOException;
@@ -24,6 +25,9 @@ final class UpstreamPort {
     private static final int SOCKETS_MAX = 64;
     private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long SKIP_NANOS = TimeUnit.SECONDS.toNanos(30);
+    /** A node that has lost the virtual address gets no request that could show a recovery, so a failure must expire. */
+    private static final long FAILURE_NANOS = TimeUnit.MINUTES.toNanos(5);
+
     private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private final InetSocketAddress address;
@@ -38,9 +42,7 @@ final class UpstreamPort {
     private @Nullable Long silentSinceNanos;
 
     private boolean isSkipped;
-
-    /** Has the secret of the latest request. */
-    private @Nullable PacketSigner signer;
+    private long failedNanos;
 
     /**
      * False from a probe's response until that of a real request. A server whose database is down may answer only probes, and
@@ -114,13 +116,12 @@ final class UpstreamPort {
 
     /** Gives the request an identifier, and signs the message that stands for it. */
     Slot acquire(PendingRequest request, RadiusMessage forwarded) throws IOException {
-        signer = request.signers.upstream();
         if (free.isEmpty()) {
             openSocket();
         }
         Slot slot = free.removeFirst();
         slot.request = request;
-        slot.datagram = signer.signRequest(forwarded.withIdentifier(slot.identifier));
+        slot.datagram = request.signers.upstream().signRequest(forwarded.withIdentifier(slot.identifier));
         return slot;
     }
 
@@ -138,7 +139,7 @@ final class UpstreamPort {
                     () -> onClosedPort(slots));
         } catch (IOException noRoute) {
             usedNanos = network.nanos();
-            isSkipped = true;
+            skip();
             throw noRoute;
         }
         sockets.add(socket);
@@ -161,6 +162,7 @@ final class UpstreamPort {
         silentSinceNanos = null;
         isSkipped = false;
         trustsProbe = true;
+        probe.requestAnswered();
     }
 
     private void onProbeResponse() {
@@ -170,12 +172,22 @@ final class UpstreamPort {
         }
     }
 
-    void probeIfSilent() {
-        if (!isLive() && trustsProbe && signer != null) {
-            probe.sendIfDue(signer);
-        } else {
-            probe.close();
-        }
+    void probeIfDue(PacketSigner signer) {
+        probe.sendIfDue(signer, !isLive() && trustsProbe);
+    }
+
+    StatusProbe probe() {
+        return probe;
+    }
+
+    /** Returns whether a recent request or the probes show that the port does not respond. */
+    boolean isSilent() {
+        return (!isLive() && network.nanos() - failedNanos < FAILURE_NANOS) || probe.isFailing();
+    }
+
+    /** Returns {@code HOST:PORT}, with the host of the clients file. */
+    String name() {
+        return new HostPort(address.getHostString(), address.getPort()).toString();
     }
 
     /** Returns false from when the port is closed, or has answered no request for five seconds, until it responds again. */
@@ -191,6 +203,7 @@ final class UpstreamPort {
             LOG.atWarn().addKeyValue("upstream", address).log("An AAA server does not respond");
         }
         isSkipped = true;
+        failedNanos = network.nanos();
         silentSinceNanos = null;
     }
 
@@ -203,12 +216,16 @@ final class UpstreamPort {
         return network.nanos() - usedNanos;
     }
 
-    /** Closes the sockets if no request has used them for ten minutes, as after a change of the clients file. */
+    /** Closes the sockets for requests, and stops skipping the port, if no request has used it for ten minutes. */
     boolean closeIfIdle() {
         boolean isIdle = idleNanos() >= IDLE_NANOS;
         if (isIdle) {
             sockets.forEach(Network.Socket::close);
-            probe.close();
+            sockets.clear();
+            free.clear();
+            silentSinceNanos = null;
+            isSkipped = false;
+            trustsProbe = true;
         }
         return isIdle;
     }

@@ -13,9 +13,7 @@ import java.net.ProtocolException;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.BiConsumer;
 
 /**
@@ -26,13 +24,14 @@ final class Upstreams {
     private final Network network;
     private final PacketMonitor monitor;
     private final BiConsumer<PendingRequest, RadiusMessage> responses;
-    private final Map<InetSocketAddress, UpstreamPort> ports = new HashMap<>();
+    private final UpstreamPorts ports;
 
     /** @param responses receives each authentic response */
     Upstreams(Network network, PacketMonitor monitor, BiConsumer<PendingRequest, RadiusMessage> responses) {
         this.network = network;
         this.monitor = monitor;
         this.responses = responses;
+        this.ports = new UpstreamPorts(address -> new UpstreamPort(address, network, this::receive, this::redirect));
     }
 
     /**
@@ -116,9 +115,7 @@ final class Upstreams {
     }
 
     private UpstreamPort portOf(RadiusClient.Upstream upstream, ClientPacket packet) {
-        return ports.computeIfAbsent(
-                packet.isAccounting() ? upstream.accounting() : upstream.auth(),
-                address -> new UpstreamPort(address, network, this::receive, this::redirect));
+        return ports.get(packet.isAccounting() ? upstream.accounting() : upstream.auth());
     }
 
     private void redirect(PendingRequest request) {
@@ -173,17 +170,7 @@ final class Upstreams {
                 && request.message().all(Attribute.PROXY_STATE).containsAll(response.all(Attribute.PROXY_STATE));
     }
 
-    /** Closes idle ports, and probes silent ones. */
-    void tick() {
-        ports.values().removeIf(UpstreamPort::closeIfIdle);
-        ports.values().forEach(UpstreamPort::probeIfSilent);
-    }
-
-    /** Returns the ports in use that are skipped because they do not respond. */
-    List<InetSocketAddress> silentPorts() {
-        return ports.values().stream()
-                .filter(port -> !port.isLive())
-                .map(UpstreamPort::address)
-                .toList();
+    UpstreamPorts ports() {
+        return ports;
     }
 }

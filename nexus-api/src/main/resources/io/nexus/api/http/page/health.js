@@ -14,6 +14,7 @@ const SILENT = "does not answer: ";
 /** The kinds of the status's warnings that the alerts cover in more detail. */
 const ALERTED = [
   "DISK_STALLED", "POOL_LEARNING", "BNG_REPORTS", "CLOCK_UNCONFIRMED", "LOG_AHEAD", "CREDENTIAL_EXPIRY", "CERTIFICATE_EXPIRY",
+  "RADIUS_UPSTREAM_SILENT",
 ];
 const CONDITIONS = {
   stopped: "stopped on this node. See the node's log for the cause",

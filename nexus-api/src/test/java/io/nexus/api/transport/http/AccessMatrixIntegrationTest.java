@@ -55,6 +55,7 @@ class AccessMatrixIntegrationTest {
             "GET /health",
             "GET /ready",
             "GET /writable",
+            "GET /forwarding",
             "GET /",
             "GET /page/{file}",
             "grpc.health.v1.Health/Check",

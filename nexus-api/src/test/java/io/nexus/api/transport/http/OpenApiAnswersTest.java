@@ -276,7 +276,9 @@ final class OpenApiAnswersTest {
         get("/health");
         get("/ready");
         get("/writable");
+        get("/forwarding");
         nexus.cluster.notReady.add("not yet");
+        get("/forwarding");
         get("/writable");
         get("/ready");
         nexus.cluster.notReady.clear();

@@ -253,7 +253,7 @@ final class RequestDispatcherTest {
         auth.deliver(BNG, signer("own").signRequest(login(1, 1)));
         pass(5);
 
-        assertThat(signer.verifyRequest(only(network.probes).message())).isEqualTo(PacketSigner.Verdict.SIGNED);
+        assertThat(signer.verifyRequest(lastProbe().message())).isEqualTo(PacketSigner.Verdict.SIGNED);
     }
 
     @Test
@@ -548,7 +548,7 @@ final class RequestDispatcherTest {
         send(login(1, 1));
         pass(5);
         assertThat(network.take()).isEmpty();
-        assertThat(dispatcher.silentUpstreams()).hasSize(1);
+        assertThat(dispatcher.upstreamPorts().get(FIRST).isSilent()).isTrue();
         Datagram repeated = only(send(login(1, 1)));
         assertThat(repeated.to()).isEqualTo(SECOND);
         answer(repeated, ACCESS_REJECT);
@@ -564,7 +564,7 @@ final class RequestDispatcherTest {
         pass(600);
         assertThat(drops).containsOnly(DropCause.UPSTREAM_TIMEOUT).hasSize(4);
         assertThat(dispatcher.pendingRequests()).isZero();
-        assertThat(network.openSockets).isZero();
+        assertThat(network.openSockets).as("the sockets of the probes").isEqualTo(4);
     }
 
     @Test
@@ -599,15 +599,15 @@ final class RequestDispatcherTest {
         send(login(1, 1));
         pass(5);
         pass(1);
-        Datagram probe = only(network.probes);
+        Datagram probe = lastProbe();
         assertThat(signer.verifyRequest(probe.message())).isEqualTo(PacketSigner.Verdict.SIGNED);
         probe.answer(new RadiusMessage(ACCESS_ACCEPT, probe.message().identifier(), List.of()).encode());
-        assertThat(dispatcher.silentUpstreams()).containsExactly(FIRST);
+        assertThat(dispatcher.upstreamPorts().get(FIRST).isSilent()).isTrue();
 
         answer(probe, ACCESS_ACCEPT);
         assertThat(only(send(login(2, 2))).to()).isEqualTo(FIRST);
-        pass(10);
-        assertThat(network.probes).hasSize(1);
+        pass(29);
+        answer(lastProbe(), ACCESS_ACCEPT);
         assertThat(only(send(login(3, 3))).to()).isEqualTo(SECOND);
     }
 
@@ -810,6 +810,14 @@ final class RequestDispatcherTest {
     private void pass(int seconds) {
         network.advance(Duration.ofSeconds(seconds));
         dispatcher.tick();
+        dispatcher.upstreamPorts().check(clients);
+    }
+
+    private Datagram lastProbe() {
+        return network.probes.stream()
+                .filter(probe -> probe.to().equals(FIRST))
+                .reduce((earlier, later) -> later)
+                .orElseThrow();
     }
 
     private static Datagram only(List<Datagram> datagrams) {

@@ -7,12 +7,14 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.util.JsonFormat;
 import io.nexus.api.common.Warning;
+import io.nexus.api.peer.v1.UpstreamHealth;
 import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.bng.BngEvidence;
 import io.nexus.api.service.bng.BngStatus;
 import io.nexus.api.service.bng.SyncStatus;
 import io.nexus.api.service.radius.report.CurrentConflicts;
 import io.nexus.api.service.radius.report.TwoAllocators;
+import io.nexus.api.service.radius.report.UpstreamSurvey;
 import io.nexus.api.v1.Alert;
 import io.nexus.api.v1.ListAlertsResponse;
 import io.nexus.api.v1.RadiusConflict;
@@ -254,6 +256,9 @@ final class AlertCommandsTest {
                 "portal", Credential.Kind.API_KEY, List.of(), Role.READER, Credential.Limits.NONE, 0, 1, 2, 0);
         alerts.add(CredentialAlerts.alert(key, Instant.EPOCH));
         alerts.add(TwoAllocatorAlerts.alert(new TwoAllocators.Overlap(POOL, "old", "10.0.0.9"), true));
+        UpstreamHealth unserved =
+                UpstreamHealth.newBuilder().addUnservedEntries("bngs").build();
+        alerts.addAll(UpstreamAlerts.of(List.of(new UpstreamSurvey.View("n1", unserved)), id -> id));
         alerts.add(BackupMonitor.overdue(1, 60));
         return alerts;
     }

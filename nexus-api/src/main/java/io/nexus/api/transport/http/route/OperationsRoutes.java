@@ -29,6 +29,7 @@ public final class OperationsRoutes {
         routes.get("/health", this::health);
         routes.get("/ready", this::ready);
         routes.get("/writable", this::writable);
+        routes.get("/forwarding", this::forwarding);
         routes.get(
                 "/cluster/status",
                 exchange -> exchange.json(200, ProtoJson.of(ClusterMapper.response(cluster.status(exchange.scope())))));
@@ -56,6 +57,13 @@ public final class OperationsRoutes {
         ObjectNode json = JsonNodeFactory.instance.objectNode().put("writable", reasons.isEmpty());
         reasons.forEach(json.putArray("reasons")::add);
         exchange.json(reasons.isEmpty() ? 200 : 503, json);
+    }
+
+    /** This route needs no credentials, so it names no entry and no server. */
+    private void forwarding(Exchange exchange) {
+        boolean forwards = cluster.readiness().forwardsRadius();
+        exchange.text(
+                forwards ? 200 : 503, "text/plain; charset=utf-8", forwards ? "ok\n" : "no AAA server responds\n");
     }
 
     private void ready(Exchange exchange) {
