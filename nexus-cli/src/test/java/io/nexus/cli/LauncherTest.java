@@ -151,6 +151,16 @@ final class LauncherTest {
     }
 
     @Test
+    void java25LoadsNoMachineCodeFromTheArchive() throws IOException {
+        String option = "-XX:-AOTAdapterCaching";
+        assertThat(run("serve")).doesNotContain(option);
+
+        write("release", "JAVA_VERSION=\"25.0.3\"\n");
+        assertThat(run("serve")).containsSequence("-XX:+UnlockDiagnosticVMOptions", option);
+        assertThat(run("status")).contains(option);
+    }
+
+    @Test
     void nexusJavaOptsReplacesAllMemoryOptionsOfANode() throws IOException {
         environment.put("NEXUS_JAVA_OPTS", "-Xmx3g -Da=b");
         assertThat(run("serve"))
