@@ -432,6 +432,23 @@ tests:
               summary: Two sessions use one address of pool homes.
               runbook_url: docs/operations/runbook.md#nexusaddressconflict
 
+  - name: NexusAddressConflict ignores a failed scrape, but not a new counter after a restart
+    interval: 1m
+    input_series:
+      - series: nexus_address_conflicts_total{job="nexus", instance="n1", pool="homes"}
+        values: 1x59 stale 1x38 stale _x39 1x20
+      - series: up{job="nexus", instance="n1"}
+        values: 1x59 0 1x100
+    alert_rule_test:
+      - {alertname: NexusAddressConflict, eval_time: 90m, exp_alerts: []}
+      - alertname: NexusAddressConflict
+        eval_time: 145m
+        exp_alerts:
+          - exp_labels: {job: nexus, pool: homes, severity: critical}
+            exp_annotations:
+              summary: Two sessions use one address of pool homes.
+              runbook_url: docs/operations/runbook.md#nexusaddressconflict
+
   - name: NexusPoolLearning
     interval: 1m
     input_series:

@@ -207,11 +207,21 @@ groups:
           runbook_url: docs/operations/runbook.md#nexusaddresscollision
 
       # The counter appears with the first conflict, which increase() alone would miss.
+      # The counter appears with the first conflict, which increase() alone would miss. It is new if the scrape of 30 minutes
+      # ago lacked it. If that scrape failed, or the node is younger, the day before it decides.
       - alert: NexusAddressConflict
         expr: |
           count by (job, pool) (
             increase(nexus_address_conflicts_total[30m]) > 0
-            or (nexus_address_conflicts_total unless nexus_address_conflicts_total offset 30m)
+            or (
+              nexus_address_conflicts_total
+              unless nexus_address_conflicts_total offset 30m
+              and on (job, instance) up offset 30m == 1
+            )
+            or (
+              nexus_address_conflicts_total
+              unless last_over_time(nexus_address_conflicts_total[1d] offset 30m)
+            )
           )
         labels:
           severity: critical
