@@ -1,5 +1,6 @@
 # One service per pod; list all three on each BNG. A pod that is cut off stays ready, and connection tracking keeps a UDP
-# flow on its pod, so a BNG needs another address to try.
+# flow on its pod, so a BNG needs another address to try. The services ignore readiness: a pod that has restarted without
+# a quorum is not ready, but still forwards accounting and acknowledges Interim-Updates.
 apiVersion: v1
 kind: Service
 metadata:
@@ -10,6 +11,7 @@ spec:
   type: LoadBalancer
   # Keeps the source address, by which Nexus recognizes a BNG. The load balancer must keep it too.
   externalTrafficPolicy: Local
+  publishNotReadyAddresses: true
   selector:
     app: nexus
     statefulset.kubernetes.io/pod-name: nexus-0
@@ -26,6 +28,7 @@ metadata:
 spec:
   type: LoadBalancer
   externalTrafficPolicy: Local
+  publishNotReadyAddresses: true
   selector:
     app: nexus
     statefulset.kubernetes.io/pod-name: nexus-1
@@ -42,6 +45,7 @@ metadata:
 spec:
   type: LoadBalancer
   externalTrafficPolicy: Local
+  publishNotReadyAddresses: true
   selector:
     app: nexus
     statefulset.kubernetes.io/pod-name: nexus-2

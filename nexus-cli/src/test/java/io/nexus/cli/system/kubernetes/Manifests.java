@@ -36,7 +36,7 @@ final class Manifests {
                         .add(words[1]));
     }
 
-    private static List<JsonNode> read(Path file) throws IOException {
+    static List<JsonNode> read(Path file) throws IOException {
         List<JsonNode> documents = new ArrayList<>();
         new Load(LoadSettings.builder().build())
                 .loadAllFromString(Files.readString(file))
