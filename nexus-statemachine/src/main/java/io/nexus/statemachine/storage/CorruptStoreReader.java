@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyDescriptor;
@@ -27,6 +28,13 @@ public final class CorruptStoreReader implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CorruptStoreReader.class);
     private static final int OPEN_FILES_MAX = 512;
 
+    /**
+     * Matches a failed read of an open table file, such as {@code While pread offset 0 len 4096: store/000012.sst: Input/output
+     * error}. A disk reports a bad sector in this way, and ZFS and Btrfs a wrong checksum. RocksDB does not pass on the errno,
+     * and its text depends on the locale.
+     */
+    private static final Pattern FAILED_TABLE_READ = Pattern.compile("While (pread|prefetching) offset .*\\.sst: ");
+
     private final NativeResources natives = new NativeResources("the corrupt store");
     private final List<ColumnFamilyHandle> handles = new ArrayList<>();
 
@@ -38,11 +46,16 @@ public final class CorruptStoreReader implements AutoCloseable {
         db = open(directory);
     }
 
-    /** Returns whether a corrupt file caused the failure, as opposed to a full disk, for example. */
+    /** Returns whether a corrupt file or a bad sector caused the failure, as opposed to a full disk or a missing permission. */
     public static boolean isCorruption(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof RocksDBException rocks && rocks.getStatus() != null) {
-                return rocks.getStatus().getCode() == Status.Code.Corruption;
+                Status status = rocks.getStatus();
+                return status.getCode() == Status.Code.Corruption
+                        || (status.getCode() == Status.Code.IOError
+                                && FAILED_TABLE_READ
+                                        .matcher(String.valueOf(status.getState()))
+                                        .find());
             }
         }
         return false;
