@@ -23,10 +23,13 @@ final class SpaceNetworks {
     private final List<AddressRange> withheld = new ArrayList<>();
 
     SpaceNetworks(List<StatedNetwork> networks) {
+        StatedNetwork.gateways(networks)
+                .forEach(
+                        gateway -> gatewayOrder.putIfAbsent(gateway.addresses().coveringPrefix(), gatewayOrder.size()));
         for (StatedNetwork network : networks) {
             Prefix covering = network.addresses().coveringPrefix();
             switch (network.kind()) {
-                case GATEWAY -> gatewayOrder.putIfAbsent(covering, gatewayOrder.size());
+                case GATEWAY, ROUTER -> {}
                 case RESTRICTED, ROUTED -> withheld.add(network.addresses());
                 case RANGE -> ranges.add(network);
                 case SUBNET -> {
@@ -89,7 +92,7 @@ final class SpaceNetworks {
         return subnetNames.getOrDefault(subnet, "");
     }
 
-    /** Returns the gateway of a subnet that the file states first, or null. A longer subnet keeps its own gateways. */
+    /** Returns the best gateway of a subnet, or null. A longer subnet keeps its own gateways. */
     @Nullable
     Prefix gatewayOf(Prefix subnet) {
         return gatewayOrder.subMap(subnet.firstAddress(), true, subnet.lastAddress(), true).entrySet().stream()

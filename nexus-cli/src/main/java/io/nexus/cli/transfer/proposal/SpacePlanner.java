@@ -123,6 +123,7 @@ final class SpacePlanner {
         layout.drafts().stream()
                 .filter(draft -> draft.shape.attribute() == RadiusAttribute.FRAMED_IPV6_PREFIX
                         || draft.shape.attribute() == DELEGATED)
+                .filter(draft -> draft.shape.length() < Family.IPV6.bits())
                 .collect(Collectors.groupingBy(draft -> draft.name))
                 .forEach((name, pools) -> {
                     if (pools.stream().allMatch(draft -> draft.shape.attribute() == DELEGATED)
@@ -204,7 +205,7 @@ final class SpacePlanner {
         Family family = addresses.first().family();
         Prefix subnet = length == family.bits() ? subnetOf(addresses, hints) : null;
         RadiusAttribute attribute = hints.attribute();
-        if (attribute == null || family == Family.IPV4 || length == family.bits()) {
+        if (attribute == null || family == Family.IPV4 || (length == family.bits() && attribute == DELEGATED)) {
             attribute = RadiusAttribute.defaultFor(family, length);
         }
         String name = hints.poolName().isEmpty() && subnet != null ? networks.nameOf(subnet) : hints.poolName();

@@ -25,6 +25,8 @@ public record NetworkFact(
         RANGE,
         /** The default gateway of the subnet that contains it. */
         GATEWAY,
+        /** An address of the router itself. It serves as the gateway of a subnet that has no {@link #GATEWAY}. */
+        ROUTER,
         /** A dynamic range that only some clients may use, such as one class. The reader warns of it. */
         RESTRICTED,
         /** A block that is routed to one subscriber, so that no other may get an address in it. */

@@ -21,17 +21,18 @@ public enum PrefixUse {
     }
 
     /**
-     * Returns the use that an attribute or column states for its value.
+     * Returns the use that an attribute or column states for its value. A link prefix can be a /128, but a delegation cannot.
      *
      * @param key the name in lower case without punctuation
      */
     public static PrefixUse of(String key, String value) {
-        if (value.indexOf(':') < 0 || value.endsWith("/128")) {
+        if (value.indexOf(':') < 0) {
             return UNSTATED;
         }
         return switch (key) {
             case "framedipv6prefix", "remoteipv6prefix" -> FRAMED;
-            case "delegatedipv6prefix", "delegatedprefix", "ipv6pd", "ip6dp" -> DELEGATED;
+            case "delegatedipv6prefix", "delegatedprefix", "ipv6pd", "ip6dp" ->
+                value.endsWith("/128") ? UNSTATED : DELEGATED;
             default -> UNSTATED;
         };
     }

@@ -10,7 +10,6 @@ import io.nexus.cli.transfer.ReservationPlan;
 import io.nexus.cli.transfer.reader.ImportFormat;
 import io.nexus.cli.transfer.reader.dhcp.KeaReader;
 import io.nexus.cli.transfer.source.InvalidFileException;
-import io.nexus.cli.transfer.source.NetworkFact;
 import io.nexus.cli.transfer.source.ReadOptions;
 import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.cli.transfer.source.SourceFile;
@@ -139,7 +138,8 @@ public final class ImportFile {
         actual.newReader()
                 .read(
                         file,
-                        new ReadOptions(settings.columns, settings.isReservations, settings.ignoredColumns),
+                        new ReadOptions(
+                                settings.columns, settings.isReservations, settings.ignoredColumns, settings.dateOrder),
                         validator);
         file.text().transferTo(Writer.nullWriter()); // The scan must also see what the reader has left.
         validator.finish();
@@ -199,16 +199,14 @@ public final class ImportFile {
         return !settings.poolId.isEmpty();
     }
 
-    /** Returns, by pool id, the file's default gateways that Nexus may allocate, in the order of the file. */
+    /** Returns, by pool id, the file's default gateways that Nexus may allocate, best first. */
     public Map<String, List<Prefix>> allocatableGateways() {
         Map<String, List<Prefix>> byPool = new TreeMap<>();
-        for (StatedNetwork network : networks()) {
-            if (network.kind() == NetworkFact.Kind.GATEWAY) {
-                Prefix gateway = network.addresses().first();
-                allocating(gateway, network.space())
-                        .forEach(pool -> byPool.computeIfAbsent(pool.id(), unused -> new ArrayList<>())
-                                .add(gateway));
-            }
+        for (StatedNetwork network : StatedNetwork.gateways(networks())) {
+            Prefix gateway = network.addresses().first();
+            allocating(gateway, network.space())
+                    .forEach(pool -> byPool.computeIfAbsent(pool.id(), unused -> new ArrayList<>())
+                            .add(gateway));
         }
         return byPool;
     }

@@ -8,6 +8,9 @@ import io.nexus.cli.transfer.source.PrefixUse;
 import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.PoolRange;
 import io.nexus.statemachine.model.TypedAddresses;
+import java.util.Collection;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A {@link NetworkFact} with its addresses parsed.
@@ -23,7 +26,7 @@ public record StatedNetwork(
         String text = fact.addresses().strip();
         AddressRange addresses = switch (fact.kind()) {
             case SUBNET -> AddressRange.of(require("subnet", TypedAddresses.subnet(text)));
-            case GATEWAY -> AddressRange.of(require("gateway", TypedAddresses.address(text)));
+            case GATEWAY, ROUTER -> AddressRange.of(require("gateway", TypedAddresses.address(text)));
             case RANGE, RESTRICTED, ROUTED ->
                 require(
                         "range",
@@ -46,5 +49,12 @@ public record StatedNetwork(
 
     public String targetSpace() {
         return space.isEmpty() ? KnownPool.DEFAULT_SPACE : space;
+    }
+
+    /** Returns the candidates for a default gateway, best first: the stated gateways in file order, then the router's addresses. */
+    public static List<StatedNetwork> gateways(Collection<StatedNetwork> networks) {
+        return Stream.of(Kind.GATEWAY, Kind.ROUTER)
+                .flatMap(kind -> networks.stream().filter(network -> network.kind == kind))
+                .toList();
     }
 }

@@ -247,6 +247,16 @@ class StatedFactsTest {
     }
 
     @Test
+    void linkPrefixOfOneAddress_keepsItsAttribute() throws IOException {
+        assertThat(rows("username | ip6 | ip6-dp\n---+---+---\nann | 2001:db8::/128 | 2001:db8:1::/128\n"))
+                .containsExactly("BNG_SESSION FRAMED", "BNG_SESSION UNSTATED");
+        assertThat(rows("ann Auth-Type := Accept\n Framed-IPv6-Prefix = 2001:db8::1/128\n"))
+                .containsExactly("AAA_STATIC FRAMED");
+        assertThat(rows("username,acctstoptime,framedipv6prefix\nann,,2001:db8::1/128\n"))
+                .containsExactly("ACCOUNTING_SESSION FRAMED");
+    }
+
+    @Test
     void expiredAccount_keepsItsStaticAddress() throws IOException {
         String header = "username,ip,type,status\n";
 

@@ -343,6 +343,26 @@ final class PoolProposalTest {
     }
 
     @Test
+    void statedGatewayWinsOverAnEarlierAddressOfTheRouter() {
+        fact(SUBNET, "10.0.0.0/24");
+        range("homes", "10.0.0.1-10.0.0.3", 0);
+        fact(NetworkFact.Kind.ROUTER, "10.0.0.2");
+        fact(GATEWAY, "10.0.0.1");
+
+        assertThat(commands()).singleElement().asString().contains("--gateway 10.0.0.1");
+        assertThat(allocatable(256)).containsExactly("10.0.0.3");
+    }
+
+    @Test
+    void linkPrefixOfOneAddressGetsAPoolWithItsAttribute() throws IOException {
+        ImportFile file = parse("username | ip6\n---+---\nann | 2001:db8:1::/128\n");
+
+        assertThat(PoolProposal.of(file).pools())
+                .extracting(PoolSpec::getRadiusAttribute)
+                .containsExactly("Framed-IPv6-Prefix");
+    }
+
+    @Test
     void manyRowsWithoutBoundsShareOnePool() {
         Set<String> fixed = new HashSet<>();
         for (int i = 0; i < 1024; i += 3) {

@@ -121,9 +121,9 @@ public final class AccelPppReader implements SourceReader {
         }
         for (String address : addresses) {
             boolean isDelegated = address.equals(Prefixes.containing(values.apply("ip6-dp")));
-            PrefixUse use = !LeaseCells.isPrefix(address)
-                    ? PrefixUse.UNSTATED
-                    : isDelegated ? PrefixUse.DELEGATED : PrefixUse.FRAMED;
+            PrefixUse use = address.contains("/")
+                    ? PrefixUse.of(isDelegated ? "delegatedipv6prefix" : "framedipv6prefix", address)
+                    : PrefixUse.UNSTATED;
             mapper.emit(position, PppUsers.session(address, use, values.apply(USERNAME), values.apply(CALLER)), values);
         }
         for (int i = 0; i < columns.size(); i++) {

@@ -35,7 +35,7 @@ final class LeaseCells {
         this.prefixUse = prefixUse;
     }
 
-    static boolean isPrefix(String address) {
+    private static boolean isPrefix(String address) {
         return address.indexOf(':') >= 0 && address.indexOf('/') >= 0 && !address.endsWith("/128");
     }
 

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reports the subnets and gateways of a RouterOS export. The router's own addresses are gateways. */
+/** Reports the subnets, gateways and router addresses of a RouterOS export. */
 final class RouterOsNetworks {
     static final Set<String> MENUS = Set.of("ip dhcp-server network", "ip address");
     static final String LOCAL_ADDRESS = "local-address";
@@ -26,15 +26,19 @@ final class RouterOsNetworks {
         if (menu.equals("ip address")) {
             return entry.isSet("disabled") ? Set.of() : ownAddress(position, entry);
         }
-        entry.list("gateway").forEach(address -> gateway(position, address));
+        entry.list("gateway").forEach(address -> address(position, Kind.GATEWAY, address));
         boolean isSubnet = !subnet(position, entry.get("address")).isEmpty();
         return isSubnet ? Set.of("address", "gateway") : Set.of("gateway");
     }
 
     /** Reports an address of the router. PPP's {@code local-address} may instead name a pool, which states nothing. */
-    void gateway(RowPosition position, String address) {
+    void router(RowPosition position, String address) {
+        address(position, Kind.ROUTER, address);
+    }
+
+    private void address(RowPosition position, Kind kind, String address) {
         if (RouterOsEntries.isAddress(address)) {
-            sink.network(NetworkFact.of(position, Kind.GATEWAY, address));
+            sink.network(NetworkFact.of(position, kind, address));
         }
     }
 
@@ -44,7 +48,7 @@ final class RouterOsNetworks {
         if (!address.matches()) {
             return Set.of();
         }
-        gateway(position, address.group(1));
+        router(position, address.group(1));
         String network = subnet(position, address.group());
         return network.equals(entry.get("network")) ? Set.of("address", "network") : Set.of("address");
     }

@@ -97,7 +97,7 @@ final class RouterOsPools {
         link(new Consumer(PROFILES, name, PrefixUse.FRAMED), entry.get("remote-ipv6-prefix-pool"));
         link(new Consumer(PROFILES, name, PrefixUse.DELEGATED), entry.get("dhcpv6-pd-pool"));
         String local = entry.get(RouterOsNetworks.LOCAL_ADDRESS);
-        new RouterOsNetworks(sink).gateway(position, local);
+        new RouterOsNetworks(sink).router(position, local);
         if (isPool(local)) {
             sink.warning("The router takes its own local-address from the pool " + TerminalText.quote(local)
                     + ", and Nexus does not learn those addresses. Give the PPP profile a fixed local-address.");

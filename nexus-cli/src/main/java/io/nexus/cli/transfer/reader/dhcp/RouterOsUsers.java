@@ -44,7 +44,7 @@ final class RouterOsUsers {
     }
 
     Set<String> secret(RowPosition position, RouterOsProperties entry, boolean isDisabled) {
-        new RouterOsNetworks(sink).gateway(position, entry.get(RouterOsNetworks.LOCAL_ADDRESS));
+        new RouterOsNetworks(sink).router(position, entry.get(RouterOsNetworks.LOCAL_ADDRESS));
         fixed(
                 position,
                 RouterOsEntries.SECRETS,

@@ -1,9 +1,12 @@
 package io.nexus.cli.transfer.reader.freeradius;
 
 import io.nexus.api.common.TimeText;
+import io.nexus.cli.common.TerminalText;
 import io.nexus.cli.transfer.source.PrefixUse;
+import io.nexus.cli.transfer.source.ReadOptions;
 import io.nexus.cli.transfer.source.RowKind;
 import io.nexus.cli.transfer.source.RowOrigin;
+import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.cli.transfer.source.RowSink;
 import io.nexus.cli.transfer.source.SourceLayout.Trait;
 import io.nexus.cli.transfer.source.SourceRow;
@@ -28,13 +31,15 @@ final class AccountingDialect implements TableDialect {
     private static final String CALLING_STATION = "calling_station";
     private static final List<String> ADDRESS_FIELDS = List.of("ip", "ipv6", "ipv6_prefix", "delegated_prefix");
     private static final Pattern ZERO_DATE =
-            Pattern.compile("0000-00-00|0001-01-01|1899-12-3[01]|1900-01-0[01]|1969-12-31|1970-01-01");
+            Pattern.compile("(\\d\\d?[-./]\\d\\d?[-./])?(0000|0001|1899|1900|1969|1970)\\b");
 
     private final OpenSessions sessions;
+    private final ReadOptions options;
     private final boolean hasBackslashEscapes;
 
-    AccountingDialect(OpenSessions sessions, boolean hasBackslashEscapes) {
+    AccountingDialect(OpenSessions sessions, ReadOptions options, boolean hasBackslashEscapes) {
         this.sessions = sessions;
+        this.options = options;
         this.hasBackslashEscapes = hasBackslashEscapes;
     }
 
@@ -88,7 +93,7 @@ final class AccountingDialect implements TableDialect {
             sink.skipped(row.position(), "session without an address");
             return;
         }
-        long start = unixSeconds(take(cells, START));
+        long start = startSeconds(row.position(), take(cells, START));
         String number = take(cells, NUMBER);
         long sequence = number.matches("[0-9]{1,18}") ? Long.parseLong(number) : 0;
         String mac = StoredAttributes.mac(take(cells, CALLING_STATION));
@@ -107,18 +112,22 @@ final class AccountingDialect implements TableDialect {
         }
     }
 
-    /** Old MySQL schemas store a date of zeros. Export tools write other words for NULL, or their earliest date. */
-    private static boolean isUnset(String stop) {
-        return ZERO_DATE.matcher(stop).lookingAt() || stop.chars().noneMatch(c -> c >= '1' && c <= '9');
+    /** Old MySQL schemas store a date of zeros. Export tools write other words for NULL, or their earliest date, such as 01.01.1970. */
+    private static boolean isUnset(String time) {
+        return ZERO_DATE.matcher(time).lookingAt() || time.chars().noneMatch(c -> c >= '1' && c <= '9');
     }
 
-    /** Returns 0 for a time that is missing or ambiguous. The result only orders sessions, so any zone serves. */
-    private static long unixSeconds(String time) {
+    /** Returns 0 for a time that is missing or unreadable. The result only orders sessions, so any zone serves. */
+    private long startSeconds(RowPosition position, String time) {
         try {
-            return time.isEmpty()
+            return isUnset(time)
                     ? 0
-                    : TimeText.parse(time, ZoneOffset.UTC, null).getEpochSecond();
-        } catch (TimeText.InvalidTimeException unknown) {
+                    : TimeText.parse(time, ZoneOffset.UTC, options.dateOrder()).getEpochSecond();
+        } catch (TimeText.InvalidTimeException e) {
+            sessions.noteUnreadableStart("Line " + position.line() + ": acctstarttime " + TerminalText.quote(time)
+                    + (e.kind() == TimeText.Kind.AMBIGUOUS_DATE
+                            ? " can begin with the day or the month. Add --date-order dmy or --date-order mdy."
+                            : " is not a time such as 2026-03-01 10:00:00."));
             return 0;
         }
     }

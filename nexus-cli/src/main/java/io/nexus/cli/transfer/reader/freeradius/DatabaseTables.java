@@ -112,7 +112,7 @@ final class DatabaseTables implements TableHandler {
             dialect = new PoolTableDialect(keys, options, false, notes);
         } else {
             dialect = isAccounting
-                    ? new AccountingDialect(sessions, false)
+                    ? new AccountingDialect(sessions, options, false)
                     : new ReplyDialect(replies, false, hasPoolTable);
         }
         mapper = new TableMapper(

@@ -72,7 +72,7 @@ public final class FreeRadiusReader implements SourceReader {
         if (PoolTableDialect.isPoolTable(keys) || !DatabaseTables.isKnown(keys)) {
             dialect = new PoolTableDialect(keys, options, hasTabs, notes);
         } else if (AccountingDialect.isAccountingTable(keys)) {
-            dialect = new AccountingDialect(sessions, hasTabs);
+            dialect = new AccountingDialect(sessions, options, hasTabs);
         } else {
             dialect = new ReplyDialect(replies, hasTabs, false);
         }

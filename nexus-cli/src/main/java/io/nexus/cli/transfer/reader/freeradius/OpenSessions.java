@@ -51,6 +51,7 @@ final class OpenSessions {
     private Map<Prefix, Session> latest = new HashMap<>();
     private List<String> fields = List.of();
     private @Nullable InvalidFileException fault;
+    private @Nullable String unreadableStart;
     private boolean hasPoolTable;
 
     OpenSessions(RowSink sink) {
@@ -103,6 +104,13 @@ final class OpenSessions {
         }
     }
 
+    /** Notes why a start time is unknown. The first such problem becomes a warning. */
+    void noteUnreadableStart(String problem) {
+        if (unreadableStart == null) {
+            unreadableStart = problem;
+        }
+    }
+
     /** Leaves out the earlier and all later sessions. */
     void yieldToPoolTable() {
         hasPoolTable = true;
@@ -119,6 +127,11 @@ final class OpenSessions {
     void finish() {
         if (fault != null && !hasPoolTable) {
             throw fault;
+        }
+        if (unreadableStart != null && !hasPoolTable) {
+            sink.warning(
+                    unreadableStart
+                            + " Without start times, radacctid or the file's order decides which session of an address is the latest.");
         }
         List<Session> sessions = new ArrayList<>(latest.values());
         latest = new HashMap<>();

@@ -114,10 +114,10 @@ class RouterOsMenusTest {
                         "GATEWAY 10.0.0.2 0",
                         "GATEWAY 10.0.0.3 0",
                         "SUBNET 10.0.0.0/23 0",
-                        "GATEWAY 10.0.1.254 0",
-                        "GATEWAY 10.0.2.1 0",
-                        "GATEWAY 10.0.4.1 0",
-                        "GATEWAY 10.0.5.1 0");
+                        "ROUTER 10.0.1.254 0",
+                        "ROUTER 10.0.2.1 0",
+                        "ROUTER 10.0.4.1 0",
+                        "ROUTER 10.0.5.1 0");
         assertThat(sink.unused)
                 .containsExactly(
                         "line 3, property dns-server of /ip dhcp-server network: 10.0.0.53",
