@@ -10,6 +10,7 @@ import io.nexus.cli.command.option.ConnectionOptions;
 import io.nexus.cli.command.option.IgnoredOptions;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.common.StandardOutput;
 import io.nexus.cli.common.TerminalText;
 import io.nexus.cli.common.Version;
 import io.nexus.cli.logging.LogFormat;
@@ -40,22 +41,16 @@ public final class NexusCommand {
     private static final char REPLACEMENT_CHARACTER = 0xfffd;
 
     public static void main(String[] args) {
-        PrintWriter err = utf8(FileDescriptor.err);
+        PrintWriter err = new PrintWriter(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
+        StandardOutput out = new StandardOutput(new FileOutputStream(FileDescriptor.out));
         try {
-            System.exit(commandLine(args)
-                    .setOut(utf8(FileDescriptor.out))
-                    .setErr(err)
-                    .execute(args));
+            int exitCode = commandLine(args).setOut(out.writer()).setErr(err).execute(args);
+            System.exit(out.finish(exitCode, err));
         } catch (OutOfMemoryError e) {
             err.println("error: The command ran out of memory. Give it a larger heap, for example with"
                     + " NEXUS_CLI_JAVA_OPTS=-Xmx4g.");
             System.exit(ExitCode.FAILED.code());
         }
-    }
-
-    /** Identifiers, JSON and CSV are UTF-8. The charset of the locale could turn different names into the same text. */
-    private static PrintWriter utf8(FileDescriptor stream) {
-        return new PrintWriter(new FileOutputStream(stream), true, StandardCharsets.UTF_8);
     }
 
     /** Builds as much of the command tree as these arguments need, or all of it without arguments. */
@@ -134,6 +129,9 @@ public final class NexusCommand {
     }
 
     private static int report(Exception failure, CommandLine command) {
+        if (failure instanceof StandardOutput.WriteFailedException) {
+            return ExitCode.FAILED.code();
+        }
         if (logsJson(command)) {
             return logFailure(failure);
         }

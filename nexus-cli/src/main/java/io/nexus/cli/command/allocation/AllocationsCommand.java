@@ -16,7 +16,6 @@ import io.nexus.cli.output.JsonOutput;
 import io.nexus.cli.output.Table;
 import io.nexus.cli.transfer.AllocationPages;
 import io.nexus.cli.transfer.ExportWriter;
-import java.io.IOException;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -90,7 +89,7 @@ public final class AllocationsCommand implements Callable<Integer> {
     FreshnessOptions freshness = new FreshnessOptions();
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() {
         if (expiringSeconds != null && expiringSeconds == 0) {
             throw new CommandException(
                     ExitCode.USAGE, "--expiring must be at least 1s. Omit it to list all allocations.");
@@ -124,6 +123,7 @@ public final class AllocationsCommand implements Callable<Integer> {
         return row -> {
             prefix.requireApplied(row.getIp(), row.getPrefixLength());
             printer.accept(row);
+            cluster.flush();
         };
     }
 

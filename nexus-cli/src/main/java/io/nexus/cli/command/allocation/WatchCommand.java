@@ -183,6 +183,7 @@ public final class WatchCommand implements Callable<Integer> {
         if (printed < count) {
             printed++;
             server.print(text);
+            server.flush();
         }
     }
 

@@ -52,6 +52,7 @@ public final class StatusCommand implements Callable<Integer> {
         }
         while (watch) {
             refresh();
+            server.flush();
             LockSupport.parkNanos(WATCH_INTERVAL_NANOS);
             if (Thread.interrupted()) {
                 return ExitCode.OK.code();

@@ -2,7 +2,6 @@ package io.nexus.cli.command.option;
 
 import io.nexus.api.client.ClientSettings;
 import io.nexus.api.client.NexusClient;
-import java.io.IOException;
 import java.time.Duration;
 import picocli.CommandLine.Option;
 
@@ -21,12 +20,5 @@ public final class ClusterOptions extends ConnectionOptions {
     public NexusClient client() {
         return new NexusClient(ClientSettings.of(servers(), Duration.ofMillis(millis(timeoutSeconds)))
                 .withSecurity(security()));
-    }
-
-    /** Flushes standard output, and throws if any write to it failed, for example on a full disk. */
-    public void flush() throws IOException {
-        if (out().checkError()) {
-            throw new IOException("Cannot write to standard output. The disk may be full, or the pipe closed.");
-        }
     }
 }

@@ -3,6 +3,7 @@ package io.nexus.cli.command.option;
 import io.nexus.api.client.ClientSecurity;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.common.StandardOutput;
 import io.nexus.cli.common.TerminalText;
 import io.nexus.cli.output.Colors;
 import io.nexus.cli.output.Table;
@@ -129,6 +130,11 @@ public abstract class ConnectionOptions {
     /** Prints text for people, or JSON, in which the escapes of {@link TerminalText} keep their meaning. */
     public void print(String line) {
         printExact(TerminalText.escapeLines(line));
+    }
+
+    /** Flushes standard output, and ends the command if a write has failed, as on a closed pipe or a full disk. */
+    public void flush() {
+        StandardOutput.requireWritable(out());
     }
 
     /** Prints a line that escapes would falsify, such as CSV. */
