@@ -1,10 +1,13 @@
 package io.nexus.api.service.directory;
 
 import io.nexus.api.service.directory.PoolDirectory.PoolUsage;
+import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.HoldPolicy;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.PoolTerms;
+import io.nexus.statemachine.model.UnitRange;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -15,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The room for new subscribers in a pool group, or in a pool outside every group. A group fills its pools in order, so
  * a full member is normal and only the group's total matters. Draining and sealed pools accept no allocations, and do
- * not count.
+ * not count. Nor does a pool whose addresses are all on request, such as one for imported fixed addresses.
  *
  * @param group null for a pool outside every group
  * @param pools the pools that count; not empty
@@ -63,7 +66,7 @@ public record Capacity(
         int crossedThreshold = 0;
         for (PoolEntry pool : members) {
             PoolUsage usage = directory.usage(pool.instance());
-            if (usage != null && !usage.sealed() && !pool.spec().terms().draining()) {
+            if (usage != null && !usage.sealed() && !pool.spec().terms().draining() && !isOnlyOnRequest(pool.spec())) {
                 open.add(pool);
                 // The excess of a pool that is above 100% takes no room from the next pool.
                 long used = Math.max(0, usage.allocated() - usage.toVacate());
@@ -80,6 +83,14 @@ public record Capacity(
             }
         }
         return new Capacity(group, open, allocated, blocked, possiblyBlocked, size, crossedThreshold);
+    }
+
+    private static boolean isOnlyOnRequest(PoolSpec spec) {
+        if (spec.options().onRequest().isEmpty()) {
+            return false;
+        }
+        AddressPlan plan = AddressPlan.of(spec.withOptions(spec.options().withSharedRange(null)));
+        return plan.offLimits().stream().mapToLong(UnitRange::count).sum() == plan.unitCount();
     }
 
     /** Returns the id of the group or pool. */
@@ -107,17 +118,7 @@ public record Capacity(
 
     /** Returns the forecast of all pools together. */
     public PoolForecast forecast(PoolDirectory directory) {
-        double perHourNow = 0;
-        double perHourDay = 0;
-        long observedSeconds = 0;
-        for (PoolEntry pool : pools) {
-            PoolForecast forecast = directory.forecast(pool.instance());
-            if (forecast.isKnown()) {
-                perHourNow += forecast.perHourNow();
-                perHourDay += forecast.perHourDay();
-                observedSeconds = Math.max(observedSeconds, forecast.observedSeconds());
-            }
-        }
-        return PoolForecast.of((long) (size - allocated), perHourNow / 3_600, perHourDay / 3_600, observedSeconds);
+        return PoolForecast.sum(
+                pools.stream().map(pool -> directory.forecast(pool.instance())).toList(), (long) (size - allocated));
     }
 }

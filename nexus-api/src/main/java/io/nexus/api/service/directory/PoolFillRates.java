@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * 2012), with the bias correction of D. Kingma and J. Ba, Adam, 2015.
  *
  * <p>Changes that arrive late, for example after an outage, count as current. The state is lost on restart.
- * Thread-safe; uses 56 bytes per pool.
+ * Thread-safe.
  */
 final class PoolFillRates {
     private static final double NANOS_PER_SECOND = 1e9;
@@ -23,6 +23,7 @@ final class PoolFillRates {
 
     private static final class Rate {
         private final long sinceNanos;
+        private final PeakGrowth growth;
         private long lastNanos;
         private long allocated;
         private double hourlySum;
@@ -30,6 +31,7 @@ final class PoolFillRates {
 
         Rate(long nowNanos, long allocated) {
             this.sinceNanos = nowNanos;
+            this.growth = new PeakGrowth(nowNanos, allocated);
             this.lastNanos = nowNanos;
             this.allocated = allocated;
         }
@@ -39,6 +41,7 @@ final class PoolFillRates {
             hourlySum += newCount - allocated;
             dailySum += newCount - allocated;
             allocated = newCount;
+            growth.observe(nowNanos, newCount);
         }
 
         private void decay(long nowNanos) {
@@ -58,7 +61,8 @@ final class PoolFillRates {
                     size - allocated,
                     hourlySum / weight(observedSeconds, HOUR_SECONDS),
                     dailySum / weight(observedSeconds, DAY_SECONDS),
-                    (long) observedSeconds);
+                    (long) observedSeconds,
+                    growth.isGrowing(nowNanos));
         }
 
         private static double weight(double observedSeconds, double timeConstantSeconds) {

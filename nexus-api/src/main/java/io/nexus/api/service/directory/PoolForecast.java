@@ -36,18 +36,21 @@ public record PoolForecast(double perHourNow, double perHourDay, long observedSe
                 freeUnits,
                 known.stream().mapToDouble(PoolForecast::perHourNow).sum() / SECONDS_PER_HOUR,
                 known.stream().mapToDouble(PoolForecast::perHourDay).sum() / SECONDS_PER_HOUR,
-                pools.stream().mapToLong(PoolForecast::observedSeconds).max().orElse(0));
+                pools.stream().mapToLong(PoolForecast::observedSeconds).max().orElse(0),
+                known.stream().anyMatch(pool -> pool.secondsToFull >= 0));
     }
 
     /**
      * @param freeUnits the number of unallocated units
      * @param perSecondNow the net rate over the last hour
      * @param perSecondDay the net rate over the last day
+     * @param isGrowing whether the rates are more than fluctuation; see {@link PeakGrowth}
      */
-    static PoolForecast of(long freeUnits, double perSecondNow, double perSecondDay, long observedSeconds) {
+    static PoolForecast of(
+            long freeUnits, double perSecondNow, double perSecondDay, long observedSeconds, boolean isGrowing) {
         double fastest = Math.max(perSecondNow, perSecondDay);
         double seconds = freeUnits <= 0 ? 0 : freeUnits / fastest;
-        boolean isFilling = isKnown(observedSeconds) && fastest > 0 && seconds <= HORIZON_SECONDS;
+        boolean isFilling = isGrowing && isKnown(observedSeconds) && fastest > 0 && seconds <= HORIZON_SECONDS;
         return new PoolForecast(
                 perSecondNow * SECONDS_PER_HOUR,
                 perSecondDay * SECONDS_PER_HOUR,
