@@ -64,6 +64,7 @@ public final class RadiusClientsFile {
             "disconnect_port",
             "interim_interval",
             "accounting_on",
+            "class",
             "netmask",
             "no_address",
             "ignore"));
@@ -205,7 +206,8 @@ public final class RadiusClientsFile {
             ReplyRules replyRules = new ReplyRules(
                     optional("netmask", RadiusClientsFile::netmask, NetmaskMeaning.AUTO),
                     list("no_address", EXEMPTIONS_MAX, RadiusClientsFile.this::exemption),
-                    list("ignore", EXEMPTIONS_MAX, RadiusClientsFile.this::exemption));
+                    list("ignore", EXEMPTIONS_MAX, RadiusClientsFile.this::exemption),
+                    "always".equals(one("class", text -> choice(text, "auto", "always"))));
             return name == null || mode == null
                     ? null
                     : new RadiusClient(
@@ -394,7 +396,8 @@ public final class RadiusClientsFile {
     private Parsed<LoginExemption> exemption(String text) {
         int equals = text.indexOf('=');
         String name = equals < 0 ? "User-Name" : text.substring(0, equals).strip();
-        String value = text.substring(equals + 1).strip();
+        String value = unquoted(
+                text.substring(equals + (text.startsWith("==", equals) ? 2 : 1)).strip());
         if (!value.matches("[^*]+|.*\\*")) {
             return ValueKind.expected("a user name or ATTRIBUTE=VALUE, with * only at the end", text);
         }
@@ -403,6 +406,13 @@ public final class RadiusClientsFile {
                 .findFirst()
                 .map(known -> Parsed.ok(new LoginExemption(known, value)))
                 .orElseGet(() -> unknownAttribute(name));
+    }
+
+    /** Reads a value as FreeRADIUS prints it: in quotes, with a backslash before each quote and backslash. */
+    private static String unquoted(String value) {
+        return value.matches("\".+\"|'.+'")
+                ? value.substring(1, value.length() - 1).replaceAll("\\\\([\\\\\"'])", "$1")
+                : value;
     }
 
     private <T> Parsed<T> unknownAttribute(String name) {

@@ -7,13 +7,23 @@ import java.util.List;
  *
  * @param noAddress the logins that get no address from a pool; their static addresses are still checked
  * @param ignored the logins and reports whose addresses belong to another network, such as a VRF
+ * @param alwaysSendsClass whether Nexus adds its Class to a reply that has the AAA server's
  */
-public record ReplyRules(NetmaskMeaning netmask, List<LoginExemption> noAddress, List<LoginExemption> ignored) {
+public record ReplyRules(
+        NetmaskMeaning netmask,
+        List<LoginExemption> noAddress,
+        List<LoginExemption> ignored,
+        boolean alwaysSendsClass) {
     /** The rules of an entry that sets none. */
     public static final ReplyRules DEFAULT = new ReplyRules(NetmaskMeaning.AUTO, List.of(), List.of());
 
     public ReplyRules {
         noAddress = List.copyOf(noAddress);
         ignored = List.copyOf(ignored);
+    }
+
+    /** Creates rules that add Nexus' Class only to a reply without one. */
+    public ReplyRules(NetmaskMeaning netmask, List<LoginExemption> noAddress, List<LoginExemption> ignored) {
+        this(netmask, noAddress, ignored, false);
     }
 }

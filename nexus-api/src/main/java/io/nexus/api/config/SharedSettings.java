@@ -54,6 +54,7 @@ public final class SharedSettings {
         settings.put("disconnect_port", client.disconnectPort() == 0 ? "" : String.valueOf(client.disconnectPort()));
         settings.put("interim_interval", client.interimInterval().toString());
         settings.put("accounting_on", client.ignoresAccountingOn() ? "ignore" : "apply");
+        settings.put("class", client.replyRules().alwaysSendsClass() ? "always" : "auto");
         settings.put("netmask", client.replyRules().netmask().toString());
         settings.put("no_address", ValueKind.format(client.replyRules().noAddress()));
         settings.put("ignore", ValueKind.format(client.replyRules().ignored()));

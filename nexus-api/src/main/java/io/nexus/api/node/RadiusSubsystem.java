@@ -11,6 +11,7 @@ import io.nexus.api.service.Readiness;
 import io.nexus.api.service.radius.report.UpstreamSurvey;
 import io.nexus.api.transport.radius.ClusterDecisions;
 import io.nexus.api.transport.radius.CountingListener;
+import io.nexus.api.transport.radius.ExemptionMatcher;
 import io.nexus.api.transport.radius.RadiusEndpoint;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -107,6 +108,7 @@ final class RadiusSubsystem implements AutoCloseable {
         String self = base.identity().nodeId();
         RadiusClients clients = base.radiusClients().get();
         List<String> problems = new ArrayList<>(config.warnings(clients));
+        problems.addAll(ExemptionMatcher.warnings(clients));
         base.radiusClients().warning().ifPresent(problems::add);
         if (readiness.ready()) { // Until then, the node may lack pools and credentials that exist.
             problems.addAll(RadiusReferenceCheck.warnings(

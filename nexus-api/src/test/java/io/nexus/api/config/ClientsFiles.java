@@ -1,9 +1,9 @@
 package io.nexus.api.config;
 
+import io.nexus.api.transport.radius.codec.AttributeDictionary;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 
 /** Builds RADIUS clients from the text of their files. */
@@ -24,6 +24,6 @@ public final class ClientsFiles {
         }
         Path file = Files.writeString(dir.resolve("radius.yaml"), entry + "}");
         return RadiusClientsFile.read(
-                new RadiusConfig(null, new HostPort("127.0.0.1", 1813), file), List.of("User-Name"));
+                new RadiusConfig(null, new HostPort("127.0.0.1", 1813), file), AttributeDictionary.names());
     }
 }

@@ -61,7 +61,8 @@ final class RadiusClientsFileTest {
                 """);
 
         assertThat(SharedSettings.of(clients.all().get(0)))
-                .hasSize(16)
+                .hasSize(17)
+                .containsEntry("class", "auto")
                 .containsEntry("netmask", "route")
                 .containsEntry("no_address", "User-Name=nagios,NAS-Identifier=lab*")
                 .containsEntry("ignore", "NAS-Identifier=a=b")
@@ -107,6 +108,7 @@ final class RadiusClientsFileTest {
             mode:                          | bngs.mode: is required
             interim_interval: 0            | expected auto, none, or seconds from 1 to 86400
             accounting_on: off             | expected apply or ignore
+            class: true                    | expected auto or always
             netmask: 24                    | expected auto, subnet or route
             no_address: NAS-Identifer=a    | did you mean NAS-Identifier?
             ignore: User-Name=*@vpn        | with * only at the end

@@ -78,6 +78,7 @@ class RadiusReplySystemTest {
             twice | Huawei-Framed-IPv6-Address = 2001:db8:5:e100::1, Framed-IPv6-Address = 2001:db8:5:e100::1
             ndra | ERX-IPv6-NdRa-Prefix = 2001:db8:5:e200::/64
             ciscoPrefix | Cisco-AVPair = "ipv6:delegated-prefix=2001:db8:5:e300::/56"
+            dhcp | Framed-Pool = lan, Framed-IPv6-Pool = wan
             habit | Framed-IP-Address = 10.8.1.9, Framed-IP-Netmask = 255.255.255.0
             zero | Framed-Pool = wide, Framed-IP-Address = 0.0.0.0
             commands | Cisco-AVPair = "lcp:interface-config=mtu 1492\\npeer default ip address pool wide"
@@ -217,6 +218,22 @@ class RadiusReplySystemTest {
         assertThat(lab.line("excluded").login().address()).isEqualTo("10.5.0.137");
         assertThat(lab.line("both").login().get(PREFIX)).isEqualTo("2001:db8:5:f000::/56");
         assertThat(lab.leasesOf("both")).hasSize(1);
+    }
+
+    @Test
+    void dhcpLogin_getsThePoolsMask_andNotTheNameOfItsAddressPool() {
+        lab.create(PoolSpec.newBuilder().setId("lan").setCidr("10.22.0.0/22").setGateway("10.22.0.1"));
+        lab.create(
+                PoolSpec.newBuilder().setId("wan").setCidr("2001:db8:22::/112").setPrefixLength(128));
+        RadiusLine line = lab.line("dhcp").without("Framed-Protocol").with("NAS-Port-Type", "Ethernet");
+
+        assertThat(line.request().attributes())
+                .containsEntry("Framed-IP-Netmask", "255.255.252.0")
+                .containsKey("Framed-IPv6-Address")
+                .doesNotContainKey("Framed-IPv6-Pool");
+        assertThat(line.with("Framed-Protocol", "PPP").request().attributes())
+                .containsKey(RadiusLine.ADDRESS)
+                .doesNotContainKey("Framed-IP-Netmask");
     }
 
     @Test

@@ -110,7 +110,7 @@ final class LeaseSourceSelector {
         return selected;
     }
 
-    private static String namedPool(RadiusPacket packet, RadiusAttribute attribute) {
+    static String namedPool(RadiusPacket packet, RadiusAttribute attribute) {
         return packet.text("reply:" + AddressAttributes.poolAttribute(attribute));
     }
 

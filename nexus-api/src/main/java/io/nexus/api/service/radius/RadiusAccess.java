@@ -205,8 +205,8 @@ public final class RadiusAccess {
                 policy.rejectSecondLine(),
                 isp,
                 options.rejectsSecondLine() == null ? takeovers(sources, isp, context) : Set.of());
-        Predicate<List<GrantedLease>> fits = leases -> fitsPacket.test(
-                RadiusReply.attributes(packet, sources, leases, isp, "", options.interval(), Long.MAX_VALUE));
+        Predicate<List<GrantedLease>> fits = leases ->
+                fitsPacket.test(RadiusReply.attributes(packet, sources, leases, isp, "", options, Long.MAX_VALUE));
         return levels.current(context)
                 .begin(packet, linePolicy, context)
                 .thenCompose(login -> checkUnstartedLogins(packet, login)
@@ -219,7 +219,7 @@ public final class RadiusAccess {
                                                 leases,
                                                 isp,
                                                 options.sendsClass() ? classValue : "",
-                                                options.interval(),
+                                                options,
                                                 rules().shownSeconds(packet, sources, context.directory())))));
     }
 

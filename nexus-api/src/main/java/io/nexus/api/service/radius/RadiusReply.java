@@ -1,6 +1,7 @@
 package io.nexus.api.service.radius;
 
 import io.nexus.api.config.InterimInterval;
+import io.nexus.api.config.NetmaskMeaning;
 import io.nexus.api.service.radius.packet.ClassAttribute;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.service.radius.session.GrantedLease;
@@ -28,12 +29,12 @@ final class RadiusReply {
     private RadiusReply() {}
 
     /**
-     * Values by attribute name. The ISP's own attributes override the DNS servers and the interval, but
+     * Values by attribute name. The ISP's own attributes override the DNS servers, the netmask and the interval, but
      * choose no address (see {@link AddressAttributes#conflicts}), and its Class is sent beside ours. A user who has a DNS
      * server of an address family gets no further one of that family.
      *
      * @param classValue empty for none
-     * @param interval unless it is automatic, it overrides the ISP's too
+     * @param options unless their interval is automatic, it overrides the ISP's too
      * @param shownSeconds limits the automatic interval
      */
     static Map<String, List<String>> attributes(
@@ -42,7 +43,7 @@ final class RadiusReply {
             List<GrantedLease> leases,
             @Nullable IspSpec isp,
             String classValue,
-            InterimInterval interval,
+            LoginOptions options,
             long shownSeconds) {
         Map<String, List<String>> reply = new TreeMap<>();
         List<Prefix> dnsServers = new ArrayList<>();
@@ -80,6 +81,12 @@ final class RadiusReply {
                 }
             });
         }
+        if (options.netmask() != NetmaskMeaning.ROUTE) { // such a BNG would route the whole pool to the subscriber
+            DhcpNetmask.of(packet, leases)
+                    .filter(mask -> reply.keySet().stream().noneMatch(DhcpNetmask.NAME::equalsIgnoreCase))
+                    .ifPresent(mask -> reply.put(DhcpNetmask.NAME, List.of(mask)));
+        }
+        InterimInterval interval = options.interval();
         if (!interval.equals(InterimInterval.AUTO)) {
             reply.keySet().removeIf(RadiusLease.INTERIM_INTERVAL::equalsIgnoreCase);
             if (interval.seconds() > 0) {

@@ -39,10 +39,17 @@ final class RoutedBlocks {
             List<LeaseSource> sources, RadiusPacket packet, NetmaskMeaning netmask, String space, CallContext context) {
         List<Prefix> blocks = new ArrayList<>(RouteAttributes.destinations(packet, "reply:"));
         RouteAttributes.netmaskLength(packet).ifPresent(length -> {
+            // DHCP gives the mask to the client, and a dynamic address has no block of its own.
+            boolean isForDhcp = netmask == NetmaskMeaning.AUTO && packet.isDhcpLogin();
             if (netmask.routes(length)) {
                 netmaskBlock(packet, length, space, context).ifPresent(blocks::add);
-                sources.forEach(source -> requireNoBlockAroundDynamicAddress(source, length, context));
-            } else if (netmask == NetmaskMeaning.AUTO && !sources.isEmpty() && !hasWarned.getAndSet(true)) {
+                if (!isForDhcp) {
+                    sources.forEach(source -> requireNoBlockAroundDynamicAddress(source, length, context));
+                }
+            } else if (netmask == NetmaskMeaning.AUTO
+                    && !isForDhcp
+                    && !sources.isEmpty()
+                    && !hasWarned.getAndSet(true)) {
                 LOG.atWarn()
                         .addKeyValue("prefix_length", length)
                         .log(

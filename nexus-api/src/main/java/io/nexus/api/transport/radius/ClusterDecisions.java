@@ -14,6 +14,7 @@ import io.nexus.api.error.StatusTable;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.RadiusMeters;
 import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.radius.CrossNamedPool;
 import io.nexus.api.service.radius.LogLimiter;
 import io.nexus.api.service.radius.LoginOptions;
 import io.nexus.api.service.radius.RadiusAccess;
@@ -141,7 +142,12 @@ public final class ClusterDecisions implements RadiusDecisions {
                         loginMeters,
                         client,
                         context -> allocate(
-                                request, attributes, upstream, !accept.has(Attribute.CLASS), isStaticOnly, context)),
+                                request,
+                                attributes,
+                                upstream,
+                                client.replyRules().alwaysSendsClass() || !accept.has(Attribute.CLASS),
+                                isStaticOnly,
+                                context)),
                 CompletableFuture::completedFuture,
                 problem -> denial == null && isFinal(problem)
                         ? CompletableFuture.completedFuture(reject(request, problem))
@@ -171,8 +177,9 @@ public final class ClusterDecisions implements RadiusDecisions {
                 .toList();
         String subscriber = expand("subscriber_id", client.subscriberId(), attributes, request);
         attributes.putAll(upstream.replyAttributes());
+        RadiusPacket login = new RadiusPacket(attributes, subscriber, "", 0);
         return logins.accept(
-                        new RadiusPacket(attributes, subscriber, "", 0),
+                        login,
                         new LoginOptions(
                                 pools,
                                 client.space(),
@@ -187,9 +194,10 @@ public final class ClusterDecisions implements RadiusDecisions {
                                 || fits(upstream.mergedWith(withoutClass(additions), this::logSkipped)),
                         context)
                 .thenApply(additions -> {
-                    RadiusMessage reply = upstream.mergedWith(additions, this::logSkipped);
+                    UpstreamAccept kept = upstream.without(CrossNamedPool.served(login, additions, context));
+                    RadiusMessage reply = kept.mergedWith(additions, this::logSkipped);
                     // Reports find their lease without a Class too.
-                    return fits(reply) ? reply : upstream.mergedWith(withoutClass(additions), this::logSkipped);
+                    return fits(reply) ? reply : kept.mergedWith(withoutClass(additions), this::logSkipped);
                 });
     }
 
@@ -255,7 +263,7 @@ public final class ClusterDecisions implements RadiusDecisions {
     public CompletableFuture<Optional<Problem>> account(ClientPacket request, long deferralNanos) {
         RadiusClient client = request.client();
         RadiusPacket packet = reportOf(request);
-        if (client.replyRules().ignored().stream().anyMatch(rule -> rule.matches(packet::values))) {
+        if (ExemptionMatcher.anyMatches(client.replyRules().ignored(), packet::values)) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         Admission admission = admit(REPORT_OPERATION, request);
@@ -300,7 +308,7 @@ public final class ClusterDecisions implements RadiusDecisions {
                 .filter(entry -> entry != null && entry.mode() == RadiusClient.Mode.PROXY)
                 .findFirst()
                 .orElse(shadow);
-        if (future.replyRules().noAddress().stream().noneMatch(rule -> rule.matches(copy::values))) {
+        if (!ExemptionMatcher.anyMatches(future.replyRules().noAddress(), copy::values)) {
             List<String> pools = future.pools().stream()
                     .map(pool -> Objects.requireNonNullElse(AttributeTemplate.expand(pool, copy.attributes()), pool))
                     .toList();
@@ -401,9 +409,10 @@ public final class ClusterDecisions implements RadiusDecisions {
     }
 
     private static boolean isExempt(List<LoginExemption> rules, Function<String, List<String>> undecoded) {
-        return rules.stream()
-                .anyMatch(rule -> rule.matches(name -> undecoded.apply(name).stream()
+        return ExemptionMatcher.anyMatches(
+                rules,
+                name -> undecoded.apply(name).stream()
                         .map(AttributeText::decode)
-                        .toList()));
+                        .toList());
     }
 }

@@ -8,6 +8,7 @@ import static io.nexus.statemachine.model.RadiusAttribute.FRAMED_IPV6_ADDRESS;
 import static io.nexus.statemachine.model.RadiusAttribute.FRAMED_IPV6_PREFIX;
 import static io.nexus.statemachine.model.RadiusAttribute.FRAMED_IP_ADDRESS;
 
+import io.nexus.api.service.radius.CrossNamedPool;
 import io.nexus.api.service.radius.MergeRule;
 import io.nexus.api.service.radius.packet.AttributeForms;
 import io.nexus.api.service.radius.packet.AttributeText;
@@ -242,6 +243,22 @@ final class UpstreamAccept {
             }
         }
         return message.with(merged);
+    }
+
+    /** Returns the reply without the names of these pools. */
+    UpstreamAccept without(List<CrossNamedPool> pools) {
+        List<Attribute> kept = message.attributes();
+        for (CrossNamedPool pool : pools) {
+            AttributeForms forms = Objects.requireNonNull(POOLS.get(pool.kind()));
+            // Another form may name a pool of the BNG, as Alc-SLAAC-IPv6-Pool does beside Framed-IPv6-Pool.
+            kept = AttributeDictionary.without(
+                    kept,
+                    (name, value) -> forms.matchesWhole(name, value)
+                            && forms.valuesIn(form ->
+                                            form.equals(name) ? List.of(AttributeText.decode(value)) : List.of())
+                                    .contains(pool.name()));
+        }
+        return pools.isEmpty() ? this : new UpstreamAccept(message.with(kept));
     }
 
     /** Returns whether the signed reply would fit in a packet even if each added value filled an attribute. */

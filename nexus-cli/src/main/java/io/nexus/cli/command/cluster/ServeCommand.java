@@ -5,6 +5,7 @@ import io.nexus.api.cluster.identity.DataDirectoryException;
 import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.config.ConfigLoader;
 import io.nexus.api.config.NodeConfig;
+import io.nexus.api.config.RadiusClients;
 import io.nexus.api.config.RadiusClientsFile;
 import io.nexus.api.config.RadiusConfig;
 import io.nexus.api.config.RadiusFileException;
@@ -13,6 +14,7 @@ import io.nexus.api.node.OwnCertificateCheck;
 import io.nexus.api.tls.NodeTls;
 import io.nexus.api.tls.TlsFileException;
 import io.nexus.api.tls.TlsSettings;
+import io.nexus.api.transport.radius.ExemptionMatcher;
 import io.nexus.api.transport.radius.codec.AttributeDictionary;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
@@ -98,8 +100,9 @@ public final class ServeCommand implements Callable<Integer> {
         RadiusConfig radius = config.radius();
         try {
             if (radius != null) {
-                radius.warnings(RadiusClientsFile.read(radius, AttributeDictionary.names()))
-                        .forEach(LOG::warn);
+                RadiusClients clients = RadiusClientsFile.read(radius, AttributeDictionary.names());
+                radius.warnings(clients).forEach(LOG::warn);
+                ExemptionMatcher.warnings(clients).forEach(LOG::warn);
             }
         } catch (RadiusFileException e) {
             throw startupFailure(e);

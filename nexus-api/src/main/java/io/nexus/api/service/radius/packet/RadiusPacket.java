@@ -41,6 +41,7 @@ public record RadiusPacket(
     private static final List<String> BNG_ID_ATTRIBUTES =
             List.of("NAS-Identifier", "NAS-IP-Address", "NAS-IPv6-Address");
     private static final Set<String> UPDATE_TYPES = Set.of("Interim-Update", "Alive", "3");
+    private static final Set<String> ETHERNET = Set.of("Ethernet", "15");
     private static final int DIGITS_MAX = 18;
     private static final long GIGAWORD = 1L << 32;
     /** A RADIUS server abandons a request sooner, so a packet that seems older indicates a wrong clock. */
@@ -183,6 +184,11 @@ public record RadiusPacket(
     /** The device's MAC in lower case with colons; empty if unknown. */
     public String mac() {
         return LineAttributes.mac(this);
+    }
+
+    /** Whether this is a <em>DHCP login</em>: it has a MAC address and an Ethernet port, but no Framed-Protocol. */
+    public boolean isDhcpLogin() {
+        return text("Framed-Protocol").isEmpty() && ETHERNET.contains(text("NAS-Port-Type")) && !mac().isEmpty();
     }
 
     /** Calling-Station-Id where it labels a line; empty where it is only a MAC, an IP address or a placeholder. */

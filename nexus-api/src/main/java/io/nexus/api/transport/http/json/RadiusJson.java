@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.nexus.api.service.radius.CrossNamedPool;
 import io.nexus.api.service.radius.MergeRule;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -85,6 +86,11 @@ public final class RadiusJson {
             }
         });
         return json;
+    }
+
+    /** Adds the entry that makes rlm_rest remove the pool's name from its reply list. */
+    public static void removeName(ObjectNode reply, CrossNamedPool pool) {
+        put(reply, "current.reply:" + pool.attribute(), "-=", List.of(pool.name()));
     }
 
     private static String operator(MergeRule rule) {

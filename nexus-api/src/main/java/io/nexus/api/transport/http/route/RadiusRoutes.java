@@ -1,11 +1,13 @@
 package io.nexus.api.transport.http.route;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.net.InetAddresses;
 import io.nexus.api.common.concurrent.Scheduler;
 import io.nexus.api.config.InterimInterval;
 import io.nexus.api.config.NetmaskMeaning;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.radius.CrossNamedPool;
 import io.nexus.api.service.radius.LoginOptions;
 import io.nexus.api.service.radius.RadiusAccess;
 import io.nexus.api.service.radius.RadiusAccounting;
@@ -69,11 +71,18 @@ public final class RadiusRoutes {
                 netmask(exchange),
                 Boolean.TRUE.equals(choice(exchange, "addresses", "static", "all")));
         boolean isFreeRadius = !exchange.requestHeaders(SECTION_HEADER).isEmpty();
-        exchange.respond(access.accept(packet(exchange, 0, ""), options, exchange.context()), attributes -> {
+        RadiusPacket login = packet(exchange, 0, "");
+        CallContext context = exchange.context();
+        exchange.respond(access.accept(login, options, context), attributes -> {
             if (attributes.isEmpty() && options.acceptsUnmanaged()) {
                 exchange.empty(204);
             } else {
-                exchange.json(200, RadiusJson.reply(attributes, isFreeRadius));
+                ObjectNode reply = RadiusJson.reply(attributes, isFreeRadius);
+                if (isFreeRadius) {
+                    CrossNamedPool.served(login, attributes, context)
+                            .forEach(pool -> RadiusJson.removeName(reply, pool));
+                }
+                exchange.json(200, reply);
             }
         });
     }

@@ -255,6 +255,20 @@ public final class AttributeDictionary {
         return definition.vendor == 0 ? attribute : vendorSpecific(definition.vendor, List.of(attribute));
     }
 
+    /** Returns a value as {@link #decode} spells it, such as {@code PPP} for 1, or null if it does not fit the attribute. */
+    public static @Nullable String canonicalValue(String name, String value) {
+        Definition definition = byName(name);
+        if (definition == null || definition.type == ValueType.TEXT || definition.type == ValueType.TAGGED_TEXT) {
+            return value;
+        }
+        try {
+            return text(
+                    definition, partsOf(encode(name, value), definition.vendor).get(0));
+        } catch (IllegalArgumentException e) {
+            return null;
+        }
+    }
+
     private static @Nullable Definition byName(String name) {
         int colon = tagColon(name);
         return BY_LOWER_CASE_NAME.get((colon < 0 ? name : name.substring(0, colon)).toLowerCase(Locale.ROOT));
