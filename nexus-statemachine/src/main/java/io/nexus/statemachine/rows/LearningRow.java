@@ -49,7 +49,7 @@ public record LearningRow(Loss loss, Phase phase, long untilMillis, List<BngProg
     /**
      * The period in which a BNG's Interim-Updates have arrived since the loss. The pool needs 1.5 intervals of them.
      *
-     * @param firstMillis 0 if none has arrived
+     * @param firstMillis 0 if none has arrived; a pause or an unheard session moves it on
      * @param lastMillis lags by up to a quarter of the interval, and by 30 seconds at most
      */
     public record BngProgress(Bng bng, long intervalMillis, long firstMillis, long lastMillis) {

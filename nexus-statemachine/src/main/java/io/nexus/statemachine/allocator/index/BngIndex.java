@@ -48,10 +48,10 @@ public final class BngIndex {
     }
 
     /** Returns the longest report interval among the BNG's leases. */
-    public long longestIntervalMillis(Bng bng) {
+    public long longestIntervalMillis(Bng bng, long assumedMillisMax) {
         return bng.isOnApi() && hasReports(bng)
                 ? claims.renewalMillis(bng.name())
-                : intervals.getOrDefault(bng, new IntervalHistogram()).longestMillis();
+                : intervals.getOrDefault(bng, new IntervalHistogram()).longestMillis(assumedMillisMax);
     }
 
     private void count(@Nullable UnitRow row, List<Bng> bngs, int by) {

@@ -59,10 +59,11 @@ final class IntervalHistogram {
 
     /**
      * Returns the longest interval. An unmeasured session counts the interval that was configured for its login. Unless most
-     * are measured, it counts a third of its lease.
+     * are measured, it counts a third of its lease, up to the given limit.
      */
-    long longestMillis() {
-        long seconds = Math.max(highest(known), measuredMinusUnmeasured > 0 ? 0 : highest(assumed));
+    long longestMillis(long assumedMillisMax) {
+        long seconds = Math.max(
+                highest(known), measuredMinusUnmeasured > 0 ? 0 : Math.min(highest(assumed), assumedMillisMax / 1_000));
         return Math.max(ReportInterval.STANDARD_MILLIS_MIN, TimeUnit.SECONDS.toMillis(seconds));
     }
 

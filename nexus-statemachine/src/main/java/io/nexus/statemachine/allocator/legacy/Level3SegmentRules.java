@@ -5,6 +5,16 @@ import io.nexus.statemachine.allocator.session.SegmentRules;
 /** What a segment at feature level 3 does differently. */
 class Level3SegmentRules extends SegmentRules {
     @Override
+    public boolean learnsOnlyFromReports() {
+        return false;
+    }
+
+    @Override
+    public long assumedIntervalMillisMax() {
+        return Long.MAX_VALUE;
+    }
+
+    @Override
     public boolean tracksClaims() {
         return false;
     }

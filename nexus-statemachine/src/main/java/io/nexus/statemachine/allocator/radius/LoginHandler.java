@@ -107,7 +107,10 @@ public final class LoginHandler {
                         && any(targets, pool -> transaction.subscribers().isCrowded(pool, holder.subscriber())));
         LoginRules.Decision decision = rules.decide(holder, scopes.get(0).prefix(), leases, isNameShared);
         announce(decision, holder.subscriber(), command.attempt().sessionId());
-        targets.forEach(pool -> learning.onPacket(pool, command.attempt().leaseSeconds()));
+        targets.forEach(pool -> learning.onPacket(
+                pool,
+                command.attempt().leaseSeconds(),
+                command.attempt().binding().leaseSecondsMin()));
         Rejected rejection = rejection(decision, holder.subscriber());
         rejection = rejection != null ? rejection : checkVerified(rows, holder, decision, rules);
         if (rejection != null) {

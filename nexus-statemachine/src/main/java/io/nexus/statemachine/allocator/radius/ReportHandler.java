@@ -124,8 +124,9 @@ public final class ReportHandler {
             return recovering; // the session's lease may still be on its way into the pool
         }
         if (!candidates.references.isEmpty()) {
-            context.learning.onPacket(pool, input.command.leaseSeconds());
+            context.learning.onPacket(pool, input.command.leaseSeconds(), 0);
         }
+        long verifiedBefore = verifiedLeases();
         candidates.references.forEach(
                 (unit, reference) -> applyAndRecord(commandId, transaction.unit(pool, unit), reference));
         input.rememberIfStop();
@@ -133,10 +134,31 @@ public final class ReportHandler {
         ReportTiming timing = report.timing();
         if (timing != null && timing.isUpdate()) {
             context.learning.onUpdate(
-                    pool, report.bng(), input.timer.sentAtMillis(), heartbeat == null ? 0 : heartbeat.intervalMillis());
+                    pool,
+                    report.bng(),
+                    input.timer.sentAtMillis(),
+                    heartbeat == null ? 0 : heartbeat.intervalMillis(),
+                    verifiedLeases() > verifiedBefore && !beganAfterLoss());
         }
         return new Outcome.Reported(
                 matches, conflicts.found(), mayBeLate || (input.hasStopped && matches.isEmpty()), rejection, heartbeat);
+    }
+
+    /** Counts the report's candidates that are verified leases of a learning pool. */
+    private long verifiedLeases() {
+        LostWrites lost = pool.lostWrites();
+        return !lost.isLearning() || !transaction.rules().learnsOnlyFromReports()
+                ? 0
+                : candidates.references.keySet().stream()
+                        .map(unit -> transaction.unit(pool, unit))
+                        .filter(unit -> unit.isAllocated() && !lost.isUnverified(unit.row()))
+                        .count();
+    }
+
+    /** In shadow mode, sessions keep beginning while the pool learns. A report without Acct-Session-Time seems to begin one. */
+    private boolean beganAfterLoss() {
+        return report.beganAtMillis() > pool.lostWrites().endedMillis() + SessionTracker.CLOCK_SLACK_MILLIS
+                && report.beganAtMillis() < input.timer.sentAtMillis() - SessionTracker.CLOCK_SLACK_MILLIS;
     }
 
     /** Applies the report to a unit. If the packet names the address, the history then shows the session's use of it. */

@@ -45,11 +45,13 @@ import org.jspecify.annotations.Nullable;
  * any        Begin, and each further step of the restore or recovery   WATCHING
  * WATCHING   the pool has sessions, gets a RADIUS packet, or must wait LEARNING
  *            no RADIUS packet comes for a day; if empty, for an hour   AVOIDING
- * LEARNING   each BNG with sessions has reported for 1.5 intervals     AVOIDING
+ * LEARNING   each BNG with sessions has completed its period           AVOIDING
  *            no BNG has a session 2.5 intervals after the first packet AVOIDING
  * AVOIDING   a lease time and silent_bng_max pass                      OVER
  * any        End                                                       AVOIDING or OVER
  * </pre>
+ *
+ * <p>{@link ReportingPeriods} defines the period.
  *
  * <p>For a BNG on the API, a claim counts as a session, any call as a report, and half a lease time as the interval.
  * For one that synchronizes, the pool waits for a complete table instead.
@@ -62,9 +64,6 @@ public final class LearningHandler {
     private static final long MINUTE_MILLIS = TimeUnit.MINUTES.toMillis(1);
     private static final long HOUR_MILLIS = TimeUnit.HOURS.toMillis(1);
     private static final long DAY_MILLIS = TimeUnit.DAYS.toMillis(1);
-
-    /** A BNG with more leases in the pool rarely pauses for half an interval, unless its reports get lost. */
-    private static final int BUSY_LEASES = 64;
 
     private final SegmentState state;
     private final BatchTransaction transaction;
@@ -182,7 +181,7 @@ public final class LearningHandler {
         if (progress.isDone() || progress.firstMillis() == 0 || !pool.bngs().hasReports(progress.bng())) {
             return progress;
         }
-        long interval = pool.bngs().longestIntervalMillis(progress.bng());
+        long interval = intervalOf(pool, progress.bng());
         return ReportInterval.exceeds(progress.intervalMillis(), interval)
                 ? new BngProgress(progress.bng(), interval, progress.firstMillis(), progress.lastMillis())
                 : progress;
@@ -200,21 +199,13 @@ public final class LearningHandler {
             listBngs(pool);
         }
         LearningRow row = pool.lostWrites().row();
-        boolean isDue = row.untilMillis() <= now && all(row.bngs(), this::isHeardEnough);
+        boolean isDue =
+                row.untilMillis() <= now && all(row.bngs(), each -> periods().isComplete(each, now));
         if (pool.isSealed() || (isDue && row.phase() == Phase.AVOIDING)) {
             finish(pool);
         } else if (isDue && !(row.phase() == Phase.LEARNING && isShared(pool))) {
             resume(pool);
         }
-    }
-
-    /** A BNG with few sessions may send nothing between 1.5 and 2 intervals. A whole interval of reports then has to do. */
-    private boolean isHeardEnough(BngProgress bng) {
-        return bng.isDone()
-                || (!bng.awaitsTable()
-                        && bng.lastMillis() - bng.firstMillis() >= bng.intervalMillis()
-                        && now - bng.firstMillis() > 2 * bng.intervalMillis()
-                        && bng.firstMillis() >= outageEndedMillis());
     }
 
     /** True if lost writes may have given the lease's address away. A rebuilt segment takes logins before Begin reaches it. */
@@ -290,13 +281,21 @@ public final class LearningHandler {
         return true;
     }
 
-    /** Notes a login or report, which shows that RADIUS uses the pool. */
-    public void onPacket(PoolState pool, long leaseSeconds) {
+    /**
+     * Notes a login or report, which shows that RADIUS uses the pool.
+     *
+     * @param leaseSecondsMin three times the interval that the operator has set; 0 if unknown
+     */
+    public void onPacket(PoolState pool, long leaseSeconds, long leaseSecondsMin) {
         LearningRow row = pool.lostWrites().row();
         boolean isFirst = row.phase() == Phase.WATCHING
                 || (row.phase() == Phase.LEARNING && row.bngs().isEmpty() && row.untilMillis() == earliestEnd(row));
         if (isFirst) {
-            long interval = TimeUnit.SECONDS.toMillis(leaseSeconds) / SessionLiveness.REPORTS_PER_LEASE;
+            long interval = Math.min(
+                    intervalForLease(leaseSeconds),
+                    Math.max(
+                            intervalForLease(leaseSecondsMin),
+                            transaction.rules().assumedIntervalMillisMax()));
             learn(pool, Math.max(earliestEnd(row) + 1, now + SessionLiveness.evidenceMillis(interval)), List.of());
         }
     }
@@ -305,8 +304,9 @@ public final class LearningHandler {
      * Notes an Interim-Update of the BNG.
      *
      * @param intervalMillis the session's interval if the report was on time; otherwise 0
+     * @param isUnheard the report is the first since the loss to show that its address is in use
      */
-    public void onUpdate(PoolState pool, Bng bng, long sentAtMillis, long intervalMillis) {
+    public void onUpdate(PoolState pool, Bng bng, long sentAtMillis, long intervalMillis, boolean isUnheard) {
         if (!pool.lostWrites().isLearning()
                 || sentAtMillis < pool.lostWrites().endedMillis()
                 || state.recovery.rejectionForPool(pool.instance()) != null) {
@@ -325,26 +325,22 @@ public final class LearningHandler {
             BngProgress each = bngs.get(i);
             if (!each.awaitsTable()
                     && (identities.contains(each.bng()) || each.bng().mayBeSenderOf(bng))) {
-                until = Math.max(until, endAfterPause(pool, each, sentAtMillis));
-                bngs.set(i, heard(each, sentAtMillis, interval));
+                BngProgress next = periods().afterReport(each, sentAtMillis, interval, isUnheard);
+                until = Math.max(
+                        until,
+                        periods()
+                                .earliestEnd(
+                                        each,
+                                        next,
+                                        sentAtMillis,
+                                        () -> pool.bngs().unitsOf(each.bng()).getLongCardinality()));
+                bngs.set(i, next);
             }
         }
         learn(pool, until, bngs);
         if (all(bngs, BngProgress::isDone)) {
             advance(pool);
         }
-    }
-
-    /** If this report ends a pause of a busy BNG, returns when the sessions that the pause hid will have reported; otherwise 0. */
-    private static long endAfterPause(PoolState pool, BngProgress progress, long atMillis) {
-        long interval = progress.intervalMillis();
-        boolean endsPause = !progress.isDone()
-                && !progress.isSilent(atMillis)
-                && atMillis - progress.lastMillis() > interval / 2
-                && pool.bngs().unitsOf(progress.bng()).getLongCardinality() > BUSY_LEASES;
-        return endsPause
-                ? Math.min(atMillis + interval, progress.firstMillis() + SessionLiveness.evidenceMillis(interval))
-                : 0;
     }
 
     /** A BNG whose few sessions in this pool have all ended is heard through its other pools. */
@@ -357,24 +353,18 @@ public final class LearningHandler {
                     pool,
                     relay.bng(),
                     sentAt - interval,
-                    0); // a session's first report after the loss is late, so no node relays it
-            onUpdate(pool, relay.bng(), sentAt, interval);
+                    0,
+                    false); // a session's first report after the loss is late, so no node relays it
+            onUpdate(pool, relay.bng(), sentAt, interval, false);
         }
     }
 
-    private BngProgress heard(BngProgress before, long atMillis, long intervalMillis) {
-        long interval = ReportInterval.exceeds(intervalMillis, before.intervalMillis())
-                ? intervalMillis
-                : before.intervalMillis();
-        BngProgress known = new BngProgress(before.bng(), interval, before.firstMillis(), before.lastMillis());
-        if (known.isSilent(atMillis) || (!known.isDone() && known.firstMillis() < outageEndedMillis())) {
-            return new BngProgress(known.bng(), interval, atMillis, atMillis);
-        }
-        BngProgress next = new BngProgress(known.bng(), interval, known.firstMillis(), atMillis);
-        return !known.isDone()
-                        && (next.isDone() || atMillis - known.lastMillis() >= Math.min(interval / 4, MINUTE_MILLIS / 2))
-                ? next
-                : known;
+    private ReportingPeriods periods() {
+        return new ReportingPeriods(transaction.rules(), outageEndedMillis());
+    }
+
+    private long intervalOf(PoolState pool, Bng bng) {
+        return pool.bngs().longestIntervalMillis(bng, transaction.rules().assumedIntervalMillisMax());
     }
 
     /** Adds the BNGs that have got a session in the pool, and removes those that have none left. */
@@ -399,7 +389,7 @@ public final class LearningHandler {
         }
         for (Bng bng : pool.bngs().all()) {
             if (!bngs.containsKey(bng) && bngs.size() < LearningRow.BNGS_MAX) {
-                long interval = pool.bngs().longestIntervalMillis(bng);
+                long interval = intervalOf(pool, bng);
                 if (bng.isOnApi()
                         && (!pool.bngs().hasReports(bng) || pool.bngs().claims().synchronizes(bng.name()))) {
                     // An offer does not show whether its BNG synchronizes.
@@ -453,6 +443,10 @@ public final class LearningHandler {
 
     private List<PoolState> pools() {
         return state.poolsWithLosses.stream().map(state.pools::get).toList();
+    }
+
+    private static long intervalForLease(long leaseSeconds) {
+        return TimeUnit.SECONDS.toMillis(leaseSeconds) / SessionLiveness.REPORTS_PER_LEASE;
     }
 
     private static long earliestEnd(LearningRow row) {

@@ -18,6 +18,9 @@ public record ReportInterval(Kind kind, long millis) {
     /** The shortest interval that RFC 2869, section 5.16, allows. */
     public static final long STANDARD_MILLIS_MIN = 60_000;
 
+    /** The longest interval that an Access-Accept asks for, unless the operator sets one. */
+    public static final long AUTO_MILLIS_MAX = 1_200_000;
+
     /** After a shorter time, a report may be a retransmission or may be triggered by an event. */
     public static final long MILLIS_MIN = 45_000;
 

@@ -14,6 +14,16 @@ public class SegmentRules {
         return true;
     }
 
+    /** A pool that has lost writes counts no pause in a BNG's reports, and waits while they bring unheard sessions. */
+    public boolean learnsOnlyFromReports() {
+        return true;
+    }
+
+    /** Returns the longest interval that a learning pool assumes of a session for which none was measured or configured. */
+    public long assumedIntervalMillisMax() {
+        return ReportInterval.AUTO_MILLIS_MAX;
+    }
+
     /** A lease that ends without proof leaves a suspect address. */
     public boolean keepsSuspects() {
         return true;

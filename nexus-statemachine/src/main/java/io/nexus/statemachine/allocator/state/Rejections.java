@@ -1,6 +1,7 @@
 package io.nexus.statemachine.allocator.state;
 
 import io.nexus.crdt.Internal;
+import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.Outcome.Rejected;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AddressRange;
@@ -285,8 +286,9 @@ public final class Rejections {
         String id = pool.entry().spec().id();
         return Rejected.because(
                 Reason.SEGMENT_RECOVERING,
-                "Pool %s may have lost writes, and is learning which addresses are in use. Try again later; `nexus pool show %s` tells when.",
+                "Pool %s may have lost writes, and %s. Try again later; `nexus pool show %s` tells when.",
                 id,
+                LearningCommand.REFUSAL,
                 id);
     }
 
