@@ -34,7 +34,7 @@ radius access cat | grep SEGMENT_RECOVERING
 follow keys learning
 report Interim-Update ann 100.64.0.2
 report Interim-Update bob 100.64.0.3
-# The shortest wait is 90 seconds, and RadiusLearningHttpTest covers its end.
+# The shortest wait is two minutes, and RadiusLearningHttpTest covers its end.
 nexus pool resume homes --accept-risk
 connect cat 100.64.0.254
 follow resumed check

@@ -66,6 +66,7 @@ public final class RadiusClientsFile {
             "accounting_on",
             "class",
             "netmask",
+            "reauthenticates",
             "no_address",
             "ignore"));
 
@@ -207,7 +208,8 @@ public final class RadiusClientsFile {
                     optional("netmask", RadiusClientsFile::netmask, NetmaskMeaning.AUTO),
                     list("no_address", EXEMPTIONS_MAX, RadiusClientsFile.this::exemption),
                     list("ignore", EXEMPTIONS_MAX, RadiusClientsFile.this::exemption),
-                    "always".equals(one("class", text -> choice(text, "auto", "always"))));
+                    "always".equals(one("class", text -> choice(text, "auto", "always"))),
+                    optional("reauthenticates", RadiusClientsFile::reauthenticates, Reauthenticates.AUTO));
             return name == null || mode == null
                     ? null
                     : new RadiusClient(
@@ -385,6 +387,10 @@ public final class RadiusClientsFile {
         return InterimInterval.parse(text)
                 .map(Parsed::ok)
                 .orElseGet(() -> ValueKind.expected("auto, none, or seconds from 1 to 86400", text));
+    }
+
+    private static Parsed<Reauthenticates> reauthenticates(String text) {
+        return Reauthenticates.parse(text).map(Parsed::ok).orElseGet(() -> Parsed.bad("must be auto, true or false"));
     }
 
     private static Parsed<NetmaskMeaning> netmask(String text) {

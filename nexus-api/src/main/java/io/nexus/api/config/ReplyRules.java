@@ -8,14 +8,25 @@ import java.util.List;
  * @param noAddress the logins that get no address from a pool; their static addresses are still checked
  * @param ignored the logins and reports whose addresses belong to another network, such as a VRF
  * @param alwaysSendsClass whether Nexus adds its Class to a reply that has the AAA server's
+ * @param reauthenticates decides whether a learning pool may turn an Access-Accept into an Access-Reject
  */
 public record ReplyRules(
         NetmaskMeaning netmask,
         List<LoginExemption> noAddress,
         List<LoginExemption> ignored,
-        boolean alwaysSendsClass) {
+        boolean alwaysSendsClass,
+        Reauthenticates reauthenticates) {
     /** The rules of an entry that sets none. */
     public static final ReplyRules DEFAULT = new ReplyRules(NetmaskMeaning.AUTO, List.of(), List.of());
+
+    /** Creates rules that recognise a re-authentication by its attributes. */
+    public ReplyRules(
+            NetmaskMeaning netmask,
+            List<LoginExemption> noAddress,
+            List<LoginExemption> ignored,
+            boolean alwaysSendsClass) {
+        this(netmask, noAddress, ignored, alwaysSendsClass, Reauthenticates.AUTO);
+    }
 
     public ReplyRules {
         noAddress = List.copyOf(noAddress);

@@ -56,6 +56,7 @@ public final class SharedSettings {
         settings.put("accounting_on", client.ignoresAccountingOn() ? "ignore" : "apply");
         settings.put("class", client.replyRules().alwaysSendsClass() ? "always" : "auto");
         settings.put("netmask", client.replyRules().netmask().toString());
+        settings.put("reauthenticates", client.replyRules().reauthenticates().toString());
         settings.put("no_address", ValueKind.format(client.replyRules().noAddress()));
         settings.put("ignore", ValueKind.format(client.replyRules().ignored()));
         settings.replaceAll((key, value) -> value.isEmpty() ? "empty" : value);

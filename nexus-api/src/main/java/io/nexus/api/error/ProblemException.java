@@ -3,7 +3,7 @@ package io.nexus.api.error;
 /**
  * Carries a {@link Problem} through a future. It has no stack trace, because it is an expected response and not a bug.
  */
-public final class ProblemException extends RuntimeException {
+public class ProblemException extends RuntimeException {
     private final transient Problem problem;
 
     public ProblemException(Problem problem) {

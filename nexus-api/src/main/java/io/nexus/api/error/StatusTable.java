@@ -199,6 +199,15 @@ public final class StatusTable {
         };
     }
 
+    /** Returns whether the cluster has judged the request, so that neither a retransmission nor another node would help. */
+    public static boolean isFinal(Reason reason) {
+        Row row = row(reason);
+        return !row.retryable()
+                && row.http() < 500
+                && reason != Reason.UNAUTHENTICATED
+                && reason != Reason.RETRY_EXPIRED;
+    }
+
     private static Row nonRetryable(Reason reason, Status.Code grpc, int http, String advice) {
         return new Row(reason, grpc, http, false, advice);
     }

@@ -1557,6 +1557,12 @@ paths:
           in: query
           schema: {type: string, enum: [all, static]}
           description: With `static`, the login gets no address from a pool. Defaults to `all`.
+        - name: reauthenticates
+          in: query
+          schema: {type: string, enum: [auto, "true", "false"]}
+          description: >-
+            Whether the BNG authenticates running sessions again. With this parameter, a learning pool refuses a new login with
+            status 409, and any pool refuses a running session with 503.
         - name: netmask
           in: query
           schema: {type: string, enum: [auto, subnet, route]}

@@ -55,14 +55,16 @@ final class RadiusClientsFileTest {
                   interim_interval: 300
                   accounting_on: ignore
                   netmask: route
+                  reauthenticates: true
                   no_address: [nagios, "nas-identifier = lab*"]
                   ignore: NAS-Identifier=a=b
                 - {name: lab, networks: 10.1.0.7, secret_file: bngs.secret, mode: Shadow, unsigned: clients}
                 """);
 
         assertThat(SharedSettings.of(clients.all().get(0)))
-                .hasSize(17)
+                .hasSize(18)
                 .containsEntry("class", "auto")
+                .containsEntry("reauthenticates", "true")
                 .containsEntry("netmask", "route")
                 .containsEntry("no_address", "User-Name=nagios,NAS-Identifier=lab*")
                 .containsEntry("ignore", "NAS-Identifier=a=b")

@@ -18,6 +18,7 @@ import io.nexus.api.service.radius.session.GrantedLease;
 import io.nexus.api.service.radius.session.LeaseSource;
 import io.nexus.api.service.radius.session.LoginTransaction;
 import io.nexus.api.service.radius.session.RadiusSessions;
+import io.nexus.api.service.radius.session.SessionEvidence;
 import io.nexus.api.service.radius.session.SessionLogic.Policy;
 import io.nexus.api.service.read.StoredUnit;
 import io.nexus.statemachine.allocator.session.LoginRule;
@@ -206,6 +207,11 @@ record LineLogin(LineLeaseService leases, RadiusSessions sessions, LoginPlan.Req
                 .thenApply(recorded -> granted.isEmpty()
                         ? ""
                         : ClassAttribute.of(plan.login(), allocations).value());
+    }
+
+    @Override
+    public SessionEvidence sessionEvidence() {
+        return SessionEvidence.of(request.packet(), request.identity(), request.subscriber());
     }
 
     @Override

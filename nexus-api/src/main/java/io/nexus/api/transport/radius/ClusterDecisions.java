@@ -17,6 +17,7 @@ import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.radius.CrossNamedPool;
 import io.nexus.api.service.radius.LogLimiter;
 import io.nexus.api.service.radius.LoginOptions;
+import io.nexus.api.service.radius.LoginRefusedException;
 import io.nexus.api.service.radius.RadiusAccess;
 import io.nexus.api.service.radius.RadiusAccounting;
 import io.nexus.api.service.radius.RadiusServices;
@@ -136,8 +137,7 @@ public final class ClusterDecisions implements RadiusDecisions {
         if (denial != null) {
             refusals.failed(request, denial);
         }
-        return Futures.either(
-                call(
+        return call(
                         admission,
                         loginMeters,
                         client,
@@ -147,11 +147,12 @@ public final class ClusterDecisions implements RadiusDecisions {
                                 upstream,
                                 client.replyRules().alwaysSendsClass() || !accept.has(Attribute.CLASS),
                                 isStaticOnly,
-                                context)),
-                CompletableFuture::completedFuture,
-                problem -> denial == null && isFinal(problem)
-                        ? CompletableFuture.completedFuture(reject(request, problem))
-                        : CompletableFuture.failedFuture(problem.exception()));
+                                context))
+                .exceptionallyCompose(thrown -> denial == null
+                                && LoginRefusedException.isRejected(
+                                        thrown, client.replyRules().reauthenticates())
+                        ? CompletableFuture.completedFuture(reject(request, Problems.of(thrown)))
+                        : CompletableFuture.failedFuture(thrown));
     }
 
     @Override
@@ -277,7 +278,7 @@ public final class ClusterDecisions implements RadiusDecisions {
                 }),
                 done -> CompletableFuture.completedFuture(Optional.empty()),
                 problem -> {
-                    if (!isFinal(problem) || REPORT_DENIALS.contains(problem.reason())) {
+                    if (!StatusTable.isFinal(problem.reason()) || REPORT_DENIALS.contains(problem.reason())) {
                         return CompletableFuture.failedFuture(problem.exception());
                     }
                     logRefusal("report", request, problem);
@@ -373,19 +374,12 @@ public final class ClusterDecisions implements RadiusDecisions {
                     admission.finish(
                             reason == null ? AuditEvent.OK : reason, () -> Map.of("radius_client", client.name()));
                     if (problem != null) {
-                        throw problem.exception();
+                        throw thrown.getCause() instanceof LoginRefusedException refusal
+                                ? refusal
+                                : problem.exception();
                     }
                     return value;
                 });
-    }
-
-    /** Returns whether the cluster has judged the request, so that neither a retransmission nor another node would help. */
-    private static boolean isFinal(Problem problem) {
-        StatusTable.Row row = StatusTable.row(problem.reason());
-        return !row.retryable()
-                && row.http() < 500
-                && row.reason() != Reason.UNAUTHENTICATED
-                && row.reason() != Reason.RETRY_EXPIRED;
     }
 
     private void logRefusal(String kind, ClientPacket request, Problem problem) {

@@ -4,9 +4,9 @@ import io.nexus.api.transport.radius.codec.RadiusMessage;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What the endpoint asks of the cluster. A future fails, with a {@code ProblemException}, only if a retry may succeed.
- * The endpoint then stays silent, and asks again when the client retransmits. Calls come from the endpoint's only thread,
- * so they must not block.
+ * What the endpoint asks of the cluster. A future fails, with a {@code ProblemException}, if a retry may succeed or an
+ * Access-Reject might end a running session. The endpoint then stays silent, and asks again when the client retransmits.
+ * Calls come from the endpoint's only thread, so they must not block.
  */
 public interface RadiusDecisions {
     /**

@@ -12,6 +12,7 @@ import io.nexus.api.config.InterimInterval;
 import io.nexus.api.config.LoginExemption;
 import io.nexus.api.config.NetmaskMeaning;
 import io.nexus.api.config.RadiusClient;
+import io.nexus.api.config.Reauthenticates;
 import io.nexus.api.config.ReplyRules;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
@@ -29,7 +30,9 @@ import io.nexus.api.transport.radius.codec.PacketSigner;
 import io.nexus.api.transport.radius.codec.RadiusMessage;
 import io.nexus.api.v1.ListRefusalsRequest;
 import io.nexus.api.v1.Refusal;
+import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.model.Credential;
+import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.Role;
 import java.time.Duration;
@@ -119,6 +122,21 @@ class ClusterDecisionsTest {
         client = UdpCaller.client(List.of(), "", "", "");
         assertThat(reply("User-Name=jane")).isEmpty();
         assertSilent(Reason.NODE_STOPPING, login("User-Name=jane@isp.example"));
+    }
+
+    @Test
+    void learningPool_rejectsANewLogin_butNoSessionThatMayBeRunning() {
+        PoolEntry pool = cluster.directory.byId("homes");
+        cluster.router
+                .submit(pool.segment(), 1, new LearningCommand.Begin(pool.instance(), 1, 0, 0), Long.MAX_VALUE)
+                .join();
+
+        assertThat(reply("User-Name=jane"))
+                .isEqualTo(Map.of("Reply-Message", List.of("No address was assigned: SEGMENT_RECOVERING")));
+        assertSilent(Reason.SEGMENT_RECOVERING, login("User-Name=jane", "Framed-IP-Address=10.0.0.9"));
+        assertSilent(Reason.SEGMENT_RECOVERING, login("User-Name=jane", "Service-Type=17"));
+        useRules(new ReplyRules(NetmaskMeaning.AUTO, List.of(), List.of(), false, Reauthenticates.TRUE));
+        assertSilent(Reason.SEGMENT_RECOVERING, login("User-Name=jane"));
     }
 
     @Test

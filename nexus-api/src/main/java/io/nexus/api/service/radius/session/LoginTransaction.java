@@ -27,6 +27,11 @@ public interface LoginTransaction {
         return CompletableFuture.completedFuture(null);
     }
 
+    /** Returns what shows that the login belongs to a running session. */
+    default SessionEvidence sessionEvidence() {
+        return SessionEvidence.POSSIBLE;
+    }
+
     /** True if the user name has several leases whose logins no Start has followed. */
     default boolean hasUnstartedLogins() {
         return false;

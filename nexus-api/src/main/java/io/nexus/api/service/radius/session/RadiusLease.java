@@ -1,5 +1,6 @@
 package io.nexus.api.service.radius.session;
 
+import io.nexus.statemachine.allocator.session.ReportInterval;
 import io.nexus.statemachine.model.IspSpec;
 import io.nexus.statemachine.model.PoolRules;
 import io.nexus.statemachine.model.PoolSpec;
@@ -20,7 +21,7 @@ public final class RadiusLease {
      * The longest interval that Nexus chooses by itself. Three fit into the default lease_duration of rlm_sqlippool, and a
      * restored pool must wait for a report of every session.
      */
-    private static final long AUTOMATIC_REPORT_SECONDS_MAX = 1_200;
+    private static final long AUTOMATIC_REPORT_SECONDS_MAX = ReportInterval.AUTO_MILLIS_MAX / 1_000;
 
     public static final String INTERIM_INTERVAL = "Acct-Interim-Interval";
 

@@ -5,16 +5,22 @@ import com.google.common.net.InetAddresses;
 import io.nexus.api.common.concurrent.Scheduler;
 import io.nexus.api.config.InterimInterval;
 import io.nexus.api.config.NetmaskMeaning;
+import io.nexus.api.config.Reauthenticates;
 import io.nexus.api.error.Problem;
+import io.nexus.api.error.Problems;
+import io.nexus.api.error.StatusTable;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.radius.CrossNamedPool;
 import io.nexus.api.service.radius.LoginOptions;
+import io.nexus.api.service.radius.LoginRefusedException;
 import io.nexus.api.service.radius.RadiusAccess;
 import io.nexus.api.service.radius.RadiusAccounting;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.transport.http.json.RadiusJson;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.eclipse.jetty.http.HttpStatus;
@@ -73,7 +79,14 @@ public final class RadiusRoutes {
         boolean isFreeRadius = !exchange.requestHeaders(SECTION_HEADER).isEmpty();
         RadiusPacket login = packet(exchange, 0, "");
         CallContext context = exchange.context();
-        exchange.respond(access.accept(login, options, context), attributes -> {
+        Reauthenticates reauthenticates = reauthenticates(exchange);
+        CompletableFuture<Map<String, List<String>>> accepted = access.accept(login, options, context);
+        exchange.respond(accepted.handle((attributes, thrown) -> Optional.ofNullable(thrown)), failure -> {
+            if (failure.isPresent()) {
+                refuse(exchange, failure.get(), reauthenticates);
+                return;
+            }
+            Map<String, List<String>> attributes = accepted.join();
             if (attributes.isEmpty() && options.acceptsUnmanaged()) {
                 exchange.empty(204);
             } else {
@@ -85,6 +98,26 @@ public final class RadiusRoutes {
                 exchange.json(200, reply);
             }
         });
+    }
+
+    /** For a caller that sets {@code reauthenticates}, the status tells an Access-Reject (4xx) from silence (5xx). */
+    private static void refuse(Exchange exchange, Throwable thrown, @Nullable Reauthenticates reauthenticates) {
+        Problem problem = Problems.of(thrown);
+        boolean isFinal = StatusTable.isFinal(problem.reason());
+        if (reauthenticates == null || LoginRefusedException.isRejected(thrown, reauthenticates) == isFinal) {
+            exchange.fail(problem);
+        } else {
+            exchange.fail(isFinal ? HttpStatus.SERVICE_UNAVAILABLE_503 : HttpStatus.CONFLICT_409, problem);
+        }
+    }
+
+    private static @Nullable Reauthenticates reauthenticates(Exchange exchange) {
+        String text = exchange.query("reauthenticates");
+        return text == null
+                ? null
+                : Reauthenticates.parse(text)
+                        .orElseThrow(() -> Problem.field("reauthenticates", "must be auto, true or false")
+                                .exception());
     }
 
     private static InterimInterval interval(Exchange exchange) {

@@ -1,0 +1,46 @@
+package io.nexus.api.service.radius;
+
+import io.nexus.api.config.Reauthenticates;
+import io.nexus.api.error.Problem;
+import io.nexus.api.error.ProblemException;
+import io.nexus.api.error.StatusTable;
+import io.nexus.api.service.radius.session.SessionEvidence;
+import io.nexus.statemachine.command.LearningCommand;
+import io.nexus.statemachine.model.Reason;
+import java.util.concurrent.CompletionException;
+
+/**
+ * A pool's refusal of a login, with what decides between an Access-Reject and silence. Silence makes a BNG try another server,
+ * and some BNGs then withhold their accounting too. An Access-Reject ends a running session.
+ */
+public final class LoginRefusedException extends ProblemException {
+    private final SessionEvidence evidence;
+
+    LoginRefusedException(Problem problem, SessionEvidence evidence) {
+        super(problem);
+        this.evidence = evidence;
+    }
+
+    /** Returns whether a login that has failed in this way gets an Access-Reject. Otherwise it gets no answer. */
+    public static boolean isRejected(Throwable thrown, Reauthenticates setting) {
+        Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+        if (!(cause instanceof ProblemException failure)) {
+            return false;
+        }
+        SessionEvidence evidence =
+                failure instanceof LoginRefusedException refusal ? refusal.evidence : SessionEvidence.POSSIBLE;
+        if (evidence == SessionEvidence.LISTED) {
+            return false;
+        }
+        Problem problem = failure.problem();
+        if (problem.reason() != Reason.SEGMENT_RECOVERING) {
+            return StatusTable.isFinal(problem.reason());
+        }
+        return switch (setting) {
+            case TRUE -> false;
+            case FALSE -> true;
+            // While a restore, recovery or split is still adding rows, the lack of a lease shows nothing.
+            case AUTO -> evidence == SessionEvidence.NONE && problem.message().contains(LearningCommand.REFUSAL);
+        };
+    }
+}

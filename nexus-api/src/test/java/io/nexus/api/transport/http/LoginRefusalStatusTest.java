@@ -1,0 +1,68 @@
+package io.nexus.api.transport.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexus.statemachine.command.LearningCommand;
+import io.nexus.statemachine.model.PoolEntry;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests the status of a refused login. FreeRADIUS sends an Access-Reject after 409, and nothing after 503. */
+class LoginRefusalStatusTest extends RadiusHttpTestBase {
+    @ParameterizedTest
+    @CsvSource({
+        "auto, Framed-Protocol PPP, 409",
+        "auto, Framed-IP-Address 255.255.255.254, 409",
+        "auto, Framed-IP-Address 10.0.0.5, 503",
+        "auto, Delegated-IPv6-Prefix 2001:db8::/56, 503",
+        "auto, Class 0x01, 503",
+        "auto, Service-Type Authorize-Only, 503",
+        "auto, ERX-Dhcp-Mac-Addr 0200.0000.0001, 503",
+        "auto, Huawei-User-Mac 02:00:00:00:00:01 Framed-Protocol PPP, 409",
+        "true, Framed-Protocol PPP, 503",
+        "false, Framed-IP-Address 10.0.0.5, 409",
+        ", Framed-Protocol PPP, 503"
+    })
+    void unknownSession_isRejectedUnlessItMayBeRunning(String setting, String attributes, int status) {
+        loseWrites();
+
+        HttpFixture.Answer answer = line("ann", 1)
+                .query("pool_id=v4" + (setting == null ? "" : "&reauthenticates=" + setting))
+                .access(attributes.split(" ", -1));
+
+        assertThat(answer.text("reason")).isEqualTo("SEGMENT_RECOVERING");
+        assertThat(answer.status()).isEqualTo(status);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"S1, 200", "redial, 409", "'', 503"})
+    void restoredLine_isRejectedOnlyUnderANewSessionId(String id, int status) {
+        RadiusLine ann = line("ann", 1).query("pool_id=v4&reauthenticates=auto").up();
+        loseWrites();
+
+        assertThat(ann.access(ID, id).status()).isEqualTo(status);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"S1, 503", "redial, 409"})
+    void fullPoolOfAnotherFamily_rejectsNoRunningSession(String id, int status) {
+        RadiusLine ann = line("ann", 1).query("pool_id=v4").up();
+        line("bob", 2).query("pool_id=pd").up();
+        line("cy", 3).query("pool_id=pd").up();
+
+        HttpFixture.Answer answer =
+                ann.query("pool_id=v4,pd&reauthenticates=false").access(ID, id);
+
+        assertThat(answer.text("reason")).isEqualTo("POOL_EXHAUSTED");
+        assertThat(answer.status()).isEqualTo(status);
+    }
+
+    private void loseWrites() {
+        http.cluster.passSeconds(60);
+        PoolEntry pool = http.cluster.directory.byId("v4");
+        http.cluster
+                .router
+                .submit(pool.segment(), 1, new LearningCommand.Begin(pool.instance(), 1, 0, 0), Long.MAX_VALUE)
+                .join();
+    }
+}
