@@ -3204,7 +3204,7 @@ components:
 
     RadiusReport:
       type: object
-      required: [safe_to_cut_over, obstacles, since_seconds, nodes, bngs, senders, uncovered, pool_commands, conflicts, steps, blind_spots]
+      required: [safe_to_cut_over, obstacles, since_seconds, nodes, bngs, senders, uncovered, pool_commands, conflicts, steps, blind_spots, missing_attributes]
       properties:
         safe_to_cut_over: {type: boolean, description: 'Nexus knows every session, so it can replace the old allocator.'}
         obstacles: {type: array, items: {$ref: '#/components/schemas/RadiusObstacle'}, description: 'Why it is not safe; empty if it is.'}
@@ -3217,6 +3217,7 @@ components:
         conflicts: {type: array, items: {$ref: '#/components/schemas/RadiusConflict'}, description: 'Lasting ones first.'}
         steps: {type: array, items: {$ref: '#/components/schemas/RadiusBngStep'}, description: Empty below feature level 3.}
         blind_spots: {type: array, items: {type: string}, description: What copied accounting cannot show.}
+        missing_attributes: {type: array, items: {$ref: '#/components/schemas/RadiusMissingAttribute'}, description: By BNG. They are no obstacles.}
 
     ListEventsResponse:
       type: object
@@ -3324,6 +3325,16 @@ components:
         unrecorded: {type: integer, description: 'Reports that failed, or whose address got no lease although a pool contains it.'}
         last_failure: {type: string, description: 'The cause of the latest unrecorded report.'}
         first_report_ms: {type: integer, description: 'May precede the period.'}
+
+    RadiusMissingAttribute:
+      type: object
+      description: A recommended attribute that packets of one BNG lacked.
+      required: [bng, attribute, logins, reports]
+      properties:
+        bng: {type: string}
+        attribute: {type: string, description: 'USER_NAME, NAS_IDENTIFIER, ACCT_SESSION_ID, CIRCUIT_ID, CLASS (that of Nexus), ACCT_DELAY_TIME, ADDRESS (the report named none) or FURTHER_ADDRESS (it named fewer than its login got).'}
+        logins: {type: integer, description: The logins without it that got a lease.}
+        reports: {type: integer, description: 'The reports without it, except those of services.'}
 
     RadiusSender:
       type: object

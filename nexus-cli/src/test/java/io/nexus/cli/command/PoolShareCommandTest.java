@@ -177,6 +177,14 @@ class PoolShareCommandTest {
                 .allSatisfy(command -> assertThat(nexus.ok(command)).contains("Set lease_duration = 86400 "));
     }
 
+    @Test
+    void radiusReport_namesWhatTheLoginsOfTheModuleLack() {
+        nexus.ok("pool create p7 --range 10.7.0.1-8");
+        new Line(7, "plain", 1).login("");
+
+        assertThat(nexus.ok("radius report")).containsPattern("bng-7 \\S+ +Acct-Session-Id +1 +0");
+    }
+
     /** A subscriber's line at the BNG of one pool. Its reported address ends with its NAS-Port. */
     private record Line(int pool, String user, int port) {
         Map<String, String> bng() {

@@ -109,6 +109,7 @@ final class LineLogic implements SessionLogic {
             CallContext context) {
         ReportedAddresses addresses = ReportedAddresses.of(packet);
         ClassAttribute classAttribute = ClassAttribute.in(packet);
+        observer.parsed(addresses, classAttribute);
         NodeRules rules = NodeRulesByLevel.of(level);
         ReportTiming timing = rules.timing(packet, identity, records.nowMillis());
         String nameProblem = Ids.subscriberProblem(packet.subscriber());

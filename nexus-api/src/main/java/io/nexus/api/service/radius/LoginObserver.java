@@ -6,6 +6,7 @@ import io.nexus.api.service.radius.packet.AttributeText;
 import io.nexus.api.service.radius.packet.PacketIdentity;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.service.radius.report.AllocatorCounters;
+import io.nexus.api.service.radius.report.MissingAttributes;
 import io.nexus.api.service.radius.session.GrantedLease;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.GroupEntry;
@@ -29,14 +30,19 @@ public final class LoginObserver {
     private static final Logger LOG = LoggerFactory.getLogger(LoginObserver.class);
 
     private final AllocatorCounters counters;
+    private final MissingAttributes missingAttributes;
     private final LogLimiter logLimiter = new LogLimiter(Duration.ofSeconds(10));
 
-    LoginObserver(AllocatorCounters counters) {
+    LoginObserver(AllocatorCounters counters, MissingAttributes missingAttributes) {
+        this.missingAttributes = missingAttributes;
         this.counters = counters;
     }
 
     void granted(RadiusPacket login, List<GrantedLease> leases) {
         Bng bng = bngOf(login);
+        if (!leases.isEmpty()) {
+            missingAttributes.checkLogin(bng, login);
+        }
         for (GrantedLease lease : leases) {
             PoolEntry pool = lease.view().pool();
             if (pool != null && lease.source().requested() == null) {

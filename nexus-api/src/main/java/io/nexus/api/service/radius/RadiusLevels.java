@@ -35,7 +35,7 @@ public final class RadiusLevels {
         this.dropped = dropped;
         this.leases = allocations.lineLeases();
         this.replicas = pools.replicaFreshness();
-        this.observer = new LoginObserver(counters.allocators());
+        this.observer = new LoginObserver(counters.allocators(), counters.missingAttributes());
         this.uncommitted = new UncommittedReports(leases, pools);
         this.baseLevel = new BaseLevelLogic(allocations, lookups, pools, bngReleases, records, clock);
         this.lines = new LineLogic(leases, lookups, pools, records, clock, counters, dropped);

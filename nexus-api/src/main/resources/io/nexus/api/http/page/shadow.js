@@ -23,6 +23,7 @@ import { bngLink, chip, command, commandLine, findLink, heading, link, note, poo
  * @property {{node_id: string, name: string, failure: string}[]} nodes
  * @property {{bng: string, reports: number, interim_updates: number, first_seen_in_interim: number, unrecorded: number,
  *   last_failure: string}[]} bngs
+ * @property {{bng: string, attribute: string, logins: number, reports: number}[]} missing_attributes
  * @property {Sender[]} senders
  * @property {{bng: string, space: string, first: string, last: string, count: number}[]} uncovered
  * @property {string[]} pool_commands
@@ -72,6 +73,12 @@ function reportContent(report) {
       ["Not recorded", (row) => whole(row.unrecorded), "number"],
       ["Last failure", (row) => row.last_failure],
     ], "No accounting arrived.")),
+    report.missing_attributes.length > 0 && part("Packets without a recommended attribute", firstRows(report.missing_attributes, [
+      ["BNG", (row) => row.bng && bngLink(row.bng)],
+      ["Lacks", (row) => row.attribute],
+      ["Logins", (row) => whole(row.logins), "number"],
+      ["Reports", (row) => whole(row.reports), "number"],
+    ], "")),
     part("Address conflicts", conflictTable(report.conflicts)),
     part("Addresses outside every pool", [
       firstRows(report.uncovered, [

@@ -167,6 +167,42 @@ final class CutOverHttpTest {
     }
 
     @Test
+    void report_namesTheRecommendedAttributesThatEachBngLacks() {
+        http.pool("six", "2001:db8::/48", "\"prefix_length\":56");
+        Map<String, List<String>> complete = new HashMap<>();
+        Stream.of("User-Name", "NAS-Identifier", "Acct-Session-Id", "ADSL-Agent-Circuit-Id")
+                .forEach(name -> complete.put(name, List.of("full")));
+        complete.put("NAS-IP-Address", List.of("192.0.2.3"));
+        complete.putAll(caller.send(entry(RadiusClient.Mode.PROXY, "homes", "six"), complete, 0)
+                .join()
+                .attributes());
+        complete.putAll(Map.of("Acct-Status-Type", List.of(INTERIM), "Acct-Delay-Time", List.of("0")));
+        caller.send(proxy, complete, 0).join();
+        assertThat(missingAttributes()).isEmpty();
+
+        complete.remove("Delegated-IPv6-Prefix");
+        caller.send(proxy, complete, 0).join();
+        complete.keySet().removeAll(List.of("Framed-IP-Address", "User-Name"));
+        caller.send(proxy, complete, 0).join();
+        dial(FIRST, "ann");
+        send(proxy, FIRST, "root", "Service-Type=Administrative-User");
+        send(shadow, SECOND, "bob", "Acct-Status-Type=Start", "Acct-Delay-Time=0", "ADSL-Agent-Circuit-Id=olt");
+
+        assertThat(missingAttributes())
+                .containsExactly(
+                        "192.0.2.1 ACCT_DELAY_TIME 0 1",
+                        "192.0.2.1 CIRCUIT_ID 1 1",
+                        "192.0.2.1 CLASS 0 1",
+                        "192.0.2.1 NAS_IDENTIFIER 1 1",
+                        "192.0.2.2 NAS_IDENTIFIER 0 1",
+                        "full (192.0.2.3) ADDRESS 0 1",
+                        "full (192.0.2.3) FURTHER_ADDRESS 0 1",
+                        "full (192.0.2.3) USER_NAME 0 1");
+        http.cluster.passSeconds(3_601);
+        assertThat(missingAttributes()).isEmpty();
+    }
+
+    @Test
     void redial_keepsALearntAddress_afterItsStopOrWithItsMacAddress() {
         String mac = "Calling-Station-Id=02:aa:00:00:00:01";
         send(shadow, FIRST, "ann", "Acct-Status-Type=Start", "Framed-IP-Address=10.0.0.50", mac);
@@ -254,6 +290,13 @@ final class CutOverHttpTest {
 
     private JsonNode report() {
         return http.get("/api/v1/radius/report").json();
+    }
+
+    private List<String> missingAttributes() {
+        return report().findParents("attribute").stream()
+                .map(row -> row.get("bng").asText() + " " + row.get("attribute").asText() + " " + row.get("logins")
+                        + " " + row.get("reports"))
+                .toList();
     }
 
     private List<String> steps() {

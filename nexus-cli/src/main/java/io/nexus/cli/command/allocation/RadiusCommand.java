@@ -39,7 +39,7 @@ public final class RadiusCommand {
             description = {
                 "Show each BNG's step in a cut-over, and what blocks the next one.",
                 "The report merges the counters of all nodes: packets, drops, addresses outside every pool, conflicts,"
-                        + " and sessions first seen in an Interim-Update. The exit code does not depend on the verdict."
+                        + " missing attributes, and sessions first seen in an Interim-Update. The exit code does not depend on the verdict."
             },
             footerHeading = "%nExamples:%n",
             footer = {"  nexus radius report", "  nexus radius report --since 30m -o json"})
@@ -67,6 +67,7 @@ public final class RadiusCommand {
                 server.show(report);
             } else {
                 printTraffic(report);
+                printMissingAttributes(report);
                 printUncovered(report);
                 printConflicts(report);
                 printSteps(report);
@@ -112,6 +113,29 @@ public final class RadiusCommand {
                     .distinct()
                     .sorted()
                     .toList());
+        }
+
+        private void printMissingAttributes(RadiusReport report) {
+            section(
+                    "Packets without a recommended attribute (see docs/guides/bng-settings.md#recommended-attributes):",
+                    new Table("BNG", "LACKS", "LOGINS", "REPORTS"),
+                    report.getMissingAttributesList(),
+                    entry -> List.of(
+                            orDash(entry.getBng()),
+                            attribute(entry.getAttribute()),
+                            entry.getLogins(),
+                            entry.getReports()));
+        }
+
+        private static String attribute(String name) {
+            return switch (name) {
+                case "USER_NAME" -> "User-Name";
+                case "NAS_IDENTIFIER" -> "NAS-Identifier";
+                case "ACCT_SESSION_ID" -> "Acct-Session-Id";
+                case "ACCT_DELAY_TIME" -> "Acct-Delay-Time";
+                case "CLASS" -> "Nexus' Class";
+                default -> name.toLowerCase(Locale.ROOT).replace('_', ' ');
+            };
         }
 
         private void printUncovered(RadiusReport report) {

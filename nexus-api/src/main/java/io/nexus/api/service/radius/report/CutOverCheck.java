@@ -33,6 +33,7 @@ final class CutOverCheck {
             "Static addresses and routed blocks of users who are offline. Import, reserve or exclude them.",
             "Pools that replies name, as in Framed-Pool. Nexus serves only the names of its own pools and groups.",
             "Netmasks and routes in replies. A routed block must lie outside the dynamic addresses.",
+            "The netmask of DHCP subscribers. Nexus sends that of the pool, which needs its real subnet and gateway.",
             "Logins of administrators, health checks and service downloads. Try each kind through a node.",
             "Each BNG's secret, and whether the BNGs and the AAA server send Message-Authenticator. See `unsigned`.",
             "Whether the AAA server accepts the nodes as clients, and whether its replies change User-Name.",

@@ -31,6 +31,7 @@ public final class RadiusCounters {
 
     private final InstantSource clock;
     private final AllocatorCounters allocators;
+    private final MissingAttributes missingAttributes;
     private final long startedNanos;
     private final LongSupplier nanos;
     private final BoundedTable<String, BngRow> bngs = new BoundedTable<>(BngRow::new);
@@ -78,6 +79,11 @@ public final class RadiusCounters {
         this.nanos = nanos;
         startedNanos = nanos.getAsLong();
         allocators = new AllocatorCounters(clock);
+        missingAttributes = new MissingAttributes(clock);
+    }
+
+    public MissingAttributes missingAttributes() {
+        return missingAttributes;
     }
 
     public AllocatorCounters allocators() {
@@ -209,6 +215,7 @@ public final class RadiusCounters {
                         .setFirstMs(row.firstMillis)
                         .setLastMs(row.lastMillis)));
         allocators.read(since, result);
+        result.addAllMissingAttributes(missingAttributes.read(since));
         return result.build();
     }
 

@@ -133,6 +133,7 @@ public final class RadiusReportService {
                 .setSinceSeconds(period.toSeconds())
                 .addAllNodes(whole.getNodesList())
                 .addAllBngs(first(whole.getBngsList()))
+                .addAllMissingAttributes(first(TrafficTotals.missingAttributes(nodes)))
                 .addAllSenders(first(whole.getSendersList()))
                 .addAllUncovered(first(whole.getUncoveredList()))
                 .addAllPoolCommands(first(uncovered.commands(

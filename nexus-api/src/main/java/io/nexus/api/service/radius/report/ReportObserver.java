@@ -5,6 +5,7 @@ import static io.nexus.statemachine.allocator.session.Loops.any;
 
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.RequestValidator;
+import io.nexus.api.service.radius.packet.ClassAttribute;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.service.radius.packet.ReportedAddresses;
 import io.nexus.statemachine.command.Outcome;
@@ -100,6 +101,13 @@ public final class ReportObserver {
                 && all(outcomes, outcome -> all(outcome.matches(), LeaseMatch::isFirstReport))
                 && any(outcomes, outcome -> !outcome.matches().isEmpty())) {
             counters.firstSeenInInterim(bng);
+        }
+    }
+
+    /** Notes which recommended attributes the report lacks. */
+    public void parsed(ReportedAddresses addresses, ClassAttribute classAttribute) {
+        if (!isService) {
+            counters.missingAttributes().checkReport(bng, packet, addresses, classAttribute);
         }
     }
 

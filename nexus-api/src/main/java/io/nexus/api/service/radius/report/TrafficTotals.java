@@ -4,6 +4,7 @@ import io.nexus.api.peer.v1.BngLogins;
 import io.nexus.api.peer.v1.NodeCounters;
 import io.nexus.api.v1.RadiusBngCounts;
 import io.nexus.api.v1.RadiusDrops;
+import io.nexus.api.v1.RadiusMissingAttribute;
 import io.nexus.api.v1.RadiusSender;
 import java.util.Comparator;
 import java.util.List;
@@ -34,6 +35,15 @@ final class TrafficTotals {
                 .toList();
     }
 
+    static List<RadiusMissingAttribute> missingAttributes(List<NodeCounters> nodes) {
+        Map<RadiusMissingAttribute, RadiusMissingAttribute> totals =
+                new TreeMap<>(Comparator.comparing(RadiusMissingAttribute::getBng)
+                        .thenComparing(RadiusMissingAttribute::getAttribute));
+        nodes.forEach(node ->
+                node.getMissingAttributesList().forEach(entry -> totals.merge(entry, entry, TrafficTotals::sum)));
+        return List.copyOf(totals.values());
+    }
+
     static Map<String, BngLogins> logins(List<NodeCounters> nodes) {
         return nodes.stream()
                 .flatMap(node -> node.getLoginsList().stream())
@@ -49,6 +59,13 @@ final class TrafficTotals {
                         .setWithoutPool(a.getWithoutPool() + b.getWithoutPool())
                         .setWithoutAddress(a.getWithoutAddress() + b.getWithoutAddress())
                         .build();
+    }
+
+    private static RadiusMissingAttribute sum(RadiusMissingAttribute a, RadiusMissingAttribute b) {
+        return a.toBuilder()
+                .setLogins(a.getLogins() + b.getLogins())
+                .setReports(a.getReports() + b.getReports())
+                .build();
     }
 
     private static RadiusBngCounts sum(RadiusBngCounts a, RadiusBngCounts b) {
