@@ -5,9 +5,11 @@ import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.access.CredentialExpiry;
 import io.nexus.api.service.alert.AlertKind.Severity;
 import io.nexus.api.service.bng.BngMonitor;
+import io.nexus.api.service.directory.Capacity;
 import io.nexus.api.service.directory.CatalogueDirectory;
 import io.nexus.api.service.radius.report.CurrentConflicts;
 import io.nexus.api.service.radius.report.CurrentConflicts.Conflict;
+import io.nexus.api.service.radius.report.FullOldShares;
 import io.nexus.api.service.radius.report.UpstreamSurvey;
 import io.nexus.api.v1.Alert;
 import io.nexus.api.v1.ListAlertsResponse;
@@ -94,6 +96,12 @@ public final class AlertService {
 
         List<Alert> alerts =
                 new ArrayList<>(CapacityAlerts.of(context.directory(), groups, sources.reservedRoom, response));
+        FullOldShares.find(
+                        Capacity.all(context.directory(), groups),
+                        sources.reservedRoom.oldShares(),
+                        () -> sources.bngs.recent(context.scope()),
+                        survey.logins())
+                .forEach(capacity -> alerts.add(CapacityAlerts.oldShareAlert(capacity)));
         alerts.addAll(sources.quorums.alerts(context.directory(), isUnlimited));
         alerts.addAll(sources.collisions.alerts(context, caller.mayRead));
         alerts.addAll(

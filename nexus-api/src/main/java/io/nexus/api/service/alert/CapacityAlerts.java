@@ -137,13 +137,26 @@ final class CapacityAlerts {
                         ? full.alert(Severity.CRITICAL, capacity.id(), summary)
                         : nearlyFull.alert(Severity.WARNING, capacity.id(), summary))
                 .setAdvice("Make the old allocator's share smaller, or grow the pool.")
-                .addAllCommands(capacity.pools().stream()
-                        .map(pool -> pool.spec())
-                        .filter(pool -> pool.options().sharedRange() != null)
-                        .map(pool ->
-                                Remedy.nexus("pool share").operand(pool.id()).text())
-                        .toList())
+                .addAllCommands(shareCommands(capacity))
                 .build();
+    }
+
+    static Alert oldShareAlert(Capacity capacity) {
+        String name = (capacity.group() == null ? "pool " : "group ") + capacity.id();
+        return AlertKind.OLD_SHARE_FULL
+                .alert(Severity.CRITICAL, capacity.id(), "The old allocator's share of " + name + " is full")
+                .setAdvice(
+                        "Its BNGs get no address for new subscribers. Make that share larger, or move a BNG to Nexus.")
+                .addAllCommands(shareCommands(capacity))
+                .build();
+    }
+
+    private static List<String> shareCommands(Capacity capacity) {
+        return capacity.pools().stream()
+                .map(pool -> pool.spec())
+                .filter(pool -> pool.options().sharedRange() != null)
+                .map(pool -> Remedy.nexus("pool share").operand(pool.id()).text())
+                .toList();
     }
 
     private static String describe(Reserved reserved) {

@@ -35,6 +35,7 @@ public final class ReservedRoom {
     private final InstantSource clock;
     private final ThrottledScan<Map<Integer, Reserved>> byInstance;
     private final ThrottledScan<Map<Integer, ShareRoom>> shares;
+    private final ThrottledScan<Map<Integer, ShareRoom>> oldShares;
 
     /**
      * The unallocated addresses that no new subscriber can get.
@@ -63,6 +64,7 @@ public final class ReservedRoom {
         this.clock = clock;
         this.byInstance = new ThrottledScan<>(this::scan, nanos);
         this.shares = new ThrottledScan<>(() -> ShareRoom.scan(store, pools), nanos);
+        this.oldShares = new ThrottledScan<>(() -> ShareRoom.scanOld(store, pools), nanos);
     }
 
     public void registerGauge(Meters meters, CatalogueDirectory catalogue) {
@@ -89,6 +91,11 @@ public final class ReservedRoom {
             }
         }
         return scarce;
+    }
+
+    /** Returns a recent result of {@link ShareRoom#scanOld}. */
+    Map<Integer, ShareRoom> oldShares() {
+        return oldShares.get();
     }
 
     /** Returns the reservations of the capacities that they exhaust, by the id of the pool or group. */

@@ -2,6 +2,7 @@ package io.nexus.api.service.directory;
 
 import io.nexus.api.service.directory.PoolDirectory.PoolUsage;
 import io.nexus.statemachine.model.AddressPlan;
+import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.UnitRange;
 import io.nexus.statemachine.rows.RowKeys;
@@ -11,20 +12,44 @@ import io.nexus.statemachine.storage.Rows;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The room in Nexus' <em>share</em> of a pool or group: the addresses outside the range that another allocator hands out.
+ * The room in one <em>share</em> of a pool or group. The <em>old share</em> is the range that another allocator hands out, and
+ * Nexus' share is the rest.
  *
  * @param free the addresses that are neither allocated nor reserved
  */
 public record ShareRoom(long size, long free) {
-    /** Returns the room of each pool that has a shared range, by instance. Blocks on disk. */
+    /** Returns Nexus' room in each pool that has a shared range, by instance. Blocks on disk. */
     public static Map<Integer, ShareRoom> scan(NodeStore store, PoolDirectory directory) {
         Map<Integer, ShareRoom> rooms = new HashMap<>();
         for (PoolEntry pool : directory.all()) {
             if (pool.spec().options().sharedRange() != null) {
-                rooms.put(pool.instance(), count(pool, store.segment(pool.segment())));
+                AddressPlan plan = AddressPlan.of(pool.spec());
+                long size = plan.unitCount() - units(plan.offLimits());
+                // The segment may already have the rows of a larger revision of the pool.
+                rooms.put(
+                        pool.instance(),
+                        count(store, pool, size, unit -> unit < plan.unitCount() && !plan.isOffLimits(unit)));
+            }
+        }
+        return rooms;
+    }
+
+    /** Like {@link #scan}, for the old shares. Suspect addresses count as free, because the old allocator does not know them. */
+    public static Map<Integer, ShareRoom> scanOld(NodeStore store, PoolDirectory directory) {
+        Map<Integer, ShareRoom> rooms = new HashMap<>();
+        for (PoolEntry pool : directory.all()) {
+            AddressRange range = pool.spec().options().sharedRange();
+            if (range != null) {
+                AddressPlan plan = AddressPlan.of(pool.spec());
+                List<UnitRange> shared = plan.units(range);
+                long size = units(shared) - commonUnits(shared, plan.withheld());
+                LongPredicate isShared = unit -> !plan.isWithheld(unit)
+                        && shared.stream().anyMatch(part -> part.first() <= unit && unit <= part.last());
+                rooms.put(pool.instance(), count(store, pool, size, isShared));
             }
         }
         return rooms;
@@ -60,26 +85,29 @@ public record ShareRoom(long size, long free) {
         return free < size / 10;
     }
 
-    private static ShareRoom count(PoolEntry pool, Rows rows) {
-        AddressPlan plan = AddressPlan.of(pool.spec());
-        long size = plan.unitCount() - units(plan.offLimits());
+    private static ShareRoom count(NodeStore store, PoolEntry pool, long size, LongPredicate isInShare) {
+        Rows rows = store.segment(pool.segment());
         long[] used = {0};
         if (size > 0) {
             rows.scan(
                     RowKeys.allocationsOf(pool.instance()),
-                    (key, value) -> used[0] += isInShare(plan, key) && isLease(value) ? 1 : 0);
+                    (key, value) -> used[0] += isInShare.test(RowKeys.unit(key)) && isLease(value) ? 1 : 0);
             rows.scan(RowKeys.reservationsOf(pool.instance()), (key, value) -> {
                 byte[] row = rows.get(RowKeys.allocation(pool.instance(), RowKeys.unit(key)));
-                used[0] += isInShare(plan, key) && !isLease(row) ? 1 : 0;
+                used[0] += isInShare.test(RowKeys.unit(key)) && !isLease(row) ? 1 : 0;
             });
         }
         return new ShareRoom(size, Math.max(0, size - used[0]));
     }
 
-    /** The segment may already have the rows of a larger revision of the pool. */
-    private static boolean isInShare(AddressPlan plan, byte[] key) {
-        long unit = RowKeys.unit(key);
-        return unit < plan.unitCount() && !plan.isOffLimits(unit);
+    private static long commonUnits(List<UnitRange> some, List<UnitRange> others) {
+        long common = 0;
+        for (UnitRange one : some) {
+            for (UnitRange other : others) {
+                common += Math.max(0, Math.min(one.last(), other.last()) - Math.max(one.first(), other.first()) + 1);
+            }
+        }
+        return common;
     }
 
     private static boolean isLease(byte @Nullable [] row) {

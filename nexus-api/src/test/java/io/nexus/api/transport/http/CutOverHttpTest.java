@@ -167,6 +167,28 @@ final class CutOverHttpTest {
     }
 
     @Test
+    void fullOldShare_alertsAndBlocksTheCutOver_whileABngUsesIt() {
+        share("10.0.0.252-10.0.0.255");
+        http.post("/api/v1/pools/homes/reservations", "{\"ip\":\"10.0.0.252\",\"subscriber_id\":\"static\"}");
+        dial(FIRST, "ann");
+        copy(SECOND, "bob", START, "10.0.0.253");
+        http.cluster.bngMonitor.check();
+        assertThat(alerts() + steps()).doesNotContain("OLD_SHARE_FULL");
+
+        copy(SECOND, "cat", START, "10.0.0.254");
+        assertThat(alerts()).contains("OLD_SHARE_FULL", "nexus pool share homes");
+        assertThat(steps().get(1)).contains("OLD_SHARE_FULL");
+
+        copy(SECOND, "cat", "Stop", "10.0.0.254");
+        assertThat(alerts() + steps()).doesNotContain("OLD_SHARE_FULL");
+
+        copy(SECOND, "dan", START, "10.0.0.254");
+        assertThat(alerts()).contains("OLD_SHARE_FULL");
+        dial(SECOND, "eve");
+        assertThat(alerts() + steps()).as("once the last BNG has moved").doesNotContain("OLD_SHARE_FULL");
+    }
+
+    @Test
     void report_namesTheRecommendedAttributesThatEachBngLacks() {
         http.pool("six", "2001:db8::/48", "\"prefix_length\":56");
         Map<String, List<String>> complete = new HashMap<>();

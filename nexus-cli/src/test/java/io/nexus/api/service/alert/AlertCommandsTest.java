@@ -12,6 +12,7 @@ import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.bng.BngEvidence;
 import io.nexus.api.service.bng.BngStatus;
 import io.nexus.api.service.bng.SyncStatus;
+import io.nexus.api.service.directory.Capacity;
 import io.nexus.api.service.radius.report.CurrentConflicts;
 import io.nexus.api.service.radius.report.TwoAllocators;
 import io.nexus.api.service.radius.report.UpstreamSurvey;
@@ -259,6 +260,7 @@ final class AlertCommandsTest {
         UpstreamHealth unserved =
                 UpstreamHealth.newBuilder().addUnservedEntries("bngs").build();
         alerts.addAll(UpstreamAlerts.of(List.of(new UpstreamSurvey.View("n1", unserved)), id -> id));
+        alerts.add(CapacityAlerts.oldShareAlert(new Capacity(null, List.of(POOL), 0, 0, 0, 1, 0)));
         alerts.add(BackupMonitor.overdue(1, 60));
         return alerts;
     }

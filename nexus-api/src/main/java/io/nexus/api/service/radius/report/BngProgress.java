@@ -89,6 +89,12 @@ record BngProgress(String name, @Nullable BngStatus status, BngLogins logins) {
                 .filter(pool -> pool.spec().cidr().family() == Family.IPV4);
     }
 
+    /** Returns the pools of a BNG whose logins go to the old allocator. */
+    Stream<PoolEntry> poolsOfOldAllocator() {
+        boolean isServedThere = step() == Step.MOVING_BACK || (step() == Step.SHADOW && copiedSessions() > 0);
+        return status != null && isServedThere ? status.pools().stream().map(BngStatus.InPool::pool) : Stream.empty();
+    }
+
     RadiusBngStep describe(List<RadiusObstacle> obstacles) {
         return RadiusBngStep.newBuilder()
                 .setBng(name)

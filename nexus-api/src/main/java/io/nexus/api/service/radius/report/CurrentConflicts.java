@@ -1,5 +1,6 @@
 package io.nexus.api.service.radius.report;
 
+import io.nexus.api.peer.v1.BngLogins;
 import io.nexus.api.peer.v1.NodeCounters;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.history.UnitReader;
@@ -12,6 +13,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -51,9 +53,13 @@ public final class CurrentConflicts {
      * @param conflicts one for each address; lasting and recent ones first
      * @param unreachableNodes the names of the nodes whose conflicts are missing
      * @param overlaps the pools in which conflicts are to be expected
+     * @param logins which allocator serves each BNG, by its name
      */
     public record Survey(
-            List<Conflict> conflicts, List<String> unreachableNodes, List<TwoAllocators.Overlap> overlaps) {}
+            List<Conflict> conflicts,
+            List<String> unreachableNodes,
+            List<TwoAllocators.Overlap> overlaps,
+            Map<String, BngLogins> logins) {}
 
     /** Takes the directory of all pools, the lease clock, and an executor that may read the store. */
     public CurrentConflicts(
@@ -102,6 +108,9 @@ public final class CurrentConflicts {
                 .map(CutOverCheck::name)
                 .toList();
         return new Survey(
-                List.copyOf(conflicts), unreachable, TwoAllocators.find(nodes, store, directory, clock.millis()));
+                List.copyOf(conflicts),
+                unreachable,
+                TwoAllocators.find(nodes, store, directory, clock.millis()),
+                TrafficTotals.logins(nodes));
     }
 }

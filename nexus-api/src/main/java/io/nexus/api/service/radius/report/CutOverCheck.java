@@ -74,6 +74,8 @@ final class CutOverCheck {
         LOGINS_WITHOUT_ADDRESS("Nexus passed logins without an address, because no pool applies", POOL_ADVICE),
         TWO_ALLOCATORS("Nexus and the old allocator draw from the same addresses", " Divide these pools."),
         SHARE_FULL("Nexus has no free address in its share of some pools", " See `nexus pool share POOL`."),
+        OLD_SHARE_FULL(
+                "The old allocator has no free address in its share of some pools", " See `nexus pool share POOL`."),
         COPY_NEEDED("Some sessions of moved BNGs still depend on the copied accounting", " Keep copying it."),
         NODES_NEEDED("Some sessions of BNGs that went back still report to the nodes", " Keep their proxy entries.");
 
@@ -108,6 +110,7 @@ final class CutOverCheck {
             List<BngProgress> bngs,
             List<TwoAllocators.Overlap> overlaps,
             List<String> fullShares,
+            List<String> fullOldShares,
             long nowMillis) {
         CutOverCheck check = new CutOverCheck();
         check.nodes(report.getNodesList());
@@ -119,6 +122,7 @@ final class CutOverCheck {
                 Obstacle.TWO_ALLOCATORS,
                 overlaps.stream().map(overlap -> overlap.pool().spec().id()));
         check.add(Obstacle.SHARE_FULL, fullShares.stream());
+        check.add(Obstacle.OLD_SHARE_FULL, fullOldShares.stream());
         for (Obstacle obstacle : EnumSet.of(Obstacle.NO_POOL, Obstacle.LOGINS_WITHOUT_ADDRESS)) {
             check.add(
                     obstacle,

@@ -118,6 +118,7 @@ public final class RadiusReportService {
                 progress,
                 TwoAllocators.find(nodes, store, directory, now),
                 fullShares(progress, context),
+                fullOldShares(leases, logins, context),
                 now);
         return RadiusReport.newBuilder()
                 .setSafeToCutOver(obstacles.isEmpty())
@@ -154,8 +155,7 @@ public final class RadiusReportService {
                 .map(PoolEntry::instance)
                 .collect(Collectors.toSet());
         List<String> ids = new ArrayList<>();
-        for (Capacity capacity : Capacity.all(
-                directory, context.resolver().ispPools().catalogue().groups())) {
+        for (Capacity capacity : capacities(context)) {
             ShareRoom share = ShareRoom.of(capacity, scanned, directory);
             boolean isNeeded = capacity.pools().stream().anyMatch(pool -> needed.contains(pool.instance()));
             if (share != null && (share.isFull() || (share.size() == 0 && isNeeded))) {
@@ -163,6 +163,18 @@ public final class RadiusReportService {
             }
         }
         return ids;
+    }
+
+    private List<String> fullOldShares(CutOverCheck.Leases leases, Map<String, BngLogins> logins, CallContext context) {
+        Map<Integer, ShareRoom> rooms = ShareRoom.scanOld(store, context.directory());
+        return FullOldShares.find(capacities(context), rooms, leases::bngs, logins).stream()
+                .map(Capacity::id)
+                .toList();
+    }
+
+    private static List<Capacity> capacities(CallContext context) {
+        return Capacity.all(
+                context.directory(), context.resolver().ispPools().catalogue().groups());
     }
 
     private static <T> List<T> first(List<T> rows) {

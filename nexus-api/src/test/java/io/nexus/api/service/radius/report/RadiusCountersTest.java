@@ -114,6 +114,7 @@ final class RadiusCountersTest {
                         List.of(),
                         List.of(),
                         List.of(),
+                        List.of(),
                         nowMillis))
                 .map(RadiusObstacle::getMessage)
                 .containsExactly(

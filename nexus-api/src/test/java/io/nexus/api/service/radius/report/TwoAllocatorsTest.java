@@ -40,7 +40,8 @@ final class TwoAllocatorsTest {
                 return CompletableFuture.completedFuture(new CurrentConflicts.Survey(
                         List.of(),
                         List.of(),
-                        TwoAllocators.find(nodes, cluster.store, cluster.directory, clock.millis())));
+                        TwoAllocators.find(nodes, cluster.store, cluster.directory, clock.millis()),
+                        TrafficTotals.logins(nodes)));
             });
             String series = "nexus_pool_two_allocators{pool=\"homes\"} 1";
 
