@@ -10,7 +10,8 @@ for line in 1 2 3 4 5; do
   dial "user$line@acme.example" "S$line" "$line"
 done
 dial_refused jane@acme.example S6 6
-follow alerts usage grow shrink
+list_sessions user1 100.64.0.2 user2 100.64.0.3 user3 100.64.0.4 user4 100.64.0.5 user5 100.64.0.6
+follow alerts usage compare grow shrink
 
 follow group switch
 dial jane@acme.example S7 6

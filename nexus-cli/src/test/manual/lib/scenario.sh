@@ -35,3 +35,14 @@ start_node() {
   export NEXUS_PROFILE=$PWD/prod/admin/profile.yaml
   nexus status --wait 60
 }
+
+# Writes table.txt, and makes the program `ssh BNG accel-cmd show sessions` print it. Usage: list_sessions [USER ADDRESS]...
+list_sessions() {
+  printf ' username | ip\n----------+----\n' >table.txt
+  printf ' %s | %s\n' "$@" >>table.txt
+  mkdir -p bng
+  printf '#!/bin/sh\nshift\nexec sh -c "$*"\n' >bng/ssh
+  printf '#!/bin/sh\ncat "%s/table.txt"\n' "$PWD" >bng/accel-cmd
+  chmod +x bng/*
+  PATH=$PWD/bng:$PATH
+}

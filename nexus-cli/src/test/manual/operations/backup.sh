@@ -32,9 +32,9 @@ connect bob 100.64.0.3
 follow choose stop start check-empty restore
 radius access cat | grep SEGMENT_RECOVERING
 follow keys learning
+list_sessions ann 100.64.0.2 bob 100.64.0.3
+follow sync
+connect cat 100.64.0.254
 report Interim-Update ann 100.64.0.2
 report Interim-Update bob 100.64.0.3
-# The shortest wait is two minutes, and RadiusLearningHttpTest covers its end.
-nexus pool resume homes --accept-risk
-connect cat 100.64.0.254
 follow resumed check

@@ -197,6 +197,10 @@ public final class AccessRules {
                 "nexus.v1.GatewayService/ReleaseGateway",
                 "POST /api/v1/gateways/{gateway}/release");
 
+        // Session listings. A comparison changes no lease, but it goes through the log.
+        add(rules, needs(PROVISION).scoped(), "nexus.v1.BngService/CompareListing");
+        add(rules, needs(PROVISION).scoped().andAudited(), "nexus.v1.BngService/ApplyListing");
+
         // Requests to BNGs
         add(
                 rules,

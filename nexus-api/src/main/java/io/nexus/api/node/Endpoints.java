@@ -108,7 +108,7 @@ final class Endpoints implements AutoCloseable {
                 new GatewayEndpoint(services.bngReleases),
                 new SyncEndpoint(services.sync),
                 new SearchEndpoint(services.search),
-                new BngEndpoint(services.bngs, services.sync, services.radiusReports),
+                new BngEndpoint(services.bngs, services.sync, services.sessionListings, services.radiusReports),
                 new EventEndpoint(services.events),
                 new DisconnectEndpoint(services.disconnects),
                 new WatchEndpoint(base.watches()),

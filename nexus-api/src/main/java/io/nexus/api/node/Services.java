@@ -79,6 +79,7 @@ import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.api.service.read.UnusedSegmentView;
 import io.nexus.api.service.record.RecordService;
 import io.nexus.api.service.search.SearchService;
+import io.nexus.api.service.sync.ListingService;
 import io.nexus.api.service.sync.SyncService;
 import io.nexus.api.service.usage.UsageFiles;
 import io.nexus.api.service.usage.UsageQueryService;
@@ -149,6 +150,7 @@ final class Services implements AutoCloseable {
     final SearchService search;
     final BngReleaseService bngReleases;
     final SyncService sync;
+    final ListingService sessionListings;
     final DisconnectService disconnects;
     final RadiusServices radius;
     final RadiusCounters radiusCounters;
@@ -195,6 +197,7 @@ final class Services implements AutoCloseable {
         usageSampler = new UsageSampler(usageFiles, base.pools(), readView::stalenessMillis, this::bulkChannels, clock);
         bngReleases = new BngReleaseService(router, freshness, clock);
         sync = new SyncService(router, freshness, allocations.reclaimConflicts(), clock);
+        sessionListings = new ListingService(router, sync, bngs);
         search = new SearchService(base.searchIndex(), freshness, catalogueDirectory, base.records(), keyspaceThreads);
         records = new RecordService(base.records(), recordThreads, gate::isOpen);
 

@@ -83,6 +83,9 @@ final class RetryProperties {
             "Disconnect",
             // The token and the page number identify a page, and a call without one only marks the time.
             "SyncGateway",
+            // The token keeps a retry from ending a later session.
+            "ApplyListing",
+            "CompareListing",
             // A retry only asks for one more table.
             "RequestTable",
             // A retry only dates the same backup a moment later.
@@ -127,6 +130,7 @@ final class RetryProperties {
             // Only wraps an allocation in a pool that RADIUS uses: RadiusSuspectHttpTest.
             "LastResort",
             // Of the RPCs without a request id.
+            "ListingStep",
             "RequestTable",
             "RestoreRows",
             "NoteRecords",

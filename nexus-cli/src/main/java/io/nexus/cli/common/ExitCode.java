@@ -13,7 +13,7 @@ public enum ExitCode {
     UNAVAILABLE(5, "no node could serve the request; retry later"),
     UNKNOWN(6, "outcome unknown; retry with the printed --request-id"),
     STORAGE(7, "serve: the node stopped after a storage failure"),
-    VIOLATED(8, "verify: an invariant is violated; doctor: a check failed"),
+    VIOLATED(8, "verify: an invariant is violated; doctor: a check failed; bng sync: differences remain"),
     DENIED(9, "credentials are missing or invalid, or do not permit the request");
 
     private final int code;

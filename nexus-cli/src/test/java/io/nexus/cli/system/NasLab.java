@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.client.ReadAt;
 import io.nexus.api.v1.Allocation;
+import io.nexus.api.v1.BngIdentity;
 import io.nexus.api.v1.CreatePoolRequest;
+import io.nexus.api.v1.ListBngsRequest;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.system.lab.Ability;
 import io.nexus.cli.system.lab.Lab;
@@ -171,6 +173,27 @@ final class NasLab implements AutoCloseable {
         for (LabNode node : lab.nodes()) {
             keepalived.start(node);
         }
+    }
+
+    /** Gives Nexus the NAS's session table, without user names, as a complete listing. */
+    void syncNas() {
+        BngIdentity identity = nexus.listBngs(ListBngsRequest.newBuilder()
+                        .setConsistency(ReadAt.OWNER.consistency())
+                        .build())
+                .join()
+                .getBngs(0)
+                .getIdentities(0);
+        String online = "{ state[$3] = $1 } END { for (address in state) if (state[address] == \"up\") print address }";
+        run(
+                "bng",
+                "sync",
+                identity.getSource(),
+                "--apply",
+                "--complete",
+                "--",
+                "awk",
+                online,
+                nas.sessionLog().toString());
     }
 
     Keepalived keepalived() {

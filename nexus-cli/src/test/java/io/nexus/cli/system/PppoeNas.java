@@ -158,6 +158,11 @@ final class PppoeNas implements AutoCloseable {
                         () -> assertThat(sessions()).as("sessions in %s", dir()).containsKeys(users));
     }
 
+    /** Returns the file in which the guest notes each session that goes up or down. */
+    Path sessionLog() {
+        return dir().resolve("sessions");
+    }
+
     void connect(String... users) throws IOException {
         dial(users);
         awaitOnline(users);
@@ -193,7 +198,7 @@ final class PppoeNas implements AutoCloseable {
     Map<String, String> sessions() throws IOException {
         Map<String, String> addresses = new TreeMap<>();
         List<String> mayEnd = new ArrayList<>(endedByTest);
-        for (String event : Files.readAllLines(dir().resolve("sessions"))) {
+        for (String event : Files.readAllLines(sessionLog())) {
             String[] fields = event.split(" ", -1); // such as "up jane 100.64.0.2"
             if (fields[0].equals("up")) {
                 assertThat(addresses).as("sessions before '%s'", event).doesNotContainValue(fields[2]);

@@ -7,6 +7,7 @@ import io.nexus.cli.system.lab.LabNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -99,6 +100,35 @@ final class RealNasSystemTest {
         lab.nas().awaitOnline("ann", "bob", "dan", "eve", "fay", "gus", "hal");
         lab.fillPool();
         lab.assertSessionsIntact();
+    }
+
+    /** Of the pool's 29 addresses, 26 are in use. Six sessions are newer than the backup, in which some of their addresses have other holders. */
+    @Test
+    @Tag("release")
+    void restoreOfANearlyFullPool_admitsNewcomersWithinAMinuteOfTheSync() throws IOException {
+        lab.start(dir, PppoeNas.Server.PPPD, false);
+        connectInTurn("old", 26);
+        Path backup = dir.resolve("backup");
+        lab.run("backup", backup.toString());
+        lab.nas().hangUp("old0", "old1", "old2", "old3", "old4", "old5");
+        connectInTurn("lost", 6);
+
+        lab.loseClusterAndRestore(backup);
+        Instant restored = Instant.now();
+        lab.syncNas();
+        lab.nas().connect("fay", "gus");
+
+        assertThat(Duration.between(restored, Instant.now())).isLessThan(Duration.ofMinutes(1));
+        lab.fillPool();
+        assertThat(lab.bng().sessions()).hasSize(1);
+        lab.awaitInterimUpdates("lost0", "lost1", "lost2", "lost3", "lost4", "lost5");
+        await("the lost sessions have their leases").atMost(NasLab.TIMEOUT).untilAsserted(lab::assertSessionsIntact);
+    }
+
+    private void connectInTurn(String name, int count) throws IOException {
+        for (int number = 0; number < count; number++) {
+            lab.nas().connect(name + number);
+        }
     }
 
     private void connectSubscribers() throws IOException {

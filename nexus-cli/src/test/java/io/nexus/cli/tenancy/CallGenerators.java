@@ -80,6 +80,7 @@ final class CallGenerators {
         add("pool_id ip mac request_id?", "PoolService/Reserve");
         add("pool_id request_id?", "PoolService/RepairPool");
         add("gateway_id", "BngService/RequestTable");
+        add("bng=gateway_id pool_id", "BngService/CompareListing", "BngService/ApplyListing");
         add("request_id", "POST /api/v1/pools/{id}/repair");
         add("pool_id ip request_id?", "PoolService/Unreserve", "AlertService/DismissCollisions");
         add("pool_id prefix=cidr gateway_id", "BlockService/BindBlock", "BlockService/ReleaseBlocks");

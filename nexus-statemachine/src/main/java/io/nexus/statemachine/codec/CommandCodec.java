@@ -258,6 +258,7 @@ public final class CommandCodec {
             case ALLOCATE -> readAllocate(reader);
             case IMPORT_ALLOCATION -> new ImportAllocation(readAllocate(reader), reader.bool());
             case RECLAIM -> readReclaim(reader);
+            case ListingCodec.TYPE -> ListingCodec.read(reader);
             case SyncCodec.CALL, SyncCodec.REQUEST_TABLE, SyncCodec.WAIVE -> SyncCodec.read(type, reader);
             case FORESEE -> new Foresee(readAllocate(reader));
             case ReleaseCodec.RELEASE,

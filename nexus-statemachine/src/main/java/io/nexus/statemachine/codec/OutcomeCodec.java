@@ -60,6 +60,8 @@ public final class OutcomeCodec {
             writer.u8(RELEASED_PART).vint(part.count()).vint(part.nextUnit());
         } else if (outcome instanceof Outcome.Replayed replayed) {
             write(writer.u8(REPLAYED), replayed.first());
+        } else if (outcome instanceof Outcome.Compared compared) {
+            ListingCodec.writeOutcome(writer, compared);
         } else if (outcome instanceof Outcome.Synchronized answer) {
             SyncCodec.writeOutcome(writer.u8(SYNCHRONIZED), answer);
         } else if (outcome instanceof Outcome.Pinned pinned) {
@@ -83,6 +85,7 @@ public final class OutcomeCodec {
 
     private static Outcome read(int type, ByteReader reader) {
         return switch (type) {
+            case ListingCodec.TYPE -> ListingCodec.readOutcome(reader);
             case SYNCHRONIZED -> SyncCodec.readOutcome(reader);
             case PINNED -> new Outcome.Pinned(DedupCodec.readTargets(reader));
             case REPORTED, REPORTED_HEARTBEAT -> SessionOutcomeCodec.read(reader, type == REPORTED_HEARTBEAT);

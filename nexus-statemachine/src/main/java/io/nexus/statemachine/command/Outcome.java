@@ -22,6 +22,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The result of one command. Apply computes it deterministically, so it is the same on every replica. */
 public sealed interface Outcome {
+    /** The result of a {@link ListingStep}. The next unit is 0 after the last page of a scan. */
+    @Internal
+    record Compared(TableToken token, List<ListingStep.Finding> findings, long nextUnit) implements Outcome {
+        public Compared {
+            findings = List.copyOf(findings);
+        }
+    }
 
     /**
      * The command succeeded.

@@ -8,7 +8,7 @@ import io.nexus.crdt.Internal;
  * @param id Acct-Session-Id; empty if the packet had none
  * @param related the id of the parent session or multilink bundle, or empty; for {@link State#FOREIGN} the user name
  * @param login the number that the Class attribute carries; 0 if unknown
- * @param attempt identifies the Access-Request of a pending login; 0 in every other state
+ * @param attempt identifies the Access-Request of a pending login; otherwise 0, except in a {@link ListingMark}
  * @param links the highest Acct-Link-Count that the session reported
  * @param seenAtMillis when its last packet was applied
  * @param expiresAtMillis the earliest time at which it lapses unless another packet arrives

@@ -174,7 +174,7 @@ public record LeaseUsage(
 
     /** The lowest feature level at which a row may store this. */
     public int requiredFeatureLevel() {
-        if (!claims.isNone()) {
+        if (!claims.isNone() || ListingMark.untilMillis(this) != 0) {
             return FeatureLevel.LEVEL_4;
         }
         if (inferredAtMillis != 0 || importState != ImportState.UNTRACKED) {
@@ -211,7 +211,7 @@ public record LeaseUsage(
     public @Nullable AccountingSession latestUser() {
         AccountingSession latest = null;
         for (AccountingSession session : sessions) {
-            latest = session.isUser() ? session : latest;
+            latest = session.isUser() && !ListingMark.isMark(session) ? session : latest;
         }
         return latest;
     }

@@ -148,7 +148,7 @@ public record FormerRow(
 
     /** Returns the time at which the unit becomes free for any subscriber. */
     public long freeAtMillis() {
-        long suspectMillis = suspicion == null ? 0 : Math.max(suspicion.millis(), suspicion.reservedMillis());
+        long suspectMillis = suspicion == null ? 0 : Math.max(suspicion.millis(), reservedMillis(suspicion));
         return Math.max(saturatedAdd(heldUntilMillis(), restMillis), saturatedAdd(endedAtMillis, suspectMillis));
     }
 
@@ -161,7 +161,11 @@ public record FormerRow(
         }
         return Math.max(
                 known.hasStrictHold() ? withoutSuspicion().freeAtMillis() : restedAtMillis(),
-                saturatedAdd(endedAtMillis, known.reservedMillis()));
+                saturatedAdd(endedAtMillis, reservedMillis(known)));
+    }
+
+    private long reservedMillis(Suspicion known) {
+        return Math.max(known.reservedMillis(), known.listedUntilMillis() - endedAtMillis);
     }
 
     @Internal

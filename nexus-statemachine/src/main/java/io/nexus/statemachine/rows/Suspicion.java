@@ -9,6 +9,7 @@ import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.Claims;
 import io.nexus.statemachine.model.LeaseUsage;
+import io.nexus.statemachine.model.ListingMark;
 import io.nexus.statemachine.model.SessionTiming;
 
 /**
@@ -69,8 +70,14 @@ public record Suspicion(
     /** True if the deletion or shrink of the pool has to wait. */
     public boolean isAwaited() {
         return reservedMillis > 0
+                || listedUntilMillis() > 0
                 || lease.claims().has(Claim::isSynchronized)
                 || !(isFromRelease() || cause == Cause.GATEWAY_RELEASED || cause.isProbable());
+    }
+
+    /** Returns the time until which a {@link ListingMark} keeps the address; 0 if it has none. */
+    public long listedUntilMillis() {
+        return ListingMark.untilMillis(lease.usage());
     }
 
     /** True if nothing but claims makes the address suspect. */
@@ -104,6 +111,9 @@ public record Suspicion(
 
     /** A report disproves silence whenever it was sent, but a Stop or a restart only if it was sent afterwards. */
     public boolean isDisprovedBy(long sentAtMillis, long endedAtMillis) {
+        if (cause == Cause.UNLISTED && !isOfClaims()) {
+            return false; // a listing has left this row, and no inference from the BNG's accounting
+        }
         long roundingMillis = 2_000; // RADIUS counts whole seconds
         return (cause != Cause.RESTART && cause != Cause.PARTIAL_STOP)
                 || sentAtMillis + roundingMillis >= endedAtMillis - queuedMillis;
@@ -113,6 +123,9 @@ public record Suspicion(
     public Suspicion reserved() {
         long interval = lease.usage().sessions().isEmpty() ? lease.leaseMillis() / 3 : 0;
         for (AccountingSession session : lease.usage().sessions()) {
+            if (ListingMark.isMark(session)) {
+                continue;
+            }
             long longest = (session.expiresAtMillis() - session.seenAtMillis()) / 3;
             // A service's reports move the deadline of a silent parent, which does not lengthen its interval.
             long grantedMillis = Math.max(lease.leaseMillis(), session.expiresAtMillis() - lease.renewedAtMillis());

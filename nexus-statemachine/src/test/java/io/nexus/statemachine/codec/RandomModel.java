@@ -9,6 +9,7 @@ import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Envelope;
 import io.nexus.statemachine.command.LastResort;
+import io.nexus.statemachine.command.ListingStep;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.Reclaim;
 import io.nexus.statemachine.command.ShrinkPool;
@@ -18,6 +19,7 @@ import io.nexus.statemachine.model.AllocPolicy;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.Family;
@@ -95,7 +97,7 @@ public final class RandomModel {
     }
 
     public Command command() {
-        return switch (random.nextInt(39)) {
+        return switch (random.nextInt(40)) {
             case 36 ->
                 new SyncCommand.Call(
                         "bng-" + count(),
@@ -104,6 +106,16 @@ public final class RandomModel {
                         List.of(count(), count()),
                         maybe(this::tablePage));
             case 37 -> new SyncCommand.RequestTable(text(), random.nextLong());
+            case 39 ->
+                new ListingStep(
+                        ListingStep.Action.values()[random.nextInt(ListingStep.Action.values().length)],
+                        count(),
+                        "bng-" + count(),
+                        Bng.named("bng"),
+                        new TableToken(random.nextLong(), count(), count(), count()),
+                        count(),
+                        count(),
+                        List.of(new ListingStep.Entry(prefix(), text())));
             case 38 -> new SyncCommand.Waive(count(), text());
             case 33 -> claimCall();
             case 34 -> new ClaimCommand.Disconnect(count(), identity(), generation());

@@ -71,6 +71,8 @@ final class ClaimEvents implements EventSource {
                             sync.sendTable(() -> calls.call(session));
                             if (choose.oneIn(4)) {
                                 sync.sendOperatorCommand();
+                            } else if (choose.oneIn(2)) {
+                                sync.sendListing(() -> calls.call(session));
                             }
                         }))
                         .toList();

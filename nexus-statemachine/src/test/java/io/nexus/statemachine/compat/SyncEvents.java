@@ -1,12 +1,16 @@
 package io.nexus.statemachine.compat;
 
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.ListingStep;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.Reclaim;
 import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.TableToken;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Sends the calls and tables of BNGs that synchronize. A table lists some earlier grants, which may be outdated or another BNG's. */
@@ -44,6 +48,30 @@ record SyncEvents(CommandScript script, Choices choose, WorkloadPool pool, List<
                             asked));
             if (choose.oneIn(5)) {
                 script.repeatLast();
+            }
+        }
+    }
+
+    /** Sends every step of a RADIUS BNG's listing, each with some of the addresses that the scan finds and some others. */
+    void sendListing(Runnable meanwhile) {
+        Bng bng = Bng.named(choose.of("bng-1", "bng-1", "bng-2"));
+        TableToken token = new TableToken(0, 0, 0, 0);
+        List<Prefix> addresses = new ArrayList<>(List.of(pool.someAddress(), pool.someAddress()));
+        script.advanceClock(choose.of(1, 130_000));
+        for (ListingStep.Action action : ListingStep.Action.values()) {
+            List<ListingStep.Entry> entries = addresses.stream()
+                    .distinct()
+                    .filter(address -> choose.oneIn(2))
+                    .limit(8)
+                    .map(address -> new ListingStep.Entry(address, choose.of("", "", "ann")))
+                    .toList();
+            if (script.apply(new ListingStep(action, pool.instance(), bng.name(), bng, token, 0, 0, entries))
+                    instanceof Outcome.Compared compared) {
+                token = compared.token();
+                compared.findings().forEach(finding -> addresses.add(finding.address()));
+            }
+            if (choose.oneIn(8)) {
+                meanwhile.run();
             }
         }
     }

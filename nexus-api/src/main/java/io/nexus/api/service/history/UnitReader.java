@@ -10,6 +10,7 @@ import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Ids;
+import io.nexus.statemachine.model.ListingMark;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.StaticOrigin;
@@ -334,6 +335,21 @@ public final class UnitReader {
                 ? suspicion.bng().source()
                 : suspicion.bng().describe();
         long reservedUntil = former.reusableAtMillis() > nowMillis ? former.reusableAtMillis() : 0;
+        if (suspicion.listedUntilMillis() > nowMillis) {
+            String listedAt = suspicion.lease().usage().sessions().stream()
+                    .filter(ListingMark::isMark)
+                    .map(mark -> mark.bng().describe())
+                    .collect(Collectors.joining(" and "));
+            return new Description(
+                    State.SUSPECT,
+                    former.holder(),
+                    former.endedAtMillis(),
+                    former.freeAtMillis(),
+                    "in the session listing of " + listedAt
+                            + "; protected until a report or `nexus bng sync --apply --complete` settles it, at most until "
+                            + formatTime(suspicion.listedUntilMillis()),
+                    new UnitView.Suspect(suspicion.cause(), listedAt, suspicion.listedUntilMillis()));
+        }
         String inference = switch (suspicion.cause()) {
             case MISSING_REPORTS -> "its reports stopped";
             case SILENCE_LIMIT -> "no report came for silent_bng_max";

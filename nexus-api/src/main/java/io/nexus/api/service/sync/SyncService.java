@@ -135,7 +135,7 @@ public final class SyncService {
         });
     }
 
-    private void requireReady(String feature, CallContext context) {
+    void requireReady(String feature, CallContext context) {
         // A node that has not joined reports level 0, but its router fails with NODE_STARTING, which clients retry.
         if (!replicas.cluster().plan().clusterId().isEmpty() && router.featureLevel() < FeatureLevel.LEVEL_4) {
             throw Problem.upgradeRequired(feature, FeatureLevel.LEVEL_4, router.featureLevel())
@@ -166,7 +166,7 @@ public final class SyncService {
                 .toList());
     }
 
-    private static String required(String field, String value) {
+    static String required(String field, String value) {
         RequestValidator.throwIfInvalid(
                 field,
                 value.isEmpty() ? "A value is required." : Ids.attachmentProblem(value, Attachment.GATEWAY_BYTES_MAX));

@@ -22,7 +22,7 @@ record SyncToken(long table, Map<Integer, TableToken> segments) {
     }
 
     /** Throws a {@code ProblemException} if the text is no token. */
-    static SyncToken parse(String text) {
+    static SyncToken parse(String field, String text) {
         try {
             byte[] bytes = Base64.getUrlDecoder().decode(text);
             ByteReader in = new ByteReader(bytes);
@@ -36,7 +36,7 @@ record SyncToken(long table, Map<Integer, TableToken> segments) {
             in.end();
             return token;
         } catch (MalformedBytes | IllegalArgumentException e) {
-            throw Problem.field("table.token", "The value is not the table_token of a response.")
+            throw Problem.field(field, "The value is not the token of a response.")
                     .exception();
         }
     }

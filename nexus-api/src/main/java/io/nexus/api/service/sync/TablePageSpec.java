@@ -41,7 +41,7 @@ final class TablePageSpec {
      */
     TablePageSpec(TablePage page, String gateway, Map<String, PoolEntry> pools, int featureLevel, CallContext context) {
         this.page = page;
-        this.token = SyncToken.parse(page.getToken());
+        this.token = SyncToken.parse("table.token", page.getToken());
         requireAtMost("number", Integer.toUnsignedLong(page.getNumber()), SyncCommand.PAGES_MAX - 1);
         requireAtMost("sessions", page.getSessionsCount(), SyncCommand.PAGE_ENTRIES_MAX);
         requireAtMost("pending", page.getPendingCount(), SyncCommand.PAGE_ENTRIES_MAX);

@@ -5,11 +5,14 @@ import io.nexus.api.mapping.BngMapper;
 import io.nexus.api.mapping.ProtoMapper;
 import io.nexus.api.service.bng.BngQueryService;
 import io.nexus.api.service.radius.report.RadiusReportService;
+import io.nexus.api.service.sync.ListingService;
 import io.nexus.api.service.sync.SyncService;
 import io.nexus.api.v1.BngServiceGrpc;
 import io.nexus.api.v1.GetRadiusReportRequest;
 import io.nexus.api.v1.ListBngsRequest;
 import io.nexus.api.v1.ListBngsResponse;
+import io.nexus.api.v1.ListingRequest;
+import io.nexus.api.v1.ListingResponse;
 import io.nexus.api.v1.RadiusReport;
 import io.nexus.api.v1.RequestTableRequest;
 import io.nexus.api.v1.RequestTableResponse;
@@ -18,9 +21,11 @@ import io.nexus.api.v1.RequestTableResponse;
 public final class BngEndpoint extends BngServiceGrpc.BngServiceImplBase {
     private final BngQueryService bngs;
     private final SyncService sync;
+    private final ListingService listings;
     private final RadiusReportService reports;
 
-    public BngEndpoint(BngQueryService bngs, SyncService sync, RadiusReportService reports) {
+    public BngEndpoint(BngQueryService bngs, SyncService sync, ListingService listings, RadiusReportService reports) {
+        this.listings = listings;
         this.sync = sync;
         this.bngs = bngs;
         this.reports = reports;
@@ -38,6 +43,16 @@ public final class BngEndpoint extends BngServiceGrpc.BngServiceImplBase {
     @Override
     public void getRadiusReport(GetRadiusReportRequest request, StreamObserver<RadiusReport> observer) {
         UnaryCalls.respond(observer, context -> reports.report(request.getSinceSeconds(), context), report -> report);
+    }
+
+    @Override
+    public void compareListing(ListingRequest request, StreamObserver<ListingResponse> observer) {
+        UnaryCalls.respond(observer, context -> listings.compare(request, context), response -> response);
+    }
+
+    @Override
+    public void applyListing(ListingRequest request, StreamObserver<ListingResponse> observer) {
+        UnaryCalls.respond(observer, context -> listings.apply(request, context), response -> response);
     }
 
     @Override

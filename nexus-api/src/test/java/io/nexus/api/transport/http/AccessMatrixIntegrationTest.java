@@ -211,7 +211,7 @@ class AccessMatrixIntegrationTest {
         if (OPEN.contains(operation) || operation.matches(MONITORING)) {
             return List.of("monitor", "reader", "bng", "provisioner", "admin");
         }
-        if (operation.endsWith("/RequestTable")) {
+        if (operation.endsWith("/RequestTable") || operation.endsWith("Listing")) {
             return List.of("provisioner", "admin");
         }
         if (operation.matches(HISTORY)) {

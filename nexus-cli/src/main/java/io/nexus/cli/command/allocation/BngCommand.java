@@ -13,6 +13,7 @@ import io.nexus.api.v1.ListBngsRequest;
 import io.nexus.api.v1.ListBngsResponse;
 import io.nexus.api.v1.RequestTableRequest;
 import io.nexus.api.v1.RequestTableResponse;
+import io.nexus.cli.command.data.BngSyncCommand;
 import io.nexus.cli.command.option.FreshnessOptions;
 import io.nexus.cli.command.option.NonEmptyConverter;
 import io.nexus.cli.command.option.ServerOptions;
@@ -30,8 +31,13 @@ import picocli.CommandLine.Parameters;
 /** Implements the subcommands of {@code nexus bng}, which show the state of each BNG's accounting or API calls. */
 @Command(
         name = "bng",
-        description = "Show the BNGs that have sessions, on RADIUS or the API.",
-        subcommands = {BngCommand.ListAll.class, BngCommand.Show.class, BngCommand.RequestTable.class},
+        description = "Show the BNGs that have sessions, on RADIUS or the API, and compare their sessions with Nexus.",
+        subcommands = {
+            BngCommand.ListAll.class,
+            BngCommand.Show.class,
+            BngSyncCommand.class,
+            BngCommand.RequestTable.class
+        },
         footerHeading = "%nExamples:%n",
         footer = {"  nexus bng list"})
 public final class BngCommand {

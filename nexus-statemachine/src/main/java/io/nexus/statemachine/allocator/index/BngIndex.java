@@ -4,7 +4,9 @@ import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AccountingSession.State;
 import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.ListingMark;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.Suspicion;
 import io.nexus.statemachine.rows.UnitRow;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -26,6 +28,19 @@ public final class BngIndex {
     private final Map<Bng, IntervalHistogram> intervals = new HashMap<>(); // never iterated
 
     private final ClaimIndex claims = new ClaimIndex();
+    private final RoaringBitmap marked = new RoaringBitmap();
+
+    /** Returns the leases and suspect units with a {@link ListingMark}. The caller must not modify them. */
+    public RoaringBitmap marked() {
+        return marked;
+    }
+
+    private static boolean isMarked(@Nullable UnitRow row) {
+        Suspicion suspicion = row == null ? null : row.suspicion();
+        return row instanceof AllocationRow lease
+                ? ListingMark.untilMillis(lease.usage()) != 0
+                : suspicion != null && suspicion.listedUntilMillis() != 0;
+    }
 
     public ClaimIndex claims() {
         return claims;
@@ -81,6 +96,11 @@ public final class BngIndex {
                 && after instanceof AllocationRow next
                 && old.usage().equals(next.usage())) {
             return false;
+        }
+        if (isMarked(after)) {
+            marked.add((int) unit);
+        } else {
+            marked.remove((int) unit);
         }
         List<Bng> was = bngsOf(before);
         List<Bng> is = bngsOf(after);

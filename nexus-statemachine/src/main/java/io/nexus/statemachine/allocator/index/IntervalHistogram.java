@@ -4,6 +4,7 @@ import io.nexus.statemachine.allocator.session.ReportInterval;
 import io.nexus.statemachine.allocator.session.SessionLiveness;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.LeaseUsage;
+import io.nexus.statemachine.model.ListingMark;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +25,9 @@ final class IntervalHistogram {
                 ? 0
                 : TimeUnit.SECONDS.toMillis(binding.leaseSecondsMin()) / SessionLiveness.REPORTS_PER_LEASE;
         for (AccountingSession session : usage.sessions()) {
+            if (ListingMark.isMark(session)) {
+                continue;
+            }
             long measured = session.timing().intervalMillis();
             if (measured > 0) {
                 add(known, Math.min(measured, thirdOfLease(session)), change);

@@ -40,6 +40,7 @@ import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Invariant;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.LeaseUsage.Binding;
+import io.nexus.statemachine.model.ListingMark;
 import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.SessionTiming;
@@ -170,6 +171,11 @@ public final class LoginHandler {
                         isNameShared,
                         transaction.guard().liveness(unit.pool()))
                 : SuspectClaim.OTHER_LINE;
+        if (suspicion.listedUntilMillis() != 0
+                && (claim != SuspectClaim.OWN_LINE
+                        || ListingMark.mayBeOfOtherLine(suspicion.lease().usage()))) {
+            return SuspectClaim.OTHER_LINE;
+        }
         return claim == SuspectClaim.POSSIBLY_OWN && isNameShared && isRestartDisproved(unit, suspicion)
                 ? SuspectClaim.OTHER_LINE
                 : claim;
@@ -237,6 +243,7 @@ public final class LoginHandler {
             boolean isFixed = lease.row().type() == AllocType.PERMANENT
                     || pool.reservations().isConfigured(lease.unit());
             boolean isContested = pool.entry().spec().isShared(pool.plan().prefix(lease.unit()))
+                    || ListingMark.mayBeOfOtherLine(lease.row().usage())
                     || (pool.hasCollision(lease.unit()) && pool.lostWrites().isUnverified(lease.row()));
             leases.add(new LoginRules.Lease(
                     lease.row(),

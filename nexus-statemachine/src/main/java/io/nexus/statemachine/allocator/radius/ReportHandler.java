@@ -127,8 +127,7 @@ public final class ReportHandler {
             context.learning.onPacket(pool, input.command.leaseSeconds(), 0);
         }
         long verifiedBefore = verifiedLeases();
-        candidates.references.forEach(
-                (unit, reference) -> applyAndRecord(commandId, transaction.unit(pool, unit), reference));
+        candidates.references.forEach((unit, reference) -> applyToUnit(commandId, unit, reference));
         input.rememberIfStop();
         Heartbeat heartbeat = input.timer.finish(conflicts.found().size());
         ReportTiming timing = report.timing();
@@ -159,6 +158,18 @@ public final class ReportHandler {
     private boolean beganAfterLoss() {
         return report.beganAtMillis() > pool.lostWrites().endedMillis() + SessionTracker.CLOCK_SLACK_MILLIS
                 && report.beganAtMillis() < input.timer.sentAtMillis() - SessionTracker.CLOCK_SLACK_MILLIS;
+    }
+
+    private void applyToUnit(long commandId, long unit, Reference reference) {
+        if (!pool.bngs().marked().contains((int) unit)) {
+            applyAndRecord(commandId, transaction.unit(pool, unit), reference);
+            return;
+        }
+        int earlierMatches = matches.size();
+        MarkedReport.apply(input, unit, reference == Reference.NAMED, () -> {
+            applyAndRecord(commandId, transaction.unit(pool, unit), reference);
+            return matches.size() > earlierMatches;
+        });
     }
 
     /** Applies the report to a unit. If the packet names the address, the history then shows the session's use of it. */

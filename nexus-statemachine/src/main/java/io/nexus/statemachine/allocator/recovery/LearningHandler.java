@@ -266,6 +266,38 @@ public final class LearningHandler {
                 each -> each.awaitsTable() && !each.isDone() && each.bng().equals(Bng.ofApi(gateway)));
     }
 
+    /** Notes a complete listing of a RADIUS BNG. It also ends the wait that this BNG's reports or logins have begun, but no longer one. */
+    public void onListing(PoolState pool, Predicate<Bng> isMeant) {
+        LearningRow row = pool.lostWrites().row();
+        if (row.phase() != Phase.LEARNING) {
+            return;
+        }
+        Map<Bng, BngProgress> bngs = new TreeMap<>();
+        long ownWait = 0;
+        long otherWait = earliestEnd(row);
+        for (BngProgress each : row.bngs()) {
+            if (isMeant.test(each.bng())) {
+                ownWait = Math.max(ownWait, ReportingPeriods.latestEnd(each));
+                bngs.put(each.bng(), new BngProgress(each.bng(), 0, 0, now));
+            } else {
+                otherWait = Math.max(otherWait, ReportingPeriods.latestEnd(each));
+                bngs.put(each.bng(), each);
+            }
+        }
+        for (Bng bng : filter(pool.bngs().all(), isMeant)) {
+            if (bngs.size() < LearningRow.BNGS_MAX
+                    && bngs.putIfAbsent(bng, new BngProgress(bng, 0, 0, now)) == null) { // it has only logins
+                ownWait = Math.max(
+                        ownWait, row.loss().endedMillis() + SessionLiveness.evidenceMillis(intervalOf(pool, bng)));
+            }
+        }
+        learn(
+                pool,
+                row.untilMillis() > ownWait ? row.untilMillis() : Math.min(row.untilMillis(), otherWait),
+                List.copyOf(bngs.values()));
+        advance(pool);
+    }
+
     /** Notes a complete table of these BNGs, or the operator's waiver. Returns false if the pool awaits none of them. */
     public boolean stopAwaiting(PoolState pool, Predicate<Bng> isMeant) {
         LearningRow row = pool.lostWrites().row();

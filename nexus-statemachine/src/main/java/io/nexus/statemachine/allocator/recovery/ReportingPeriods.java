@@ -3,6 +3,7 @@ package io.nexus.statemachine.allocator.recovery;
 import io.nexus.statemachine.allocator.session.ReportInterval;
 import io.nexus.statemachine.allocator.session.SegmentRules;
 import io.nexus.statemachine.allocator.session.SessionLiveness;
+import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.rows.LearningRow.BngProgress;
 import java.util.function.LongSupplier;
 
@@ -76,6 +77,12 @@ record ReportingPeriods(SegmentRules rules, long outageEndedMillis) {
         return endsPause
                 ? Math.min(atMillis + interval, before.firstMillis() + SessionLiveness.evidenceMillis(interval))
                 : 0;
+    }
+
+    /** Returns the time up to which this BNG's reports or calls can have prolonged the wait. */
+    static long latestEnd(BngProgress period) {
+        return period.firstMillis()
+                + Math.max(SyncCommand.OUTAGE_MILLIS, SessionLiveness.evidenceMillis(period.intervalMillis()));
     }
 
     /** Without the strict rules, one interval of reports will do if the BNG then sends nothing for another. */

@@ -4,6 +4,7 @@ import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.index.ExpiryIndex;
 import io.nexus.statemachine.allocator.index.UnitBitmap;
 import io.nexus.statemachine.allocator.index.WidePrefixIndex;
+import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.ExpiryGuard;
 import io.nexus.statemachine.allocator.state.LostWrites;
@@ -16,9 +17,11 @@ import io.nexus.statemachine.command.Outcome.Rejected;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.EndReason;
 import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.ListingMark;
 import io.nexus.statemachine.model.Prospect;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.FormerRow;
+import io.nexus.statemachine.rows.Suspicion;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -335,9 +338,25 @@ public final class AddressSelector {
         boolean isWish =
                 claimant == null && (request.isOffer || (!request.gateway.isEmpty() && !suspects.isForLogin()));
         Rejected held = rejection(pool, unit, former, holder);
-        return held == null && !isForReports && isClaimedForOther(pool, former, holder, isWish)
+        return held == null
+                        && !isForReports
+                        && (isClaimedForOther(pool, former, holder, isWish)
+                                || isListedForOther(unitState, holder, claimant != null || suspects.isForLogin()))
                 ? Rejections.claimed(pool, unit)
                 : held;
+    }
+
+    /** A static address that a listing shows without a name counts as in use by its own subscriber. */
+    private boolean isListedForOther(UnitState unit, Identity holder, boolean isStatic) {
+        Suspicion suspicion = unit.suspicion();
+        if (suspicion == null || suspicion.listedUntilMillis() <= transaction.clockMillis()) {
+            return false;
+        }
+        String user = suspicion.lease().holder().subscriber();
+        return !ReportMatcher.areRelated(holder.subscriber(), user)
+                && !(isStatic
+                        && user.equals(
+                                ListingMark.unknownUser(unit.pool().plan().prefix(unit.unit()))));
     }
 
     private @Nullable FormerRow afterExpiry(UnitState lease) {

@@ -78,7 +78,7 @@ public final class SuspectSelector {
     public boolean returnsTo(UnitState unit, Identity holder) {
         Suspicion suspicion = Objects.requireNonNull(unit.suspicion());
         AllocationRow lease = suspicion.lease();
-        if (!lease.holder().equals(holder)) {
+        if (!lease.holder().equals(holder) || suspicion.listedUntilMillis() != 0) {
             return false;
         }
         ClaimLiveness liveness = transaction.claims().liveness(unit.pool());

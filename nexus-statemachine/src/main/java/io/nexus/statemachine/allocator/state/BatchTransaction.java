@@ -397,9 +397,13 @@ public final class BatchTransaction implements AutoCloseable {
         pools.addPools(updates);
         for (UnitState unitState : changedInOrder) {
             UnitRow now = unitState.currentRow();
-            if (unitState.storedRow() != null || now != null) {
+            byte[] value = now == null ? null : now.encode();
+            // A suspect address can end a batch as it began, because its row keeps the log position of the lease's end.
+            boolean isUnchanged =
+                    Arrays.equals(unitState.storedRow(), value) && (value == null || rules().tracksClaims());
+            if (!isUnchanged) {
                 byte[] key = RowKeys.allocation(unitState.pool().instance(), unitState.unit());
-                updates.add(new RowUpdate(key, unitState.storedRow(), now == null ? null : now.encode()));
+                updates.add(new RowUpdate(key, unitState.storedRow(), value));
             }
         }
         pools.addReservations(updates);

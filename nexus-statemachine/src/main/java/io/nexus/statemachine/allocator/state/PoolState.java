@@ -405,6 +405,7 @@ public final class PoolState {
         Invariant.check(former.generation() <= floor, "causal length %d is above floor %d", former.generation(), floor);
         occupy(unit);
         holds.add(unit, former);
+        bngs.changed(unit, null, former);
     }
 
     /** Loads a stored reservation. Reservations are loaded after the rows of the units. */

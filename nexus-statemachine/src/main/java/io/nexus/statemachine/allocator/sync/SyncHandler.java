@@ -15,6 +15,7 @@ import io.nexus.statemachine.allocator.state.Rejections;
 import io.nexus.statemachine.allocator.state.RowOverlay;
 import io.nexus.statemachine.allocator.state.SegmentState;
 import io.nexus.statemachine.command.ClaimCommand;
+import io.nexus.statemachine.command.ListingStep;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.command.SyncCommand.PageResult;
@@ -115,6 +116,18 @@ public final class SyncHandler {
     public Outcome apply(long commandId, SyncCommand command) {
         if (command instanceof SyncCommand.Call call) {
             return call(commandId, call);
+        } else if (command instanceof ListingStep step) {
+            PoolState pool = state.pools.get(step.instance());
+            if (pool == null) {
+                return Rejections.unknownPool(step.instance());
+            }
+            Outcome refusal =
+                    pool.isSealed() ? Rejections.sealed(pool) : state.recovery.rejectionForPool(pool.instance());
+            return refusal != null
+                    ? refusal
+                    : new ListingHandler(context, learning, pool, step)
+                            .apply(token((long) step.instance() << Integer.SIZE
+                                    ^ step.label().hashCode()));
         } else if (command instanceof SyncCommand.Waive waive) {
             PoolState pool = state.pools.get(waive.instance());
             return pool == null

@@ -1,0 +1,146 @@
+package io.nexus.cli.command.data;
+
+import io.nexus.cli.command.option.DurationConverter;
+import io.nexus.cli.command.option.NonEmptyConverter;
+import io.nexus.cli.common.CommandException;
+import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.transfer.listing.SessionListing;
+import io.nexus.cli.transfer.source.InvalidFileException;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The input of {@code nexus bng sync}: a BNG, and the output of a command or a file with its age. */
+final class ListingSource {
+    @Parameters(
+            index = "0",
+            paramLabel = "BNG",
+            converter = NonEmptyConverter.class,
+            description = "NAS-Identifier, NAS address or source address that only this BNG has.")
+    String bng = "";
+
+    @Parameters(
+            index = "1..*",
+            paramLabel = "COMMAND",
+            description =
+                    "Command that prints the BNG's sessions, after `--`. It runs without a shell and without input.")
+    List<String> command = new ArrayList<>();
+
+    @Option(
+            names = "--file",
+            paramLabel = "FILE",
+            description = "Read the listing from a file, or with - from standard input. Needs --as-of.")
+    @Nullable
+    String file;
+
+    @Option(
+            names = "--as-of",
+            paramLabel = DurationConverter.LABEL,
+            converter = DurationConverter.Seconds.class,
+            description =
+                    "How long ago the BNG began the listing, such as 10m; at most a day. Too much is safe, and too little is not.")
+    @Nullable
+    Long ageSeconds;
+
+    @Option(
+            names = "--command-timeout",
+            paramLabel = DurationConverter.LABEL,
+            converter = DurationConverter.Seconds.class,
+            description = "Time limit for the command. Default: 5m.")
+    long timeoutSeconds = 300;
+
+    /** Checks the options, and returns the age of the listing in seconds. */
+    int age() throws IOException {
+        if (command.isEmpty() == (file == null)) {
+            throw usage("Give either a command after `--`, or --file.");
+        }
+        if (file != null && ageSeconds == null) {
+            throw usage("--file needs --as-of, because the listing says nothing about later sessions.");
+        }
+        long age = ageSeconds == null ? 0 : ageSeconds;
+        if (file != null && !file.equals("-")) {
+            if (!Files.isReadable(Path.of(file)) || Files.isDirectory(Path.of(file))) {
+                throw usage("The file " + file + " cannot be read.");
+            }
+            // A listing is at least as old as its file.
+            age = Math.max(
+                    age,
+                    Duration.between(Files.getLastModifiedTime(Path.of(file)).toInstant(), Instant.now())
+                                    .toSeconds()
+                            + 1);
+        }
+        if (age > TimeUnit.DAYS.toSeconds(1)) {
+            throw usage("The listing is over a day old. List the sessions again.");
+        }
+        return (int) age;
+    }
+
+    SessionListing read() throws IOException, InterruptedException {
+        try (InputStream bytes = file == null
+                ? new ByteArrayInputStream(run())
+                : file.equals("-") ? System.in : Files.newInputStream(Path.of(file))) {
+            return new SessionListing(bytes);
+        } catch (InvalidFileException e) {
+            throw usage(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private byte[] run() throws IOException, InterruptedException {
+        Process process;
+        try {
+            process = new ProcessBuilder(command)
+                    .redirectError(ProcessBuilder.Redirect.INHERIT)
+                    .start();
+        } catch (IOException e) {
+            throw failed("did not start: " + e.getMessage());
+        }
+        FutureTask<byte[]> output = new FutureTask<>(() -> {
+            byte[] bytes = process.getInputStream().readNBytes(SessionListing.BYTES_MAX + 1);
+            if (bytes.length > SessionListing.BYTES_MAX) {
+                throw new IOException("it printed more than 32 MiB");
+            }
+            if (process.waitFor() != 0) {
+                throw new IOException("its exit code is " + process.exitValue());
+            }
+            return bytes;
+        });
+        try {
+            process.getOutputStream().close();
+            Thread reader = new Thread(output, "listing-reader");
+            reader.setDaemon(true);
+            reader.start();
+            return output.get(timeoutSeconds, TimeUnit.SECONDS);
+        } catch (ExecutionException e) {
+            throw failed(
+                    "failed: " + Objects.requireNonNullElse(e.getCause(), e).getMessage());
+        } catch (TimeoutException e) {
+            throw failed("did not end within " + timeoutSeconds
+                    + " s. Turn the BNG's pager off, or raise --command-timeout");
+        } finally {
+            process.descendants().forEach(ProcessHandle::destroyForcibly);
+            process.destroyForcibly();
+        }
+    }
+
+    private static CommandException failed(String how) {
+        return new CommandException(ExitCode.FAILED, "The command " + how + ". Nothing was changed.");
+    }
+
+    private static CommandException usage(String message) {
+        return new CommandException(ExitCode.USAGE, message);
+    }
+}

@@ -1,0 +1,194 @@
+package io.nexus.cli.transfer.listing;
+
+import io.nexus.api.client.NexusClient;
+import io.nexus.api.v1.ListingEntry;
+import io.nexus.api.v1.ListingFinding;
+import io.nexus.cli.common.Plurals;
+import io.nexus.cli.transfer.listing.ListingRow.Result;
+import io.nexus.cli.transfer.validation.KnownPool;
+import io.nexus.statemachine.command.ListingStep.Action;
+import io.nexus.statemachine.command.ListingStep.Verdict;
+import io.nexus.statemachine.model.Family;
+import io.nexus.statemachine.model.RadiusAttribute;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Compares a BNG's listing with the pools of one address space, and repairs the differences. This class decides what needs the whole
+ * listing. The pool checks each address again when it changes it, so concurrent logins are safe. Every method blocks.
+ */
+public final class ListingComparison {
+    /** A complete listing may lack this many sessions that seem to be up, because their Stops are lost or on their way. */
+    private static final int MISSING_TOLERATED = 3;
+
+    private static final int MISSING_PERCENT_MAX = 2;
+
+    private final List<PoolListing> pools;
+    private final Set<String> selected;
+    private final Map<PoolListing, List<ListingEntry>> listed = new HashMap<>();
+    private final Map<PoolListing, List<ListingRow>> rows = new LinkedHashMap<>();
+    private final Set<RadiusAttribute> kinds = EnumSet.noneOf(RadiusAttribute.class);
+    private final Map<Line, List<Use>> lines = new HashMap<>();
+    private boolean endsAtPager;
+    private boolean isEmpty;
+
+    private record Line(String subscriber, long key) {
+        static Line of(ListingFinding finding) {
+            return new Line(finding.getSubscriberId(), finding.getLine());
+        }
+    }
+
+    /** One address of an access line. */
+    private record Use(RadiusAttribute kind, String session, boolean isListed) {}
+
+    /** Takes the tokens, so the caller must read the listing afterwards. Only the selected pools get results. */
+    public ListingComparison(
+            NexusClient client, String bng, List<KnownPool> space, Set<String> selected, int ageSeconds) {
+        this.pools = space.stream()
+                .map(pool -> new PoolListing(client, pool, bng, ageSeconds))
+                .toList();
+        this.selected = selected;
+    }
+
+    public void compare(SessionListing listing) {
+        endsAtPager = listing.endsAtPager();
+        Map<PoolListing, List<ListingFinding>> missing = new HashMap<>();
+        pools.forEach(pool -> missing.put(pool, compare(pool, listing)));
+        isEmpty = kinds.isEmpty();
+        rows.keySet().removeIf(pool -> !selected.contains(pool.pool.id()));
+        rows.forEach((pool, ofPool) -> missing.getOrDefault(pool, List.of())
+                .forEach(finding ->
+                        ofPool.add(new ListingRow(pool.pool.id(), judgeMissing(pool, finding), "", finding, false))));
+    }
+
+    /** Judges the pool's listed addresses, and returns the missing ones. */
+    private List<ListingFinding> compare(PoolListing pool, SessionListing listing) {
+        Map<String, String> names = new LinkedHashMap<>();
+        listing.unitsOf(pool.pool)
+                .forEach((unit, name) -> names.put(unit.isAddress() ? unit.address() : unit.toString(), name));
+        List<ListingEntry> entries = names.entrySet().stream()
+                .map(each -> ListingEntry.newBuilder()
+                        .setIp(each.getKey())
+                        .setSubscriberId(each.getValue())
+                        .build())
+                .toList();
+        List<ListingRow> ofPool = new ArrayList<>();
+        for (ListingFinding finding : pool.send(Action.COMPARE, entries)) {
+            Result result =
+                    finding.getReplacedSessionId().isEmpty() ? Result.valueOf(finding.getVerdict()) : Result.REPLACED;
+            ofPool.add(new ListingRow(pool.pool.id(), result, names.getOrDefault(finding.getIp(), ""), finding, false));
+            kinds.add(pool.kind());
+        }
+        listed.put(pool, entries);
+        rows.put(pool, ofPool);
+        List<ListingFinding> known = pool.scan();
+        known.stream()
+                .filter(finding -> finding.getLine() != 0)
+                .forEach(finding -> lines.computeIfAbsent(Line.of(finding), line -> new ArrayList<>())
+                        .add(new Use(pool.kind(), finding.getSessionId(), names.containsKey(finding.getIp()))));
+        return known.stream()
+                .filter(finding -> !names.containsKey(finding.getIp()))
+                .toList();
+    }
+
+    private boolean covers(RadiusAttribute kind) {
+        return isEmpty || kinds.contains(kind);
+    }
+
+    /** A running session may take its prefix at any time, and few listings show its routes. */
+    private Result judgeMissing(PoolListing pool, ListingFinding finding) {
+        if (!covers(pool.kind())) {
+            return Result.NOT_COVERED;
+        }
+        for (Use use : lines.getOrDefault(Line.of(finding), List.of())) {
+            boolean isSameSession = !use.session.isEmpty() && use.session.equals(finding.getSessionId());
+            boolean mayBeListedElsewhere = !covers(use.kind)
+                    && !finding.getReported()
+                    && pool.pool.addresses().first().family() == Family.IPV6;
+            if (mayBeListedElsewhere || (use.isListed && (isSameSession || use.kind != pool.kind()))) {
+                return Result.UNUSED;
+            }
+        }
+        return is(finding, Verdict.RECENT) ? Result.RECENT : Result.ONLY_NEXUS;
+    }
+
+    private static boolean is(ListingFinding finding, Verdict verdict) {
+        return finding.getVerdict().equals(verdict.name());
+    }
+
+    public List<ListingRow> rows() {
+        return rows.values().stream().flatMap(List::stream).toList();
+    }
+
+    /** Returns the signs that the listing is cut short, as sentences. */
+    public List<String> doubts() {
+        List<ListingFinding> missing = rows().stream()
+                .filter(row -> row.result() == Result.ONLY_NEXUS)
+                .map(ListingRow::finding)
+                .toList();
+        long since = missing.stream()
+                .filter(finding -> is(finding, Verdict.REPORTED_SINCE))
+                .count();
+        long onTime =
+                missing.stream().filter(finding -> is(finding, Verdict.ON_TIME)).count();
+        long shown = rows.keySet().stream()
+                .mapToLong(pool -> listed.getOrDefault(pool, List.of()).size())
+                .sum();
+        List<String> doubts = new ArrayList<>();
+        if (isEmpty) {
+            doubts.add("The listing has no address of the pools.");
+        }
+        if (endsAtPager) {
+            doubts.add("The listing ends at the prompt of a pager.");
+        }
+        if (since > 0) {
+            doubts.add("The listing lacks " + Plurals.count(since, "session") + " that reported afterwards.");
+        }
+        if (onTime > Math.min(shown, Math.max(MISSING_TOLERATED, shown * MISSING_PERCENT_MAX / 100))) {
+            doubts.add("The listing lacks " + Plurals.count(onTime, "session") + " that reported on time.");
+        } else if (missing.size() > Math.max(MISSING_TOLERATED, shown)) {
+            doubts.add("The listing lacks more of the BNG's addresses than it shows.");
+        }
+        return doubts;
+    }
+
+    /** Sends the agreeing addresses too, because a restored or overdue lease does not keep its address by itself. */
+    public void protect() {
+        rows.forEach((pool, ofPool) -> {
+            pool.send(Action.PROTECT, listed.getOrDefault(pool, List.of()));
+            ofPool.replaceAll(
+                    row -> row.with(row.result(), row.result() == Result.ONLY_BNG || row.result() == Result.CONFLICT));
+        });
+    }
+
+    /** Ends the missing sessions. The learning ends first, because a pool would wait on for a BNG that loses its last session. */
+    public void complete(Set<String> learningPools) {
+        rows.forEach((pool, ofPool) -> {
+            if (covers(pool.kind()) && learningPools.contains(pool.pool.id())) {
+                pool.stopAwaiting();
+            }
+            end(pool, ofPool, Result.ONLY_NEXUS, Action.END_MISSING);
+            end(pool, ofPool, Result.REPLACED, Action.END_REPLACED);
+        });
+    }
+
+    private static void end(PoolListing pool, List<ListingRow> ofPool, Result result, Action action) {
+        List<ListingEntry> entries = ofPool.stream()
+                .filter(row -> row.result() == result)
+                .map(ListingRow::entry)
+                .toList();
+        Set<String> ended = pool.send(action, entries).stream()
+                .filter(finding -> is(finding, Verdict.ENDED))
+                .map(ListingFinding::getIp)
+                .collect(Collectors.toSet());
+        ofPool.replaceAll(row -> row.result() != result
+                ? row
+                : ended.contains(row.finding().getIp()) ? row.with(result, true) : row.with(Result.RECENT, false));
+    }
+}

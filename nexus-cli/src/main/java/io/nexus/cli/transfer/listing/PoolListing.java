@@ -1,0 +1,71 @@
+package io.nexus.cli.transfer.listing;
+
+import io.nexus.api.client.NexusClient;
+import io.nexus.api.v1.BngServiceGrpc;
+import io.nexus.api.v1.ListingEntry;
+import io.nexus.api.v1.ListingFinding;
+import io.nexus.api.v1.ListingRequest;
+import io.nexus.api.v1.ListingResponse;
+import io.nexus.cli.common.Responses;
+import io.nexus.cli.transfer.validation.KnownPool;
+import io.nexus.statemachine.command.ListingStep;
+import io.nexus.statemachine.command.ListingStep.Action;
+import io.nexus.statemachine.model.RadiusAttribute;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Sends the steps of one listing to one pool, in pages. Every method blocks. */
+final class PoolListing {
+
+    final KnownPool pool;
+    private final NexusClient client;
+    private final ListingRequest base;
+
+    /** Takes the token. */
+    PoolListing(NexusClient client, KnownPool pool, String bng, int ageSeconds) {
+        this.client = client;
+        this.pool = pool;
+        ListingRequest.Builder request =
+                ListingRequest.newBuilder().setBng(bng).setPoolId(pool.id()).setAgeSeconds(ageSeconds);
+        this.base =
+                request.setToken(call(client, Action.BEGIN, request).getToken()).build();
+    }
+
+    /** Returns the kind of address, such as a delegated prefix. A listing may show only some kinds. */
+    RadiusAttribute kind() {
+        return pool.attribute();
+    }
+
+    List<ListingFinding> scan() {
+        List<ListingFinding> findings = new ArrayList<>();
+        int cursor = 0;
+        do {
+            ListingResponse page = call(client, Action.SCAN, base.toBuilder().setCursor(cursor));
+            findings.addAll(page.getFindingsList());
+            cursor = page.getNextCursor();
+        } while (cursor != 0);
+        return findings;
+    }
+
+    List<ListingFinding> send(Action action, List<ListingEntry> entries) {
+        List<ListingFinding> findings = new ArrayList<>();
+        for (int from = 0; from < entries.size(); from += ListingStep.ENTRIES_MAX) {
+            List<ListingEntry> page = entries.subList(from, Math.min(entries.size(), from + ListingStep.ENTRIES_MAX));
+            findings.addAll(
+                    call(client, action, base.toBuilder().addAllEntries(page)).getFindingsList());
+        }
+        return findings;
+    }
+
+    void stopAwaiting() {
+        call(client, Action.STOP_AWAITING, base.toBuilder());
+    }
+
+    private static ListingResponse call(NexusClient client, Action action, ListingRequest.Builder request) {
+        return Responses.await(client.ask(
+                action.compareTo(Action.PROTECT) < 0
+                        ? BngServiceGrpc.getCompareListingMethod()
+                        : BngServiceGrpc.getApplyListingMethod(),
+                request.setStep(action.name()).build()));
+    }
+}

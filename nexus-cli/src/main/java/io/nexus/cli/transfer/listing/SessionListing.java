@@ -1,0 +1,161 @@
+package io.nexus.cli.transfer.listing;
+
+import io.nexus.cli.transfer.reader.ImportFormat;
+import io.nexus.cli.transfer.source.AddressScanner;
+import io.nexus.cli.transfer.source.InvalidFileException;
+import io.nexus.cli.transfer.source.LineReader;
+import io.nexus.cli.transfer.source.NetworkFact;
+import io.nexus.cli.transfer.source.ReadOptions;
+import io.nexus.cli.transfer.source.RowPosition;
+import io.nexus.cli.transfer.source.RowSink;
+import io.nexus.cli.transfer.source.SourceFile;
+import io.nexus.cli.transfer.source.SourceLayout;
+import io.nexus.cli.transfer.source.SourceRow;
+import io.nexus.cli.transfer.source.Vacancy;
+import io.nexus.cli.transfer.validation.KnownPool;
+import io.nexus.statemachine.model.AddressRange;
+import io.nexus.statemachine.model.Ids;
+import io.nexus.statemachine.model.Prefix;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/**
+ * The addresses in a BNG's session listing. A scan of the whole text finds them, so a row that no reader understands still counts.
+ * If an import reader knows the format, it adds the user names.
+ */
+public final class SessionListing {
+    public static final int BYTES_MAX = 32 << 20;
+
+    /** A routed prefix stands for at most 2 to this power addresses or prefixes of a pool. */
+    private static final int SPANNED_BITS_MAX = 8;
+
+    private static final Pattern CONTROL = Pattern.compile("\\e\\[[0-?]*+[ -/]*+[@-~]|[\\x00\\x08]");
+    private static final Pattern INVISIBLE = Pattern.compile("\\p{Cf}");
+    private static final Pattern PAGER = Pattern.compile(
+            "(?i)<?-{2,4} ?\\(?more(?: \\d++%)?\\)? ?-{2,4}>?|Press any key to continue \\(Q to quit\\)|Press Q to quit[^\\r\\n.]{0,120}\\.|-- \\[Q quit[^]\\r\\n]{0,80}]");
+
+    /** The shortest prefix length that the text gives each address. */
+    private final NavigableMap<Prefix, Integer> lengths = new TreeMap<>();
+
+    private final Map<Prefix, String> names = new HashMap<>();
+    private final boolean endsAtPager;
+
+    /** Reads a listing in any encoding that an import detects. */
+    public SessionListing(InputStream bytes) throws IOException {
+        String text = LineReader.withoutColours(decode(bytes));
+        text = CONTROL.matcher(INVISIBLE.matcher(text).replaceAll("")).replaceAll(" ");
+        String[] pages = PAGER.split(text, -1);
+        endsAtPager = pages.length > 1
+                && pages[pages.length - 1]
+                                .lines()
+                                .filter(line -> !line.isBlank())
+                                .count()
+                        <= 1
+                && addressesIn(pages[pages.length - 1]).isEmpty();
+        text = String.join(" ", pages);
+        new AddressScanner((address, length, line) -> lengths.merge(address, length, Math::min)).scan(text);
+        try (SourceFile file = SourceFile.of(
+                new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)), StandardCharsets.UTF_8)) {
+            ImportFormat.detect(file.head()).newReader().read(file, ReadOptions.DEFAULTS, new NameCollector());
+        } catch (InvalidFileException e) {
+            names.clear(); // the text has no known format
+        }
+    }
+
+    private static String decode(InputStream in) throws IOException {
+        byte[] bytes = in.readNBytes(BYTES_MAX + 1);
+        StringBuilder text = new StringBuilder();
+        try (SourceFile file = SourceFile.of(new ByteArrayInputStream(bytes), null)) {
+            char[] buffer = new char[8_192];
+            for (int count = 0;
+                    count >= 0 && text.length() <= BYTES_MAX;
+                    count = file.text().read(buffer)) {
+                text.append(buffer, 0, count);
+            }
+        } catch (InvalidFileException e) { // an import refuses XML, and takes a pager's backspaces for binary data
+            text = new StringBuilder(new String(bytes, StandardCharsets.UTF_8));
+        }
+        if (Math.max(bytes.length, text.length()) > BYTES_MAX) {
+            throw new InvalidFileException("The listing exceeds 32 MiB. Select fewer columns.");
+        }
+        return text.toString();
+    }
+
+    private static List<Prefix> addressesIn(String text) {
+        List<Prefix> found = new ArrayList<>();
+        new AddressScanner((address, length, line) -> found.add(address)).scan(text);
+        return found;
+    }
+
+    /** True if at most a command prompt follows the last prompt of a pager. */
+    public boolean endsAtPager() {
+        return endsAtPager;
+    }
+
+    /** Returns the pool's listed addresses or prefixes, each with its user name or an empty one. */
+    public Map<Prefix, String> unitsOf(KnownPool pool) {
+        Map<Prefix, String> units = new TreeMap<>();
+        lengths.subMap(pool.addresses().first(), true, pool.addresses().last(), true)
+                .forEach((address, length) -> {
+                    Prefix stated = Prefix.masked(address.family(), address.hi(), address.lo(), length);
+                    String name = names.getOrDefault(address, names.getOrDefault(stated.firstAddress(), ""));
+                    if (length >= pool.unitLength()
+                            || !stated.firstAddress().equals(address)) { // 10.0.0.5/24 is one host
+                        units.merge(
+                                pool.unitContaining(address),
+                                name,
+                                (first, second) -> first.isEmpty() ? second : first);
+                    } else if (!pool.addresses()
+                            .isInside(stated)) { // a route of a session, and not the pool's own subnet
+                        for (long unit : pool.plan().allocatableUnits(AddressRange.of(stated), 1 << SPANNED_BITS_MAX)) {
+                            units.putIfAbsent(pool.plan().prefix(unit), name);
+                        }
+                    }
+                });
+        return units;
+    }
+
+    /** Keeps the holders of a reader's rows, and ignores the rest. */
+    private final class NameCollector implements RowSink {
+        @Override
+        public void row(SourceRow row) {
+            String name = row.cells().getOrDefault("subscriber_id", "");
+            if (Ids.subscriberProblem(name) == null) {
+                addressesIn(row.cells().getOrDefault("ip", "")).forEach(address -> names.put(address, name));
+            }
+        }
+
+        @Override
+        public void layout(SourceLayout layout) {}
+
+        @Override
+        public void vacant(RowPosition position, String address, Vacancy vacancy) {}
+
+        @Override
+        public void skipped(RowPosition position, String reason) {}
+
+        @Override
+        public void invalid(RowPosition position, String column, String message) {}
+
+        @Override
+        public void note(String sentence) {}
+
+        @Override
+        public void warning(String sentence) {}
+
+        @Override
+        public void unused(RowPosition position, String place, String text) {}
+
+        @Override
+        public void network(NetworkFact fact) {}
+    }
+}

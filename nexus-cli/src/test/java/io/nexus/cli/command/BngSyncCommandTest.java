@@ -1,0 +1,139 @@
+package io.nexus.cli.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.local.EmbeddedNode;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs {@code nexus bng sync} against a node. Session N has the address 10.0.0.N. */
+final class BngSyncCommandTest {
+    private static final String COMPLETE = "bng-1 --apply --complete";
+
+    @TempDir
+    Path dir;
+
+    private final HttpClient http = HttpClient.newHttpClient();
+    private EmbeddedNode node;
+    private NodeCommands nexus;
+
+    @BeforeEach
+    void start() throws IOException {
+        node = new EmbeddedNode(dir.resolve("data"));
+        nexus = NodeCommands.of(node.grpc());
+        nexus.ok("pool create homes --cidr 10.0.0.0/22 --ttl 3600");
+    }
+
+    @AfterEach
+    void stop() {
+        node.close();
+    }
+
+    private void connect(int number, boolean hasPrefix) throws Exception {
+        String json = """
+{"Acct-Status-Type": "Start", "NAS-Identifier": "bng-1", "User-Name": "user%1$d", "Acct-Session-Id": "S%1$d",
+ "Framed-IP-Address": "10.0.0.%1$d"%2$s}""".formatted(
+                        number, hasPrefix ? ", \"Delegated-IPv6-Prefix\": \"2001:db8:0:" + number + "00::/56\"" : "");
+        HttpRequest start = HttpRequest.newBuilder(URI.create("http://" + node.http() + "/api/v1/radius/accounting"))
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString(json))
+                .build();
+        assertThat(http.send(start, HttpResponse.BodyHandlers.discarding()).statusCode())
+                .isEqualTo(204);
+    }
+
+    private String sync(ExitCode expected, String options, Object... command) {
+        return new NodeCommands(List.of())
+                .run(expected, "bng sync --server " + node.grpc() + " " + options + " --", command);
+    }
+
+    @Test
+    void differences_areListedAndThenRepaired() throws Exception {
+        for (int number = 2; number <= 4; number++) {
+            connect(number, false);
+        }
+        String listing = "username,ip\nuser2,10.0.0.2\neve,10.0.0.3\nbob,10.0.0.9";
+
+        JsonNode json = new ObjectMapper().readTree(sync(ExitCode.VIOLATED, "bng-1 -o json", "echo", listing));
+        assertThat(json.findValuesAsText("result")).containsExactly("agreed", "conflict", "only_bng", "only_nexus");
+        assertThat(sync(ExitCode.VIOLATED, "bng-1 --apply", "echo", listing))
+                .containsPattern("10.0.0.9 +homes +only_bng +bob .* protected");
+        nexus.ok("lookup user4");
+        assertThat(nexus.ok("explain 10.0.0.9")).contains("in the session listing of bng-1");
+        assertThat(sync(ExitCode.OK, COMPLETE, "echo", listing.replace("eve", "user3")))
+                .containsPattern("user4 +bng-1 +S4 +ended");
+        assertThat(sync(ExitCode.OK, "bng-1", "echo", "10.0.0.2 10.0.0.3 10.0.0.9"))
+                .contains("2 agreed, 1 protected.");
+        nexus.ok("verify");
+        nexus.ok("backup", dir.resolve("backup"));
+        try (EmbeddedNode restored = new EmbeddedNode(dir.resolve("restored"))) {
+            NodeCommands.of(restored.grpc()).ok("restore", dir.resolve("backup"));
+            assertThat(NodeCommands.of(restored.grpc()).ok("explain 10.0.0.9")).contains("in the session listing");
+        }
+    }
+
+    @Test
+    void doubtfulInput_changesNothing() throws Exception {
+        for (int number = 2; number <= 4; number++) {
+            connect(number, false);
+        }
+        Path file = Files.writeString(dir.resolve("table"), "10.0.0.2\n");
+
+        assertThat(sync(ExitCode.REFUSED, COMPLETE, "true")).contains("no address");
+        assertThat(sync(ExitCode.REFUSED, COMPLETE, "cat", file)).contains("2 sessions that reported on time");
+        assertThat(sync(ExitCode.REFUSED, COMPLETE, "echo", "10.0.0.2 10.0.0.3\n--More--"))
+                .contains("prompt of a pager");
+        assertThat(sync(ExitCode.FAILED, COMPLETE + " --force", "false")).contains("exit code is 1");
+        assertThat(sync(ExitCode.FAILED, COMPLETE + " --command-timeout 1", "sleep", 60))
+                .contains("did not end");
+        assertThat(sync(ExitCode.FAILED, COMPLETE, "yes")).contains("32 MiB");
+        sync(ExitCode.NOT_FOUND, "bgn-1 --apply", "cat", file);
+        nexus.run(ExitCode.USAGE, "bng sync " + COMPLETE + " --file", file);
+        assertThat(nexus.ok("bng sync " + COMPLETE + " --as-of 10m --file", file))
+                .contains("1 agreed, 2 recent.");
+        nexus.ok("pool create other --space vpn --cidr 10.0.0.0/24");
+        assertThat(sync(ExitCode.USAGE, COMPLETE, "cat", file)).contains("default, vpn");
+
+        assertThat(sync(ExitCode.OK, COMPLETE + " --pool homes --force", "true"))
+                .contains("3 only_nexus");
+    }
+
+    @Test
+    void prefix_endsOnlyIfTheListingShowsPrefixesAndLacksItsLine() throws Exception {
+        nexus.ok("pool create pd --cidr 2001:db8::/48 --prefix-length 56 --ttl 3600");
+        for (int number = 2; number <= 4; number++) {
+            connect(number, true);
+        }
+
+        assertThat(sync(ExitCode.OK, COMPLETE, "echo", "10.0.0.2 10.0.0.3"))
+                .contains("2 agreed, 1 only_nexus, 3 not_covered.");
+        assertThat(sync(ExitCode.OK, COMPLETE, "echo", "10.0.0.2 2001:db8:0:200::/56 10.0.0.3"))
+                .contains("2001:db8:0:400::/56", "3 agreed, 1 only_nexus, 1 unused.");
+    }
+
+    @Test
+    void longListing_takesSeveralPages() {
+        String listing = IntStream.range(256, 900)
+                .mapToObj(unit -> "10.0." + unit / 256 + "." + unit % 256)
+                .collect(Collectors.joining("\n"));
+
+        assertThat(sync(ExitCode.OK, "bng-1 --apply --force", "echo", listing)).contains("644 only_bng");
+        assertThat(sync(ExitCode.OK, COMPLETE + " --force", "true")).contains("644 only_nexus");
+        assertThat(sync(ExitCode.OK, "bng-1", "true")).contains("Addresses: 0 agreed.");
+    }
+}

@@ -1,0 +1,96 @@
+package io.nexus.cli.transfer.listing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexus.api.v1.PoolSpec;
+import io.nexus.cli.transfer.validation.KnownPool;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Reads invented listings in the shapes of six vendors. Each has the same two sessions. */
+class SessionListingTest {
+    private static final List<KnownPool> POOLS = List.of(
+            KnownPool.of(
+                    PoolSpec.newBuilder().setId("v4").setCidr("100.64.0.0/24").build()),
+            KnownPool.of(PoolSpec.newBuilder()
+                    .setId("pd")
+                    .setCidr("2001:db8::/48")
+                    .setPrefixLength(56)
+                    .build()));
+
+    /** Each prompt, and how the terminal erases it. */
+    private static final List<String> PAGERS = List.of(
+            "--More--\r\033[K",
+            " --More-- \b\b\b\b    \b\b\b\b",
+            "---(more 42%)---\r        \r",
+            "  ---- More ----\033[42D    \033[42D",
+            "Press any key to continue (Q to quit)\0\r   \r",
+            "-- [Q quit|D dump|down]\r\033[9999B");
+
+    private static SessionListing read(String text) throws IOException {
+        return new SessionListing(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private static Map<String, String> units(SessionListing listing) {
+        Map<String, String> units = new TreeMap<>();
+        POOLS.forEach(pool -> listing.unitsOf(pool).forEach((unit, name) -> units.put(unit.address(), name)));
+        return units;
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "accel-ppp, ann",
+        "routeros-terse, ann",
+        "routeros, ''",
+        "junos, ''",
+        "ios-xr, ''",
+        "sr-os, ''",
+        "huawei, ''"
+    })
+    void listing_givesTheSameAddressesThroughAnyTerminal(String vendor, String name) throws IOException {
+        String text;
+        try (InputStream in = getClass().getResourceAsStream(vendor + ".txt")) {
+            text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        }
+        List<String> forms = new ArrayList<>(List.of(
+                text,
+                text.replace("\n", "\r\n"),
+                text.replace("\n", "\r\r\n"),
+                text.replace("100.64", "\033[1;31m100.64\033[m\033[K")));
+        int pageEnd = text.lastIndexOf('\n', text.indexOf("100.64.0.23")) + 1;
+        for (String pager : PAGERS) {
+            String firstPage = text.substring(0, pageEnd) + pager;
+            forms.add(firstPage + text.substring(pageEnd));
+            assertThat(read(firstPage + "\nbng-1# ").endsAtPager()).as(pager).isTrue();
+        }
+
+        assertThat(units(read(text))).containsEntry("100.64.0.2", name);
+        for (String form : forms) {
+            SessionListing listing = read(form);
+            assertThat(units(listing)).as(form).containsOnlyKeys("100.64.0.2", "100.64.0.23", "2001:db8:0:100::");
+            assertThat(units(listing).get("100.64.0.23")).as(form).isIn("", "bob");
+            assertThat(listing.endsAtPager()).as(form).isFalse();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "100.64.0.5/24, 100.64.0.5",
+        "<?xml version=\"1.0\"?><ip-address>100.64.0.5</ip-address>, 100.64.0.5",
+        "route 100.64.0.8/31, 100.64.0.8 100.64.0.9",
+        "pool 100.64.0.0/24 via 192.0.2.1, ''",
+        "2001:db8:0:101::1/64, 2001:db8:0:100::",
+        "2001:db8:0:200::/55, 2001:db8:0:200:: 2001:db8:0:300::"
+    })
+    void prefix_standsForTheUnitsThatASessionCanHave(String text, String expected) throws IOException {
+        assertThat(String.join(" ", units(read(text)).keySet())).isEqualTo(expected);
+    }
+}

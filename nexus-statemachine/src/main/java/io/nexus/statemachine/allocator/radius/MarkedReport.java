@@ -1,0 +1,65 @@
+package io.nexus.statemachine.allocator.radius;
+
+import static io.nexus.statemachine.allocator.session.Loops.any;
+
+import io.nexus.statemachine.allocator.session.SessionTracker;
+import io.nexus.statemachine.allocator.state.ListingMarks;
+import io.nexus.statemachine.allocator.state.UnitState;
+import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.ListingMark;
+import io.nexus.statemachine.model.SessionReport;
+import io.nexus.statemachine.rows.AllocationRow;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Applies a report to an address with {@linkplain ListingMark marks}. The session rules see the row without them. Each mark that
+ * the report has not settled then returns, so the holder's Stop does not free an address that another BNG has listed.
+ */
+final class MarkedReport {
+    private MarkedReport() {}
+
+    /** Runs the rules, which return true if the report has matched the lease. */
+    static void apply(PoolReport input, long unit, boolean isNamed, BooleanSupplier rules) {
+        ListingMarks marks = new ListingMarks(input.transaction);
+        UnitState state = input.transaction.unit(input.pool, unit);
+        AllocationRow before = Objects.requireNonNull(ListingMarks.leaseOf(state));
+        List<AccountingSession> taken = marks.take(state);
+        boolean hasMatched = rules.getAsBoolean();
+        boolean isKnownSession = any(
+                before.usage().sessions(),
+                session -> session.isReporting() && input.rules.matcher().isSameSession(session));
+        for (AccountingSession mark : taken) {
+            UnitState after = input.transaction.unit(input.pool, unit);
+            boolean isOfAddress = isNamed || (hasMatched && (isKnownSession || ListingMark.isOfHolder(mark)));
+            if (!(isOfAddress && settles(input, mark, after)) && !mark.hasLapsed(input.transaction.clockMillis())) {
+                AllocationRow lease = ListingMarks.leaseOf(after);
+                boolean isOfHolder =
+                        ListingMark.isOfHolder(mark) && lease != null && lease.generation() == before.generation();
+                marks.add(
+                        after, ListingMark.of(mark.bng(), isOfHolder, mark.seenAtMillis(), mark.expiresAtMillis()), "");
+            }
+        }
+    }
+
+    /** While the pool learns, a Stop may come from the lost period without saying so. */
+    private static boolean settles(PoolReport input, AccountingSession mark, UnitState after) {
+        SessionReport report = input.command.report();
+        boolean isFromBng = mark.bng().mayBe(report.bng())
+                || ListingMark.isCalled(
+                        report.bng(), mark.bng().hasAddress() ? "" : mark.bng().name());
+        if (!isFromBng || !input.showsUse(after)) {
+            return false;
+        }
+        if (!report.is(SessionReport.Flag.STOP)) {
+            return after.isAllocated()
+                    && input.timer.sentAtMillis() + SessionTracker.CLOCK_SLACK_MILLIS >= mark.seenAtMillis();
+        }
+        boolean isPart = report.is(SessionReport.Flag.SERVICE)
+                || !(report.parentId().isEmpty() || report.parentId().equals(report.sessionId()));
+        return input.timer.sentAtMillis() >= mark.seenAtMillis()
+                && (ListingMark.isOfHolder(mark)
+                        || !(isPart || input.pool.lostWrites().isLearning()));
+    }
+}

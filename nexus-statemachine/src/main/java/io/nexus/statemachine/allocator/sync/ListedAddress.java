@@ -1,0 +1,320 @@
+package io.nexus.statemachine.allocator.sync;
+
+import static io.nexus.statemachine.allocator.session.Loops.any;
+import static io.nexus.statemachine.allocator.session.Loops.filter;
+
+import io.nexus.statemachine.allocator.index.UnitBitmap;
+import io.nexus.statemachine.allocator.session.ReportMatcher;
+import io.nexus.statemachine.allocator.state.BatchTransaction;
+import io.nexus.statemachine.allocator.state.HistoryUpdates;
+import io.nexus.statemachine.allocator.state.ListingMarks;
+import io.nexus.statemachine.allocator.state.PoolState;
+import io.nexus.statemachine.allocator.state.ReleasePolicy;
+import io.nexus.statemachine.allocator.state.UnitState;
+import io.nexus.statemachine.command.ListingStep;
+import io.nexus.statemachine.command.ListingStep.Finding;
+import io.nexus.statemachine.command.ListingStep.Verdict;
+import io.nexus.statemachine.model.AccessLine;
+import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.AllocType;
+import io.nexus.statemachine.model.Claim;
+import io.nexus.statemachine.model.EndReason;
+import io.nexus.statemachine.model.LeaseUsage;
+import io.nexus.statemachine.model.ListingMark;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.HistoryRow;
+import io.nexus.statemachine.rows.Suspicion;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares one address with a RADIUS BNG's listing. A listed address gets a {@link ListingMark}, unless a session that reports on
+ * time keeps it. A missing one gets a probable end, unless its use may have begun after the listing. Lives for one step.
+ */
+final class ListedAddress {
+    /** A BNG may need this long after an Access-Accept before it lists the address. */
+    private static final long LOGIN_MILLIS_MAX = TimeUnit.MINUTES.toMillis(2);
+
+    private final SyncHandler.Context context;
+    private final BatchTransaction transaction;
+    private final ListingMarks marks;
+    private final ListingStep step;
+    private final UnitState unit;
+    private final PoolState pool;
+
+    /** The earliest time at which the BNG may have begun the listing. */
+    private final long asOfMillis;
+
+    /** The lease before this step, or the one that a suspect address remembers. */
+    private final @Nullable AllocationRow lease;
+
+    /** The BNG's sessions, logins and mark in that lease. */
+    private final List<AccountingSession> own;
+
+    ListedAddress(SyncHandler.Context context, ListingStep step, UnitState unit) {
+        this.context = context;
+        this.transaction = context.transaction();
+        this.marks = new ListingMarks(transaction);
+        this.step = step;
+        this.unit = unit;
+        this.pool = unit.pool();
+        this.asOfMillis = Math.max(0, step.token().atMillis() - step.ageMillis());
+        this.lease = ListingMarks.leaseOf(unit);
+        this.own = lease == null
+                ? List.of()
+                : filter(lease.usage().sessions(), session -> ListingMark.isCalled(session.bng(), step.label()));
+    }
+
+    Finding finding(Verdict verdict) {
+        LeaseUsage.Binding binding = lease == null ? null : lease.usage().binding();
+        return new Finding(
+                pool.plan().prefix(unit.unit()),
+                verdict,
+                lease == null ? "" : lease.holder().subscriber(),
+                lease == null ? "" : lease.attachment().gateway(),
+                lastId(own),
+                binding == null ? 0 : lineKey(binding.line()),
+                any(own, session -> session.timing().namesAddress()),
+                lastId(replaced()));
+    }
+
+    /** A foreign session may be another tenant's. */
+    private static String lastId(List<AccountingSession> sessions) {
+        return sessions.stream()
+                .filter(AccountingSession::isUser)
+                .map(AccountingSession::id)
+                .reduce("", (earlier, later) -> later);
+    }
+
+    /** Omits the attributes that a re-authentication may have changed in only one of the line's pools. */
+    private static long lineKey(AccessLine line) {
+        return UnitBitmap.mix(UnitBitmap.mix(line.mac()) + line.agentCircuit() + line.imsi()) | 1;
+    }
+
+    /* --------------- a listed address --------------- */
+
+    Verdict judgeListed(String name) {
+        if (unit.isAllocated() && isOfHolder(unit.row(), name)) {
+            return Verdict.AGREED;
+        }
+        if (hasStoppedSince(name)) {
+            return Verdict.RECENT;
+        }
+        if (unit.isAllocated() && !pool.lostWrites().isUnverified(unit.row())) {
+            return Verdict.CONFLICT;
+        }
+        return any(own, ListingMark::isMark) || pool.widePrefixes().covers(unit.unit())
+                ? Verdict.PROTECTED
+                : Verdict.ONLY_BNG;
+    }
+
+    Verdict protect(String name) {
+        Verdict verdict = judgeListed(name);
+        boolean isOfHolder = lease != null
+                && isOfHolder(lease, name)
+                && !pool.lostWrites().isUnverified(lease)
+                && (unit.isAllocated() || lease.usage().binding() != null);
+        boolean isKept = unit.isAllocated()
+                ? isOfHolder && (unit.row().type() == AllocType.PERMANENT || any(own, this::isOnTime))
+                : pool.widePrefixes().covers(unit.unit());
+        if (verdict != Verdict.RECENT && !isKept) {
+            long now = transaction.clockMillis();
+            long millis = Math.max(transaction.guard().silenceMillis(), ListingMarks.leaseMillis(pool));
+            boolean wasInDoubt = any(own, entry -> ListingMark.isMark(entry) && !ListingMark.isOfHolder(entry));
+            marks.remove(unit, entry -> ListingMark.isMark(entry) && own.contains(entry));
+            marks.add(unit, ListingMark.of(step.bng(), isOfHolder && !wasInDoubt, now, now + millis), name);
+        }
+        return verdict;
+    }
+
+    private boolean isOfHolder(AllocationRow row, String name) {
+        String gateway = row.attachment().gateway();
+        boolean isAtBng = row.usage().latestUser() == null
+                ? gateway.isEmpty() || isAttached(row)
+                : any(own, session -> session.isUser() && !ListingMark.isMark(session));
+        return isAtBng
+                && (ReportMatcher.areRelated(row.holder().subscriber(), name)
+                        || name.equalsIgnoreCase(HexFormat.ofDelimiter(":").formatHex(row.mac()))
+                        || any(
+                                own,
+                                session -> session.isUser()
+                                        && ReportMatcher.areRelated(
+                                                session.timing().names().userName(), name)));
+    }
+
+    private boolean isAttached(AllocationRow row) {
+        return isBng(row.attachment().gateway());
+    }
+
+    private boolean isBng(String gateway) {
+        return gateway.equals(step.label()) || ListingMark.isCalled(step.bng(), gateway);
+    }
+
+    /** True if a Stop has proved the end of the listed session since the listing began. */
+    private boolean hasStoppedSince(String name) {
+        if (unit.suspicion() != null
+                || pool.lostWrites().isLearning()
+                || pool.plan().isOffLimits(unit.unit())) {
+            return false;
+        }
+        HistoryUpdates.Entry ended = transaction.history().firstAfter(pool, unit.unit(), asOfMillis);
+        HistoryRow entry = ended == null ? null : HistoryRow.decode(ended.value());
+        return entry != null
+                && entry.reason() == EndReason.RELEASED
+                && isBng(entry.attachment().gateway())
+                && ReportMatcher.areRelated(entry.holder().subscriber(), name);
+    }
+
+    private boolean isOnTime(AccountingSession session) {
+        return session.isReporting()
+                && session.seenAtMillis() > pool.lostWrites().endedMillis()
+                && !isOverdue(session, transaction.clockMillis());
+    }
+
+    /** Half of a session's lease time is 1.5 report intervals. */
+    private static boolean isOverdue(AccountingSession session, long atMillis) {
+        return atMillis - session.seenAtMillis() > (session.expiresAtMillis() - session.seenAtMillis()) / 2;
+    }
+
+    /** A BNG has one line on an address, so an overdue session has ended if an unrelated one reports that address there. */
+    private List<AccountingSession> replaced() {
+        List<AccountingSession> naming = filter(
+                own,
+                session -> unit.isAllocated()
+                        && session.isReporting()
+                        && session.timing().namesAddress()
+                        && (!session.isUser() || session.related().isEmpty()));
+        return filter(
+                naming,
+                session -> session.isUser()
+                        && isOverdue(session, asOfMillis)
+                        && any(naming, later -> isOnTime(later) && isOverdue(session, later.seenAtMillis())));
+    }
+
+    Verdict endReplaced() {
+        List<AccountingSession> replaced = replaced();
+        if (replaced.isEmpty()) {
+            return Verdict.RECENT;
+        }
+        endSessions(replaced);
+        return Verdict.ENDED;
+    }
+
+    /* --------------- an address that the listing lacks --------------- */
+
+    boolean mayBeUsedByBng() {
+        if (lease == null) {
+            return false;
+        }
+        if (unit.isAllocated()) {
+            return !own.isEmpty() || (isAttached(lease) && lease.usage().hasImportedSession() && mayEnd(lease));
+        }
+        return any(own, ListingMark::isMark) || hasInferredEndAtBng();
+    }
+
+    private boolean hasInferredEndAtBng() {
+        Suspicion suspicion = Objects.requireNonNull(unit.suspicion());
+        return !suspicion.cause().isProbable()
+                && ListingMark.isCalled(suspicion.bng(), step.label())
+                && suspicion.lease().claims().all().isEmpty()
+                && !any(
+                        suspicion.lease().usage().sessions(),
+                        session -> !own.contains(session) && !ListingMark.isMark(session));
+    }
+
+    Verdict judgeMissing() {
+        AllocationRow row = Objects.requireNonNull(lease);
+        if (unit.isAllocated()
+                && any(
+                        own,
+                        session -> session.seenAtMillis() > step.token().atMillis()
+                                && session.timing().hasUpdated()
+                                && session.timing().namesAddress()
+                                && session.loginAtMillis() != 0
+                                && session.loginAtMillis() + LOGIN_MILLIS_MAX < asOfMillis)) {
+            return Verdict.REPORTED_SINCE;
+        }
+        if (step.token().precedes(row.incarnation(), row.seq())
+                || (own.isEmpty() && row.renewedAtMillis() >= asOfMillis)
+                || any(own, this::mayFollowListing)) {
+            return Verdict.RECENT;
+        }
+        return unit.isAllocated() && any(own, this::isOnTime) ? Verdict.ON_TIME : Verdict.OVERDUE;
+    }
+
+    /** A Start without the address may precede the address negotiation, so its login counts as under way. */
+    private boolean mayFollowListing(AccountingSession session) {
+        long loginEnd = session.timing().namesAddress() || session.loginAtMillis() == 0
+                ? 0
+                : session.loginAtMillis() + LOGIN_MILLIS_MAX;
+        return Math.max(session.seenAtMillis(), loginEnd)
+                        + transaction.guard().clockSteps().skippedSince(session.seenAtMillis())
+                >= asOfMillis;
+    }
+
+    Verdict endMissing() {
+        if (!mayBeUsedByBng()) {
+            return Verdict.ENDED;
+        }
+        Verdict verdict = judgeMissing();
+        if (verdict != Verdict.ON_TIME && verdict != Verdict.OVERDUE) {
+            return verdict;
+        }
+        marks.remove(unit, entry -> ListingMark.isMark(entry) && own.contains(entry));
+        if (unit.isAllocated()) {
+            endSessions(own);
+        } else if (hasInferredEndAtBng()
+                || Objects.requireNonNull(unit.suspicion()).cause() == Suspicion.Cause.UNLISTED) {
+            long elapsed = Math.max(
+                    0,
+                    transaction.clockMillis()
+                            - Objects.requireNonNull(unit.former()).endedAtMillis());
+            transaction
+                    .suspects()
+                    .update(
+                            unit,
+                            before -> before.isOfClaims()
+                                    ? before
+                                    : probableEnd(before.lease(), elapsed, before.hasStrictHold()));
+        }
+        return Verdict.ENDED;
+    }
+
+    /** The suspect address remembers the sessions, so that a report can resume the lease, and keeps the marks of other BNGs. */
+    private void endSessions(List<AccountingSession> ended) {
+        AllocationRow row = unit.row();
+        boolean isOfBng = any(
+                        ended,
+                        session -> session.state() != AccountingSession.State.FOREIGN && !ListingMark.isMark(session))
+                || (isAttached(row) && row.usage().hasImportedSession());
+        marks.remove(unit, ended::contains);
+        if (isOfBng && mayEnd(row) && unit.row().usage().latestUser() == null) {
+            context.deduplicator().rememberEnd(unit, transaction.clockMillis());
+            boolean hasStrictHold = ReleasePolicy.isKept(pool.terms(), row)
+                    && !pool.lostWrites().isUnverified(row);
+            transaction.suspects().end(unit, EndReason.EXPIRED, probableEnd(row, 0, hasStrictHold));
+        }
+    }
+
+    /** A permanent allocation stays, and so does a lease that a BNG keeps on the API. */
+    private static boolean mayEnd(AllocationRow row) {
+        LeaseUsage.Binding binding = row.usage().binding();
+        return row.type() != AllocType.PERMANENT
+                && !row.claims().has(Claim::mayContinue)
+                && (binding == null || binding.isAt(row.attachment().gateway()));
+    }
+
+    private Suspicion probableEnd(AllocationRow row, long elapsedMillis, boolean hasStrictHold) {
+        return new Suspicion(
+                Suspicion.Cause.UNLISTED,
+                step.bng(),
+                row,
+                elapsedMillis + ListingMarks.leaseMillis(pool),
+                0,
+                hasStrictHold,
+                0);
+    }
+}

@@ -1,0 +1,102 @@
+package io.nexus.statemachine.allocator.sync;
+
+import io.nexus.statemachine.allocator.index.UnitBitmap;
+import io.nexus.statemachine.allocator.recovery.LearningHandler;
+import io.nexus.statemachine.allocator.state.PoolState;
+import io.nexus.statemachine.allocator.state.Rejections;
+import io.nexus.statemachine.allocator.state.UnitState;
+import io.nexus.statemachine.command.ListingStep;
+import io.nexus.statemachine.command.ListingStep.Action;
+import io.nexus.statemachine.command.ListingStep.Finding;
+import io.nexus.statemachine.command.ListingStep.Verdict;
+import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.model.Ids;
+import io.nexus.statemachine.model.ListingMark;
+import io.nexus.statemachine.model.TableToken;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.roaringbitmap.PeekableIntIterator;
+import org.roaringbitmap.RoaringBitmap;
+
+/** Applies a {@link ListingStep} to its pool. {@link ListedAddress} has the rules for each address. Lives for one command. */
+record ListingHandler(SyncHandler.Context context, LearningHandler learning, PoolState pool, ListingStep step) {
+    private static final long TOKEN_MILLIS_MAX = TimeUnit.HOURS.toMillis(1);
+    private static final int SCANNED_MAX = 500;
+
+    /** Applies the step, given the token that BEGIN would return now. */
+    Outcome apply(TableToken current) {
+        if (step.action() == Action.BEGIN) {
+            return new Outcome.Compared(current, List.of(), 0);
+        }
+        TableToken token = step.token();
+        if (token.epoch() != current.epoch()
+                || token.incarnation() != current.incarnation()
+                || token.seq() > current.seq()
+                || Math.abs(current.atMillis() - token.atMillis()) > TOKEN_MILLIS_MAX) {
+            return Rejections.invalid(
+                    "token",
+                    "is over an hour old, belongs to another BNG or pool, or precedes a recovery. List the sessions again.");
+        }
+        boolean needsCompleteListing = step.action().compareTo(Action.STOP_AWAITING) >= 0;
+        if (needsCompleteListing
+                && token.atMillis() - step.ageMillis() <= pool.lostWrites().endedMillis()) {
+            return Rejections.invalid(
+                    "token",
+                    "the listing is older than the pool's restore or recovery, so it ends nothing. List the sessions again.");
+        }
+        if (step.action() == Action.SCAN) {
+            return scan();
+        }
+        if (step.action() == Action.STOP_AWAITING) {
+            learning.onListing(pool, bng -> ListingMark.isCalled(bng, step.label()));
+            return new Outcome.Compared(token, List.of(), 0);
+        }
+        List<Finding> findings = new ArrayList<>();
+        for (ListingStep.Entry entry : step.entries()) {
+            long unit = pool.plan().unit(entry.address()).orElse(UnitBitmap.NONE);
+            if (unit != UnitBitmap.NONE
+                    && (pool.isAllocated(unit)
+                            || pool.isFormer(unit)
+                            || !pool.plan().isWithheld(unit))) {
+                ListedAddress address = address(unit);
+                findings.add(address.finding(apply(address, entry.subscriber())));
+            }
+        }
+        return new Outcome.Compared(token, findings, 0);
+    }
+
+    private Verdict apply(ListedAddress address, String listedName) {
+        String name = Ids.subscriberProblem(listedName) == null ? listedName : "";
+        return switch (step.action()) {
+            case PROTECT -> address.protect(name);
+            case END_MISSING -> address.endMissing();
+            case END_REPLACED -> address.endReplaced();
+            default -> address.judgeListed(name);
+        };
+    }
+
+    private Outcome scan() {
+        RoaringBitmap units = RoaringBitmap.or(
+                pool.holds().suspects(), pool.bngs().marked(), pool.gatewayIds().unitsOf(step.label()));
+        pool.bngs().all().stream()
+                .filter(bng -> ListingMark.isCalled(bng, step.label()))
+                .forEach(bng -> units.or(pool.bngs().unitsOf(bng)));
+        PeekableIntIterator each = units.getIntIterator();
+        each.advanceIfNeeded((int) step.fromUnit());
+        List<Finding> findings = new ArrayList<>();
+        for (int read = 0; read < SCANNED_MAX && each.hasNext(); read++) {
+            ListedAddress address = address(Integer.toUnsignedLong(each.next()));
+            if (address.mayBeUsedByBng()) {
+                findings.add(address.finding(address.judgeMissing()));
+            }
+        }
+        return new Outcome.Compared(step.token(), findings, each.hasNext() ? Integer.toUnsignedLong(each.next()) : 0);
+    }
+
+    private ListedAddress address(long unit) {
+        UnitState state = context.transaction().unit(pool, unit);
+        context.bngReleases().applyCutoff(state);
+        return new ListedAddress(context, step, state);
+    }
+}

@@ -1,0 +1,66 @@
+package io.nexus.statemachine.codec;
+
+import io.nexus.statemachine.command.ListingStep;
+import io.nexus.statemachine.command.Outcome;
+
+/** Encodes {@link ListingStep} and its outcome. */
+final class ListingCodec {
+    /** The type byte of both. */
+    static final int TYPE = 157;
+
+    private ListingCodec() {}
+
+    static void write(ByteWriter out, ListingStep step) {
+        out.u8(TYPE).vint31(step.action().ordinal()).vint31(step.instance()).string(step.label());
+        LeaseUsageCodec.writeBng(out, step.bng());
+        SyncCodec.writeToken(out, step.token()).vint(step.ageMillis()).vint(step.fromUnit());
+        ListCodec.write(out, step.entries(), (each, entry) -> {
+            PrefixCodec.write(each, entry.address());
+            each.string(entry.subscriber());
+        });
+    }
+
+    static ListingStep read(ByteReader in) {
+        return new ListingStep(
+                SyncCodec.readEnum(in, ListingStep.Action.values()),
+                in.vint31(),
+                in.string(),
+                LeaseUsageCodec.readBng(in),
+                SyncCodec.readToken(in),
+                in.vint(),
+                in.vint(),
+                ListCodec.read(in, 1, each -> new ListingStep.Entry(PrefixCodec.read(each), each.string())));
+    }
+
+    static void writeOutcome(ByteWriter out, Outcome.Compared outcome) {
+        ListCodec.write(
+                SyncCodec.writeToken(out.u8(TYPE), outcome.token()), outcome.findings(), ListingCodec::writeFinding);
+        out.vint(outcome.nextUnit());
+    }
+
+    static Outcome readOutcome(ByteReader in) {
+        return new Outcome.Compared(
+                SyncCodec.readToken(in), ListCodec.read(in, 1, ListingCodec::readFinding), in.vint());
+    }
+
+    private static void writeFinding(ByteWriter out, ListingStep.Finding finding) {
+        PrefixCodec.write(out, finding.address());
+        out.vint31(finding.verdict().ordinal()).string(finding.subscriber()).string(finding.gateway());
+        out.string(finding.session())
+                .u64(finding.line())
+                .bool(finding.isReported())
+                .string(finding.replacedSession());
+    }
+
+    private static ListingStep.Finding readFinding(ByteReader in) {
+        return new ListingStep.Finding(
+                PrefixCodec.read(in),
+                SyncCodec.readEnum(in, ListingStep.Verdict.values()),
+                in.string(),
+                in.string(),
+                in.string(),
+                in.u64(),
+                in.bool(),
+                in.string());
+    }
+}

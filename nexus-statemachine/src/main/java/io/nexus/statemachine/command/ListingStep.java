@@ -1,0 +1,95 @@
+package io.nexus.statemachine.command;
+
+import io.nexus.crdt.Internal;
+import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.TableToken;
+import java.util.List;
+
+/**
+ * One step of comparing a pool with a <em>listing</em>: the sessions that a RADIUS BNG has shown to the operator. A segment stores
+ * no listing, and a duplicate is harmless. Returns {@link Outcome.Compared}.
+ *
+ * @param label the name or address by which the operator calls the BNG
+ * @param bng the identity that a mark stores
+ * @param token the result of BEGIN, which ignores this field
+ * @param ageMillis how long before the token the BNG may have begun the listing
+ * @param fromUnit where SCAN continues
+ */
+@Internal
+public record ListingStep(
+        Action action,
+        int instance,
+        String label,
+        Bng bng,
+        TableToken token,
+        long ageMillis,
+        long fromUnit,
+        List<Entry> entries)
+        implements SyncCommand {
+    public static final int ENTRIES_MAX = 200;
+
+    public ListingStep {
+        entries = List.copyOf(entries);
+        if (label.isEmpty()
+                || !new Attachment(label, "").isPossible()
+                || bng.isOnApi()
+                || ageMillis < 0
+                || fromUnit >>> Integer.SIZE != 0
+                || entries.size() > ENTRIES_MAX) {
+            throw new IllegalArgumentException("The BNG, age, position or size of a listing step is out of range");
+        }
+    }
+
+    /** The order is part of the durable format. */
+    public enum Action {
+        /** Returns a token. */
+        BEGIN,
+        /** Returns the next addresses that the BNG may use according to Nexus. */
+        SCAN,
+        /** Judges listed addresses. */
+        COMPARE,
+        /** Judges listed addresses, and marks those that no reporting session keeps. */
+        PROTECT,
+        /** Stops a learning pool from waiting for the BNG. */
+        STOP_AWAITING,
+        /** Ends the BNG's use of addresses that the listing lacks. */
+        END_MISSING,
+        /** Ends the sessions on listed addresses that a later session of the BNG has replaced. */
+        END_REPLACED
+    }
+
+    /** An address, with the listing's user name or an empty one. */
+    public record Entry(Prefix address, String subscriber) {}
+
+    /** The order is part of the peer protocol. {@code bng.proto} explains the names, which are part of the API. */
+    public enum Verdict {
+        AGREED,
+        PROTECTED,
+        ONLY_BNG,
+        CONFLICT,
+        RECENT,
+        REPORTED_SINCE,
+        ON_TIME,
+        OVERDUE,
+        ENDED
+    }
+
+    /**
+     * What Nexus knows of one address.
+     *
+     * @param line equal for the leases of one access line; 0 if unknown
+     * @param isReported a report of the BNG has named the address
+     * @param replacedSession the id of a session that END_REPLACED would end; usually empty
+     */
+    public record Finding(
+            Prefix address,
+            Verdict verdict,
+            String subscriber,
+            String gateway,
+            String session,
+            long line,
+            boolean isReported,
+            String replacedSession) {}
+}
