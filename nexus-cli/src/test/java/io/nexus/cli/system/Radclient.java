@@ -114,7 +114,8 @@ final class Radclient {
     }
 
     private String accessRequest(Map<String, String> attributes) {
-        boolean hasPassword = attributes.keySet().stream().anyMatch(name -> name.endsWith("-Password"));
+        boolean hasPassword = attributes.keySet().stream()
+                .anyMatch(name -> name.endsWith("-Password") || name.equals("MS-CHAP2-Response"));
         return "Message-Authenticator = 0x00\n" + (hasPassword ? "" : "User-Password = \"" + PASSWORD + "\"\n")
                 + format(attributes);
     }

@@ -57,6 +57,7 @@ class RadiusEndpointSystemTest extends RadiusSessionCases {
             \tAlc-LI-Destination = "mirror",
             \tAruba-MPSK-Passphrase = 0x010203,
             \tCallback-Id = "%{NAS-IP-Address} via %{Packet-Src-IP-Address}"
+            User Cleartext-Password := "clientPass"
             squatter
             \tFramed-IP-Address = 10.7.0.2
             """;
@@ -263,6 +264,27 @@ class RadiusEndpointSystemTest extends RadiusSessionCases {
                 .endsWith("SUCCESS\n");
         assertThat(nodes.client(0, source, otherSecret).login(line.attributes(), 1))
                 .isEmpty();
+    }
+
+    /** The user, the challenges and the NT-Response are those of the example in RFC 2759, section 9.2. */
+    @Test
+    void msChapV2AcrossTwoSecrets_deliversTheKeysThatTheServerSent() throws IOException {
+        RadiusLine line = lab.pool()
+                .line("User")
+                .with("MS-CHAP-Challenge", "0x5b5d7c7d7b3f2f3e3c2c602132262628")
+                .with(
+                        "MS-CHAP2-Response",
+                        "0x0100" + "21402324255e262a28295f2b3a337c7e" + "00".repeat(8)
+                                + "82309ecd8d708b5ea08faa3981cd83544233114a3d85d6df");
+        Map<String, String> direct = line.via(aaa.client()).request().attributes();
+
+        assertThat(direct).containsKeys("MS-CHAP2-Success", "MS-MPPE-Send-Key", "MS-MPPE-Recv-Key");
+        Map<String, String> proxied =
+                line.via(nodes.client(0, "127.0.0.20", "north")).request().attributes();
+        assertThat(proxied).containsKey(ADDRESS);
+        for (String name : List.of("MS-CHAP2-Success", "MS-MPPE-Send-Key", "MS-MPPE-Recv-Key")) {
+            assertThat(proxied).containsEntry(name, direct.get(name));
+        }
     }
 
     private String peap(String user, Pool pool) throws IOException {

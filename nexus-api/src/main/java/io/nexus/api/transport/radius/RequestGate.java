@@ -32,7 +32,7 @@ final class RequestGate {
         this.nanos = nanos;
     }
 
-    /** Returns the signers of a request that {@link #check} has let pass. */
+    /** Returns the signers of a request whose source has a secret. */
     Signers signers(ClientPacket packet) {
         PacketSigner client = signer(
                 Objects.requireNonNull(packet.client().secretOf(packet.source().getAddress())));
@@ -94,7 +94,7 @@ final class RequestGate {
             if (portCode == RadiusMessage.ACCESS_REQUEST) {
                 return DropCause.SHADOW_MODE;
             }
-        } else if (PacketSigner.signedSize(Upstreams.forwarded(packet)) > RadiusMessage.BYTES_MAX) {
+        } else if (new PacketTranslator(packet, signers(packet)).requestSize() > RadiusMessage.BYTES_MAX) {
             return DropCause.TOO_LARGE;
         }
         return verdict == PacketSigner.Verdict.UNSIGNED && !mayBeUnsigned(request, client) ? DropCause.UNSIGNED : null;

@@ -7,7 +7,6 @@ import io.nexus.api.transport.radius.codec.RadiusMessage;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ProtocolException;
-import java.security.SecureRandom;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -24,13 +23,13 @@ final class StatusProbe {
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final int ATTEMPTS = 3;
-    private static final SecureRandom RANDOM = new SecureRandom();
     private static final List<Attribute> ATTRIBUTES = List.of(Attribute.text(Attribute.NAS_IDENTIFIER, "nexus"));
 
     private final InetSocketAddress address;
     private final Network network;
     private final Runnable onResponse;
     private Network.@Nullable Socket socket;
+    private int identifier;
     private long sentNanos;
     /** The probes since the last response, including the one in flight. */
     private long unanswered;
@@ -94,14 +93,12 @@ final class StatusProbe {
         wasUndeliverable = isUndeliverable;
         isUndeliverable = false;
         close();
-        byte[] authenticator = new byte[RadiusMessage.AUTHENTICATOR_BYTES];
-        RANDOM.nextBytes(authenticator);
         RadiusMessage request =
-                new RadiusMessage(RadiusMessage.STATUS_SERVER, RANDOM.nextInt(256), authenticator, ATTRIBUTES);
+                new RadiusMessage(RadiusMessage.STATUS_SERVER, identifier++, ATTRIBUTES).withRandomAuthenticator();
         try {
             socket = network.connect(
                     address,
-                    (ignored, from, buffer, size) -> receive(signer, authenticator, buffer, size),
+                    (ignored, from, buffer, size) -> receive(signer, request.authenticator(), buffer, size),
                     () -> isUndeliverable = true);
             socket.send(signer.signRequest(request), address);
         } catch (IOException e) {

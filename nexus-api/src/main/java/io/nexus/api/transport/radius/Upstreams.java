@@ -2,12 +2,9 @@ package io.nexus.api.transport.radius;
 
 import io.nexus.api.config.RadiusClient;
 import io.nexus.api.transport.radius.codec.Attribute;
-import io.nexus.api.transport.radius.codec.HiddenAttributes;
 import io.nexus.api.transport.radius.codec.PacketSigner;
 import io.nexus.api.transport.radius.codec.RadiusMessage;
 import java.io.IOException;
-import java.net.Inet4Address;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ProtocolException;
 import java.net.UnknownHostException;
@@ -17,8 +14,8 @@ import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
- * Forwards requests to the AAA servers, and verifies their responses. It converts hidden attributes between the BNG's
- * secret and the server's. It repeats a request unprompted only if the first server's port is closed. Not thread-safe.
+ * Forwards requests to the AAA servers, and verifies their responses. It repeats a request unprompted only if
+ * the first server's port is closed. Not thread-safe.
  */
 final class Upstreams {
     private final Network network;
@@ -34,26 +31,6 @@ final class Upstreams {
         this.ports = new UpstreamPorts(address -> new UpstreamPort(address, network, this::receive, this::redirect));
     }
 
-    /**
-     * Returns the request with its NAS address for the AAA server. Without one, the server would attribute it to this node, and
-     * an Accounting-On would end the sessions of all BNGs.
-     */
-    static RadiusMessage forwarded(ClientPacket packet) {
-        RadiusMessage request = packet.message();
-        if (!packet.client().forwarding().replacesNasAddress()
-                && (request.has(Attribute.NAS_IP_ADDRESS) || request.has(Attribute.NAS_IPV6_ADDRESS))) {
-            return request;
-        }
-        InetAddress source = packet.source().getAddress();
-        List<Attribute> attributes = new ArrayList<>(request.attributes());
-        attributes.removeIf(attribute ->
-                attribute.type() == Attribute.NAS_IP_ADDRESS || attribute.type() == Attribute.NAS_IPV6_ADDRESS);
-        attributes.add(new Attribute(
-                source instanceof Inet4Address ? Attribute.NAS_IP_ADDRESS : Attribute.NAS_IPV6_ADDRESS,
-                source.getAddress()));
-        return request.with(attributes);
-    }
-
     /** Sends the request, or repeats it. A repetition goes to another server only if the first has stopped responding. */
     void send(PendingRequest request) {
         try {
@@ -64,9 +41,7 @@ final class Upstreams {
                         slot == null && !request.packet.message().has(Attribute.STATE));
                 if (slot == null || port.isLive()) {
                     cancel(request);
-                    HiddenAttributes hidden =
-                            hidden(request.packet, request.signers.client(), request.signers.upstream());
-                    slot = port.acquire(request, hidden.convert(forwarded(request.packet)));
+                    slot = port.acquire(request, new PacketTranslator(request.packet, request.signers).request());
                     request.slot = slot;
                 }
             }
@@ -77,14 +52,6 @@ final class Upstreams {
         } catch (IOException e) {
             monitor.dropped(DropCause.SEND_FAILED, request.packet.source(), e.toString(), network.nanos());
         }
-    }
-
-    private static HiddenAttributes hidden(ClientPacket request, PacketSigner from, PacketSigner to) {
-        return new HiddenAttributes(
-                from,
-                to,
-                request.message().authenticator(),
-                request.client().forwarding().hidden());
     }
 
     void cancel(PendingRequest request) {
@@ -139,9 +106,8 @@ final class Upstreams {
             if (verdict != PacketSigner.Verdict.WRONG && answers(response, request.packet)) {
                 if (verdict == PacketSigner.Verdict.SIGNED || mayBeUnsigned(response, request.packet)) {
                     slot.port().responded();
-                    RadiusMessage converted = hidden(
-                                    request.packet, request.signers.upstream(), request.signers.client())
-                            .convert(response);
+                    RadiusMessage converted = new PacketTranslator(request.packet, request.signers)
+                            .response(response, slot.requestAuthenticator());
                     cancel(request);
                     responses.accept(request, converted);
                     return;

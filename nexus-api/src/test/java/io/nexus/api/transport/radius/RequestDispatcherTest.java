@@ -212,7 +212,7 @@ final class RequestDispatcherTest {
             Datagram response = only(decide(i));
             assertThat(signer(response.to().equals(BNG) ? "old" : "other")
                             .verifyResponse(
-                                    response.message(), pending.get(i).message().authenticator()))
+                                    response.message(), login(i / 2, i / 2).authenticator()))
                     .isEqualTo(PacketSigner.Verdict.SIGNED);
         }
         auth.deliver(BNG, signer("new").signRequest(login(200, 200)));
@@ -233,6 +233,40 @@ final class RequestDispatcherTest {
                         DropCause.WRONG_SECRET,
                         DropCause.WRONG_SECRET,
                         DropCause.UNKNOWN_SOURCE);
+    }
+
+    @Test
+    void repeatedAuthenticator_repeatsNoUpstreamKeyStream(@TempDir Path dir) throws IOException {
+        clients = ownSecrets(dir, "192.0.2.1 own", "a secret");
+        Attribute password = new Attribute(Attribute.USER_PASSWORD, new byte[16]);
+        auth.deliver(BNG, signer("own").signRequest(login(1, 7, password)));
+        auth.deliver(BNG, signer("own").signRequest(login(2, 7, password)));
+
+        assertThat(network.take())
+                .map(sent -> sent.message().first(Attribute.USER_PASSWORD))
+                .hasSize(2)
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void chapLogin_getsAChallenge_onlyIfItLosesTheAuthenticatorThatWasItsChallenge(@TempDir Path dir)
+            throws IOException {
+        clients = ownSecrets(dir, "192.0.2.1 own\n192.0.2.2 \"a secret\"", "a secret");
+        Attribute password = new Attribute(Attribute.CHAP_PASSWORD, new byte[17]);
+        Attribute challenge = Attribute.text(Attribute.CHAP_CHALLENGE, "challenge");
+        RadiusMessage request = login(1, 1, password);
+        auth.deliver(BNG, signer("own").signRequest(request));
+        auth.deliver(BNG, signer("own").signRequest(login(2, 2, password, challenge)));
+        auth.deliver(new InetSocketAddress("192.0.2.2", 5_000), signer.signRequest(request));
+
+        List<Datagram> sent = network.take();
+        assertThat(sent)
+                .map(each -> each.message().all(Attribute.CHAP_CHALLENGE))
+                .isEqualTo(List.of(
+                        List.of(new Attribute(Attribute.CHAP_CHALLENGE, request.authenticator())),
+                        List.of(challenge),
+                        List.of()));
+        assertThat(sent.get(2).message().authenticator()).isEqualTo(request.authenticator());
     }
 
     @Test

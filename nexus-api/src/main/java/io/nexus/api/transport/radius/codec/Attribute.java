@@ -13,6 +13,7 @@ import java.util.Arrays;
 public record Attribute(int type, byte[] value) {
     public static final int USER_NAME = 1;
     public static final int USER_PASSWORD = 2;
+    public static final int CHAP_PASSWORD = 3;
     public static final int NAS_IP_ADDRESS = 4;
     public static final int NAS_PORT = 5;
     public static final int FRAMED_IP_ADDRESS = 8;
@@ -28,6 +29,7 @@ public record Attribute(int type, byte[] value) {
     public static final int ACCT_DELAY_TIME = 41;
     public static final int ACCT_SESSION_ID = 44;
     public static final int EVENT_TIMESTAMP = 55;
+    public static final int CHAP_CHALLENGE = 60;
     public static final int EAP_MESSAGE = 79;
     public static final int MESSAGE_AUTHENTICATOR = 80;
     public static final int NAS_PORT_ID = 87;

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Converts the hidden (encrypted) attributes of an Access packet from one shared secret to another. The Request
- * Authenticator and the salts stay, so CHAP needs no change, lengths stay, and a retransmission yields the same octets.
+ * Converts the hidden (encrypted) attributes of an Access packet from one hop to another. The salts and the
+ * lengths stay.
  */
 public final class HiddenAttributes {
     private static final int BLOCK_BYTES = 16;
@@ -33,26 +33,46 @@ public final class HiddenAttributes {
             "6527.139",
             "6527.142");
 
-    private final PacketSigner from;
-    private final PacketSigner to;
-    private final byte[] requestAuthenticator;
+    private final Hop from;
+    private final Hop to;
     private final List<String> alsoSalted;
 
+    /** The secret and the Request Authenticator of one exchange, which together determine its key stream. */
+    public static final class Hop {
+        private final PacketSigner signer;
+        private final byte[] requestAuthenticator;
+
+        public Hop(PacketSigner signer, byte[] requestAuthenticator) {
+            this.signer = signer;
+            this.requestAuthenticator = requestAuthenticator;
+        }
+
+        private boolean hasKeyStreamOf(Hop other) {
+            return signer.hasSecretOf(other.signer) && Arrays.equals(requestAuthenticator, other.requestAuthenticator);
+        }
+
+        private byte[] seed(byte[] salt) {
+            return ByteBuffer.allocate(requestAuthenticator.length + salt.length)
+                    .put(requestAuthenticator)
+                    .put(salt)
+                    .array();
+        }
+    }
+
     /** @param alsoSalted further attributes with a salt and an optional tag, as {@code VENDOR.NUMBER} */
-    public HiddenAttributes(PacketSigner from, PacketSigner to, byte[] requestAuthenticator, List<String> alsoSalted) {
+    public HiddenAttributes(Hop from, Hop to, List<String> alsoSalted) {
         this.from = from;
         this.to = to;
-        this.requestAuthenticator = requestAuthenticator;
         this.alsoSalted = alsoSalted;
     }
 
     /**
-     * Returns the packet for the other secret. It leaves accounting as it is, and every packet if the secrets are equal.
+     * Returns the packet for the other hop. It leaves accounting as it is, and every packet if the key streams are equal.
      *
      * @throws ProtocolException if a hidden attribute has an impossible length
      */
     public RadiusMessage convert(RadiusMessage message) throws ProtocolException {
-        if (PacketSigner.isAccounting(message) || from.hasSecretOf(to)) {
+        if (PacketSigner.isAccounting(message) || from.hasKeyStreamOf(to)) {
             return message;
         }
         List<Attribute> converted = new ArrayList<>();
@@ -98,15 +118,12 @@ public final class HiddenAttributes {
             // The log must not name the attribute, which may reveal a lawful interception.
             throw new ProtocolException("a hidden attribute has an impossible length");
         }
-        int saltBytes = Math.min(start, SALT_BYTES);
-        byte[] oldSeed = ByteBuffer.allocate(requestAuthenticator.length + saltBytes)
-                .put(requestAuthenticator)
-                .put(value, start - saltBytes, saltBytes)
-                .array();
-        byte[] newSeed = oldSeed;
+        byte[] salt = Arrays.copyOfRange(value, Math.max(0, start - SALT_BYTES), start);
+        byte[] oldSeed = from.seed(salt);
+        byte[] newSeed = to.seed(salt);
         for (int at = start; at < value.length; at += BLOCK_BYTES) {
-            byte[] oldKey = from.keyBlock(oldSeed);
-            byte[] newKey = to.keyBlock(newSeed);
+            byte[] oldKey = from.signer.keyBlock(oldSeed);
+            byte[] newKey = to.signer.keyBlock(newSeed);
             oldSeed = Arrays.copyOfRange(value, at, at + BLOCK_BYTES);
             for (int i = 0; i < BLOCK_BYTES; i++) {
                 value[at + i] ^= (byte) (oldKey[i] ^ newKey[i]);

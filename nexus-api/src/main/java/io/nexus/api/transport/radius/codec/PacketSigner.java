@@ -80,7 +80,7 @@ public final class PacketSigner {
         return Arrays.copyOfRange(datagram, AUTHENTICATOR_OFFSET, HEADER_BYTES);
     }
 
-    boolean hasSecretOf(PacketSigner other) {
+    public boolean hasSecretOf(PacketSigner other) {
         return MessageDigest.isEqual(secret, other.secret);
     }
 

@@ -2,6 +2,7 @@ package io.nexus.api.transport.radius.codec;
 
 import java.net.ProtocolException;
 import java.nio.ByteBuffer;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -24,6 +25,7 @@ public final class RadiusMessage {
     public static final int AUTHENTICATOR_BYTES = 16;
     static final int AUTHENTICATOR_OFFSET = 4;
     static final int HEADER_BYTES = 20;
+    private static final SecureRandom RANDOM = new SecureRandom();
 
     private final int code;
     private final int identifier;
@@ -119,6 +121,13 @@ public final class RadiusMessage {
 
     public RadiusMessage withIdentifier(int otherIdentifier) {
         return new RadiusMessage(code, otherIdentifier, authenticator, attributes);
+    }
+
+    /** Returns this packet with a new, unpredictable Request Authenticator (RFC 2865, section 3). */
+    public RadiusMessage withRandomAuthenticator() {
+        byte[] random = new byte[AUTHENTICATOR_BYTES];
+        RANDOM.nextBytes(random);
+        return new RadiusMessage(code, identifier, random, attributes);
     }
 
     /** Returns the encoded length, which may exceed {@link #BYTES_MAX}. */

@@ -12,10 +12,8 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 final class HiddenAttributesTest {
-    private static final byte[] AUTHENTICATOR = "0123456789abcdef".getBytes(UTF_8);
-
     @Test
-    void everyInstance_equalsItsEncryptionWithTheOtherSecret() throws Exception {
+    void everyInstance_equalsItsEncryptionWithTheOtherSecretAndAuthenticator() throws Exception {
         assertThat(convert("new", RadiusMessage.ACCESS_ACCEPT, attributes("old")))
                 .isEqualTo(attributes("new"));
     }
@@ -59,7 +57,7 @@ final class HiddenAttributesTest {
             if (at > start) {
                 md5.update(value, at - 16, 16);
             } else {
-                md5.update(AUTHENTICATOR);
+                md5.update(authenticator(secret));
                 md5.update(value, Math.max(0, start - 2), Math.min(2, start));
             }
             byte[] key = md5.digest();
@@ -70,13 +68,17 @@ final class HiddenAttributesTest {
         return new Attribute(type, value);
     }
 
+    private static byte[] authenticator(String secret) {
+        return (secret + "0123456789abc").getBytes(UTF_8);
+    }
+
+    private static HiddenAttributes.Hop hop(String secret) {
+        return new HiddenAttributes.Hop(new PacketSigner(secret.getBytes(UTF_8)), authenticator(secret));
+    }
+
     private static List<Attribute> convert(String secret, int code, List<Attribute> attributes)
             throws ProtocolException {
-        return new HiddenAttributes(
-                        new PacketSigner("old".getBytes(UTF_8)),
-                        new PacketSigner(secret.getBytes(UTF_8)),
-                        AUTHENTICATOR,
-                        List.of("99.1"))
+        return new HiddenAttributes(hop("old"), hop(secret), List.of("99.1"))
                 .convert(new RadiusMessage(code, 0, attributes))
                 .attributes();
     }
