@@ -14,6 +14,9 @@ public enum DropCause {
     WRONG_PORT("This port does not serve such packets. Are the authentication and accounting ports swapped?"),
     WRONG_SECRET("The packet's authenticator is wrong, so the sender probably has another secret than the entry's"
             + " secret_file or secrets_file."),
+    WRONG_SIGNATURE(
+            "The packet's authenticator is wrong, although other packets of this sender verify. accel-ppp signs"
+                    + " retransmissions wrongly with blast-protection=1. For other BNGs, see docs/operations/runbook.md#nexusradiusdropping."),
     UNSIGNED("The packet has no Message-Authenticator. Enable it on the BNG, or set `unsigned: [clients]`, which"
             + " accel-ppp needs by default. EAP, Status-Server and packets with Proxy-State always need it."),
     SHADOW_MODE("The entry is in shadow mode, which ignores logins. Set `mode: proxy` before BNGs send them here."),

@@ -6,6 +6,7 @@ import io.nexus.api.config.SharedSecret;
 import io.nexus.api.transport.radius.codec.Attribute;
 import io.nexus.api.transport.radius.codec.PacketSigner;
 import io.nexus.api.transport.radius.codec.RadiusMessage;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ProtocolException;
 import java.time.InstantSource;
@@ -24,6 +25,7 @@ final class RequestGate {
     private final InstantSource clock;
     private final LongSupplier nanos;
     private final Map<SharedSecret, PacketSigner> signers = new WeakHashMap<>();
+    private final VerifiedSources verified = new VerifiedSources();
 
     RequestGate(Supplier<RadiusClients> clients, PacketMonitor monitor, InstantSource clock, LongSupplier nanos) {
         this.clients = clients;
@@ -87,8 +89,14 @@ final class RequestGate {
             return DropCause.WRONG_PORT;
         }
         PacketSigner.Verdict verdict = signer(secret).verifyRequest(request);
+        InetAddress source = packet.source().getAddress();
         if (verdict == PacketSigner.Verdict.WRONG) {
-            return DropCause.WRONG_SECRET;
+            return verified.contains(source, secret, nanos.getAsLong())
+                    ? DropCause.WRONG_SIGNATURE
+                    : DropCause.WRONG_SECRET;
+        }
+        if (verdict == PacketSigner.Verdict.SIGNED) {
+            verified.add(source, secret, nanos.getAsLong());
         }
         if (client.mode() == RadiusClient.Mode.SHADOW) {
             if (portCode == RadiusMessage.ACCESS_REQUEST) {

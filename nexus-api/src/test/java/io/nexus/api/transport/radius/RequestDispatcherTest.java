@@ -229,9 +229,9 @@ final class RequestDispatcherTest {
         assertThat(network.take()).isEmpty();
         assertThat(drops)
                 .containsExactly(
-                        DropCause.WRONG_SECRET,
-                        DropCause.WRONG_SECRET,
-                        DropCause.WRONG_SECRET,
+                        DropCause.WRONG_SIGNATURE,
+                        DropCause.WRONG_SIGNATURE,
+                        DropCause.WRONG_SIGNATURE,
                         DropCause.UNKNOWN_SOURCE);
     }
 
@@ -527,6 +527,30 @@ final class RequestDispatcherTest {
                         DropCause.WRONG_SECRET,
                         DropCause.UNSIGNED,
                         DropCause.TOO_LARGE);
+    }
+
+    @Test
+    void wrongAuthenticator_blamesTheSecret_unlessTheSourceHasRecentlyProvedIt(@TempDir Path dir) throws IOException {
+        clients = clients(RadiusClient.Mode.PROXY, true);
+        auth.deliver(BNG, login(1, 1).encode());
+        assertThat(causeOfWrongAuthenticator(BNG)).isEqualTo(DropCause.WRONG_SECRET);
+
+        send(report(2));
+        assertThat(causeOfWrongAuthenticator(BNG)).isEqualTo(DropCause.WRONG_SIGNATURE);
+        assertThat(causeOfWrongAuthenticator(new InetSocketAddress("192.0.2.2", 5_000)))
+                .isEqualTo(DropCause.WRONG_SECRET);
+        pass(600);
+        assertThat(causeOfWrongAuthenticator(BNG)).isEqualTo(DropCause.WRONG_SECRET);
+
+        send(report(3));
+        clients = ownSecrets(dir, "192.0.2.1 changed", "a secret");
+        assertThat(causeOfWrongAuthenticator(BNG)).isEqualTo(DropCause.WRONG_SECRET);
+    }
+
+    private DropCause causeOfWrongAuthenticator(InetSocketAddress source) {
+        drops.clear();
+        auth.deliver(source, signer("wrong").signRequest(login(9, 9)));
+        return drops.get(0);
     }
 
     @Test
