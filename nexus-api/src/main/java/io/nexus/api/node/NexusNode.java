@@ -211,6 +211,7 @@ public final class NexusNode implements AutoCloseable {
             radius = subsystem;
             subsystem.start();
             peerServer.add(services.radiusSettings);
+            peerServer.add(services.disconnectRelay);
         }
         JvmResources.log(setup.storeMemory());
         listening = true;

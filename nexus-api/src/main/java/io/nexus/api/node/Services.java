@@ -66,6 +66,7 @@ import io.nexus.api.service.pool.UtilizationAlerts;
 import io.nexus.api.service.query.AllocationQueryService;
 import io.nexus.api.service.radius.RadiusServices;
 import io.nexus.api.service.radius.disconnect.DisconnectPlanner;
+import io.nexus.api.service.radius.disconnect.DisconnectRelay;
 import io.nexus.api.service.radius.disconnect.DisconnectService;
 import io.nexus.api.service.radius.disconnect.SessionFinder;
 import io.nexus.api.service.radius.report.CounterCollector;
@@ -157,6 +158,7 @@ final class Services implements AutoCloseable {
     final CounterCollector counterCollector;
     final RadiusReportService radiusReports;
     final UpstreamSurvey upstreams;
+    final DisconnectRelay disconnectRelay;
     final BackupMonitor backups;
     final AlertService alerts;
     final CollisionService collisions;
@@ -263,6 +265,12 @@ final class Services implements AutoCloseable {
 
         credentials = newCredentialService();
         disconnectSender = new DisconnectSender(radiusAddress(), DisconnectSender.WAITS, System::nanoTime);
+        disconnectRelay = new DisconnectRelay(
+                disconnectSender,
+                radiusAddress(),
+                DisconnectRelay::isOnThisHost,
+                base.radiusClients(),
+                this::memberChannels);
         disconnects = newDisconnectService();
 
         cluster = newClusterService(readiness, version);
@@ -311,7 +319,7 @@ final class Services implements AutoCloseable {
         DisconnectPlanner planner = new DisconnectPlanner(
                 base.radiusClients(), base.credentials(), base.pools(), catalogueDirectory, clock);
         DisconnectService service = new DisconnectService(
-                new SessionFinder(freshness, keyspaceThreads), planner, disconnectSender, gate.router());
+                new SessionFinder(freshness, keyspaceThreads), planner, disconnectRelay, gate.router());
         allocations.lineLeases().onTakeover(service::disconnectReplaced);
         return service;
     }

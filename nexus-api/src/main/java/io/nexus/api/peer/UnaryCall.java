@@ -1,5 +1,6 @@
 package io.nexus.api.peer;
 
+import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -16,6 +17,11 @@ public final class UnaryCall<T> implements StreamObserver<T> {
         UnaryCall<T> call = new UnaryCall<>();
         start.accept(call);
         return call.future;
+    }
+
+    /** Like {@link #of}, but the call outlives the gRPC request that the current thread may be serving. */
+    public static <T> CompletableFuture<T> detached(Consumer<StreamObserver<T>> start) {
+        return of(observer -> Context.ROOT.run(() -> start.accept(observer)));
     }
 
     @Override

@@ -73,6 +73,8 @@ public final class RadiusFiles {
                   pools: %s
                   # Who may omit Message-Authenticator: clients, upstreams.
                   unsigned: %s
+                  # `nexus disconnect` needs the BNGs' port for Disconnect-Requests, in the entry with their networks.
+                  # disconnect_port: 3799
                 """.formatted(
                         upstreams.isEmpty() ? "copies" : "bngs",
                         ConfigWriter.list(networks),

@@ -80,6 +80,7 @@ final class AaaServer implements AutoCloseable {
                 }
                 security {
                   reject_delay = 0
+                  status_server = yes
                 }
                 thread pool {
                   start_servers = 2

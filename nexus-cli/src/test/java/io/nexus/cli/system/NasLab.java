@@ -46,8 +46,17 @@ final class NasLab implements AutoCloseable {
 
     /** Starts everything, or skips the calling test if it lacks root or a program. */
     void start(Path dir, PppoeNas.Server server, boolean tls) throws IOException {
-        Daemon.requireInstalled(
-                "linux.uml", "pppd", "pppoe-server", "busybox", "keepalived", "curl", "freeradius", "openssl");
+        Daemon.requireInstalled("linux.uml", "pppd", "pppoe-server", "busybox");
+        prepare(dir, tls);
+        nas = PppoeNas.behindSpareHost(lab, dir.resolve("nas"), server, virtualAddress);
+        cleanups.push(nas::close);
+        nas.boot();
+        startCluster();
+    }
+
+    /** Starts everything but the NAS and the nodes, and returns their hosts. The AAA server ignores host numbers above 127. */
+    Lab prepare(Path dir, boolean tls) throws IOException {
+        Daemon.requireInstalled("keepalived", "curl", "freeradius", "openssl");
         Map<String, String> environment = Map.of(
                 "NEXUS_SEGMENTS",
                 "1",
@@ -63,12 +72,13 @@ final class NasLab implements AutoCloseable {
         startAaaServer(dir);
         keepalived = new Keepalived(lab, virtualAddress);
         cleanups.push(keepalived::close);
-        nas = PppoeNas.behindSpareHost(lab, dir.resolve("nas"), server, virtualAddress);
-        cleanups.push(nas::close);
         bng = new ImpatientBng(virtualAddress);
         cleanups.push(bng::close);
+        return lab;
+    }
 
-        nas.boot();
+    /** Starts the nodes, and creates the pool. */
+    void startCluster() throws IOException {
         startNodes(lab.nodes());
         nexus = lab.adminClient(lab.cluster().servers(), TIMEOUT);
         cleanups.push(nexus::close);
@@ -86,7 +96,7 @@ final class NasLab implements AutoCloseable {
         int accountingPort = FreePorts.udp();
         String listeners = """
                 client nodes {
-                  ipaddr = %1$s/24
+                  ipaddr = %5$s/25
                   secret = %2$s
                 }
                 listen {
@@ -101,7 +111,7 @@ final class NasLab implements AutoCloseable {
                   port = %4$d
                   virtual_server = default
                 }
-                """.formatted(host, AaaServer.SECRET, authPort, accountingPort);
+                """.formatted(host, AaaServer.SECRET, authPort, accountingPort, Lab.addressOnLink(1));
         String users = """
                 DEFAULT NAS-Identifier == "impatient", Auth-Type := Accept
                 DEFAULT
@@ -125,6 +135,7 @@ final class NasLab implements AutoCloseable {
                   upstreams: ["%2$s:%3$d:%4$d"]
                   pools: [homes]
                   unsigned: [clients, upstreams]
+                  disconnect_port: 3799
                 """.formatted(
                         Lab.addressOnLink(lab.spare().number() + 1), host, authPort, accountingPort));
     }

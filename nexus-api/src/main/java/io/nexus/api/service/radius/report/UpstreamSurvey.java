@@ -67,7 +67,7 @@ public final class UpstreamSurvey extends RadiusUpstreamServiceGrpc.RadiusUpstre
     }
 
     private static CompletableFuture<View> read(String nodeId, Channel channel) {
-        return UnaryCall.<UpstreamHealth>of(observer -> RadiusUpstreamServiceGrpc.newStub(channel)
+        return UnaryCall.<UpstreamHealth>detached(observer -> RadiusUpstreamServiceGrpc.newStub(channel)
                         .withDeadlineAfter(PEER_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                         .readUpstreamHealth(ReadUpstreamHealthRequest.getDefaultInstance(), observer))
                 .exceptionally(failure -> UpstreamHealth.getDefaultInstance())
