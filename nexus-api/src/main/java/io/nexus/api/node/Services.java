@@ -29,6 +29,7 @@ import io.nexus.api.service.alert.BackupMonitor;
 import io.nexus.api.service.alert.CollisionAlerts;
 import io.nexus.api.service.alert.CollisionService;
 import io.nexus.api.service.alert.NodeAlerts;
+import io.nexus.api.service.alert.OverdueLeases;
 import io.nexus.api.service.alert.QuorumAlerts;
 import io.nexus.api.service.alert.ReservedRoom;
 import io.nexus.api.service.allocation.AllocationService;
@@ -301,16 +302,14 @@ final class Services implements AutoCloseable {
                 new QuorumAlerts(gate.cluster(), readiness::warnings),
                 new CollisionAlerts(base.store(), base.pools(), base.meters(), System::nanoTime),
                 reservedRoom,
+                new OverdueLeases(base.store(), base.pools(), gate.cluster(), clock, System::nanoTime),
                 () -> gate.whenOpen(running -> conflicts.survey()),
                 upstreams,
                 bngMonitor,
                 backups,
                 new CredentialExpiry(base.credentials()::credentials, gate.credentialClock()),
                 new NodeAlerts(
-                        self,
-                        () -> gate.cluster().plan().nodes(),
-                        readiness::warnings,
-                        () -> gate.groups().diskStalled()));
+                        gate.cluster(), readiness::warnings, () -> gate.groups().diskStalled()));
         radiusCounters.allocators().register(base.meters(), sources.conflicts());
         return new AlertService(sources, clock, keyspaceThreads);
     }

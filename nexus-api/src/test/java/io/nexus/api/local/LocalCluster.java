@@ -32,6 +32,7 @@ import io.nexus.api.service.alert.AlertService;
 import io.nexus.api.service.alert.BackupMonitor;
 import io.nexus.api.service.alert.CollisionAlerts;
 import io.nexus.api.service.alert.NodeAlerts;
+import io.nexus.api.service.alert.OverdueLeases;
 import io.nexus.api.service.alert.QuorumAlerts;
 import io.nexus.api.service.alert.ReservedRoom;
 import io.nexus.api.service.allocation.AllocationService;
@@ -217,6 +218,7 @@ public final class LocalCluster implements AutoCloseable {
                         new QuorumAlerts(new SteadyCluster(NODE, plan()), List::of),
                         new CollisionAlerts(store, directory, meters, () -> 0),
                         new ReservedRoom(store, directory, leaseClock, () -> 0),
+                        new OverdueLeases(store, directory, new SteadyCluster(NODE, plan()), leaseClock, () -> 0),
                         new CurrentConflicts(
                                 new CounterCollector(radiusCounters, NODE, () -> plan().nodes(), id -> null, threads),
                                 store,
@@ -228,7 +230,7 @@ public final class LocalCluster implements AutoCloseable {
                         bngMonitor,
                         new BackupMonitor(store, router, leaseClock),
                         new CredentialExpiry(access::credentials, leaseClock),
-                        new NodeAlerts(NODE, () -> plan().nodes(), List::of, () -> false)),
+                        new NodeAlerts(new SteadyCluster(NODE, plan()), List::of, () -> false)),
                 leaseClock,
                 threads);
         allocations = new AllocationService(

@@ -5,6 +5,7 @@ import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.access.CredentialExpiry;
 import io.nexus.api.service.alert.AlertKind.Severity;
 import io.nexus.api.service.bng.BngMonitor;
+import io.nexus.api.service.bng.BngStatus;
 import io.nexus.api.service.directory.Capacity;
 import io.nexus.api.service.directory.CatalogueDirectory;
 import io.nexus.api.service.radius.report.CurrentConflicts;
@@ -47,6 +48,7 @@ public final class AlertService {
             QuorumAlerts quorums,
             CollisionAlerts collisions,
             ReservedRoom reservedRoom,
+            OverdueLeases overdueLeases,
             Supplier<CompletableFuture<CurrentConflicts.Survey>> conflicts,
             UpstreamSurvey upstreams,
             BngMonitor bngs,
@@ -93,9 +95,10 @@ public final class AlertService {
         List<GroupEntry> groups = sources.catalogue.groups().stream()
                 .filter(context.scope()::allowsGroup)
                 .toList();
+        List<BngStatus> bngs = isUnlimited || caller.mayRead ? sources.bngs.recent(context.scope()) : List.of();
 
-        List<Alert> alerts =
-                new ArrayList<>(CapacityAlerts.of(context.directory(), groups, sources.reservedRoom, response));
+        List<Alert> alerts = new ArrayList<>(CapacityAlerts.of(
+                context.directory(), groups, sources.reservedRoom, sources.overdueLeases, bngs, response));
         FullOldShares.find(
                         Capacity.all(context.directory(), groups),
                         sources.reservedRoom.oldShares(),
@@ -112,9 +115,7 @@ public final class AlertService {
         alerts.addAll(LearningAlerts.of(context, clock.millis()));
         alerts.addAll(CredentialAlerts.of(
                 sources.credentials, credential -> isUnlimited || caller.owns(credential), clock.instant()));
-        if (isUnlimited || caller.mayRead) {
-            alerts.addAll(BngAlerts.of(sources.bngs.recent(context.scope())));
-        }
+        alerts.addAll(BngAlerts.of(bngs, sources.nodes.running()));
         if (isUnlimited) {
             alerts.addAll(sources.backups.alerts());
             alerts.addAll(UpstreamAlerts.of(upstreams, sources.nodes::name));

@@ -9,30 +9,22 @@ import io.nexus.statemachine.model.Bng;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.Set;
 
 /** Finds the BNGs whose calls are missing, or whose accounting is missing, late or misleading. */
 final class BngAlerts {
     private BngAlerts() {}
 
-    static List<Alert> of(List<BngStatus> bngs) {
-        Map<String, Long> countByLabel = bngs.stream()
-                .flatMap(bng ->
-                        bng.identities().stream().flatMap(BngAlerts::labels).distinct())
-                .collect(Collectors.groupingBy(label -> label, Collectors.counting()));
+    /** Returns the alerts, given the names of the nodes that are up. */
+    static List<Alert> of(List<BngStatus> bngs, Set<String> runningNodes) {
+        BngLabels labels = new BngLabels(bngs);
         List<Alert> alerts = new ArrayList<>();
         for (BngStatus bng : bngs) {
             Bng identity = bng.identities().get(0);
-            Optional<String> unique = labels(identity)
-                    .filter(text -> countByLabel.getOrDefault(text, 0L) == 1)
-                    .findFirst();
-            String label = unique.or(() -> labels(identity).findFirst()).orElse(identity.source());
+            String label = labels.of(bng);
             String name = "BNG " + (identity.isAnonymous() ? "at " + identity.source() : identity.describe());
             if (bng.state() == BngStatus.State.SILENT) {
-                alerts.add(silent(bng, name, label, unique.isPresent()));
+                alerts.add(silent(bng, name, label, labels.unique(bng).isPresent()));
             } else if (bng.state() == BngStatus.State.NO_INTERIM_UPDATES) {
                 alerts.add(warning(AlertKind.BNG_NO_INTERIM_UPDATES, label, name + " sends no Interim-Updates")
                         .setAdvice("Its leases cannot expire. Enable interim accounting on the BNG.")
@@ -43,7 +35,13 @@ final class BngAlerts {
                         .build());
             }
             if (!bng.silentPaths().isEmpty()) {
-                alerts.add(silentPaths(bng.silentPaths(), name, label));
+                alerts.add(silentPaths(bng.silentPaths(), runningNodes, name, label)
+                        .addAllCommands(bng.pools().stream()
+                                .map(part -> labels.syncCommand(
+                                        bng, part.pool().spec().space()))
+                                .distinct()
+                                .toList())
+                        .build());
             }
             if (bng.sync().hasRival()) {
                 alerts.add(warning(AlertKind.BNG_DUPLICATE_ID, label, "Two processes call as " + name)
@@ -58,13 +56,31 @@ final class BngAlerts {
         return alerts;
     }
 
-    private static Alert silentPaths(List<BngEvidence.Path> paths, String name, String label) {
-        String through = paths.get(0).name() + (paths.size() > 1 ? " and " + (paths.size() - 1) + " more" : "");
+    /**
+     * A path is listed for as long as it has the last report of a session. If the BNG moves to another path, as with a virtual
+     * address, a single lost Stop therefore leaves a healthy node silent.
+     */
+    private static Alert.Builder silentPaths(
+            List<BngEvidence.Path> paths, Set<String> runningNodes, String name, String label) {
         long sessions = paths.stream().mapToLong(BngEvidence.Path::sessions).sum();
-        return warning(AlertKind.BNG_PATH_SILENT, label, name + " no longer reports through " + through)
-                .setAdvice((sessions == 1 ? "1 session keeps its" : sessions + " sessions keep their")
-                        + " leases. Repair that node or RADIUS server, or the BNG's route to it.")
-                .build();
+        String count = sessions == 1 ? "1 session" : sessions + " sessions";
+        List<BngEvidence.Path> unverified = paths.stream()
+                .filter(path -> runningNodes.stream().noneMatch(path::isNode))
+                .toList();
+        return unverified.isEmpty()
+                ? warning(AlertKind.BNG_PATH_SILENT, label, name + " has stopped reporting " + count)
+                        .setAdvice("The last reports came through " + names(paths)
+                                + (paths.size() == 1 ? ", which is up." : ", which are up.")
+                                + " The leases stay: either their Stops were lost, or the BNG's route has failed. "
+                                + BngLabels.SYNC_ADVICE)
+                : warning(AlertKind.BNG_PATH_SILENT, label, name + " no longer reports through " + names(unverified))
+                        .setAdvice("Nexus keeps the leases of " + count
+                                + ". If the BNG should still use that node or RADIUS server, repair it"
+                                + " or the route to it. " + BngLabels.SYNC_ADVICE);
+    }
+
+    private static String names(List<BngEvidence.Path> paths) {
+        return paths.get(0).name() + (paths.size() > 1 ? " and " + (paths.size() - 1) + " more" : "");
     }
 
     private static Alert disproved(BngStatus bng, String name, String label) {
@@ -74,11 +90,6 @@ final class BngAlerts {
                         + ", but a full pool could have reused its address. Look for lost accounting, or an"
                         + " Accounting-On without a restart.")
                 .build();
-    }
-
-    /** Returns the texts that select the BNG in a release. The release covers all BNGs that share the text. */
-    private static Stream<String> labels(Bng bng) {
-        return Stream.of(bng.name(), bng.ipv4(), bng.ipv6()).filter(text -> !text.isEmpty());
     }
 
     private static Alert silent(BngStatus bng, String name, String label, boolean isLabelUnique) {

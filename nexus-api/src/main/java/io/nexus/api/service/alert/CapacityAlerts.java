@@ -3,6 +3,7 @@ package io.nexus.api.service.alert;
 import io.nexus.api.common.Remedy;
 import io.nexus.api.service.alert.AlertKind.Severity;
 import io.nexus.api.service.alert.ReservedRoom.Reserved;
+import io.nexus.api.service.bng.BngStatus;
 import io.nexus.api.service.directory.Capacity;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.ShareRoom;
@@ -40,6 +41,8 @@ final class CapacityAlerts {
             PoolDirectory directory,
             List<GroupEntry> groups,
             ReservedRoom reservedRoom,
+            OverdueLeases overdue,
+            List<BngStatus> bngs,
             ListAlertsResponse.Builder response) {
         List<Capacity> capacities = new ArrayList<>(Capacity.all(directory, groups));
         capacities.sort(Comparator.comparingDouble(Capacity::utilization).reversed());
@@ -54,11 +57,12 @@ final class CapacityAlerts {
             boolean isFullSoon = secondsToFull >= 0 && secondsToFull < FULL_SOON.toSeconds();
             ShareRoom share = shares.get(capacity.id());
             if (share != null && reserved == null) {
-                alerts.add(shareAlert(capacity, share));
+                alerts.add(overdue.addRemedy(shareAlert(capacity, share), capacity.pools(), bngs));
                 Set<String> ids = share.isFull() ? full : nearlyFull;
                 capacity.pools().forEach(pool -> ids.add(pool.spec().id()));
             } else if (reserved != null || capacity.mayBeFull() || isFullSoon || isHigh(capacity)) {
-                alerts.add(alert(capacity, reserved, isFullSoon ? forecast(secondsToFull) : ""));
+                Alert alert = alert(capacity, reserved, isFullSoon ? forecast(secondsToFull) : "");
+                alerts.add(overdue.addRemedy(alert, capacity.pools(), bngs));
                 Set<String> ids = capacity.isFull() || reserved != null ? full : nearlyFull;
                 capacity.pools().forEach(pool -> ids.add(pool.spec().id()));
             }

@@ -1,34 +1,39 @@
 package io.nexus.api.service.alert;
 
+import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.common.Remedy;
 import io.nexus.api.common.Warning;
 import io.nexus.api.service.alert.AlertKind.Severity;
 import io.nexus.api.v1.Alert;
 import io.nexus.statemachine.model.NodeEntry;
+import io.nexus.statemachine.model.NodeStanding;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Finds the stalled disks of all nodes, and this node's expiring certificates. Heartbeats report a peer's stalled disk.
+ * Finds the nodes that are down, the stalled disks of all nodes, and this node's wrong clock and expiring certificates.
+ * Heartbeats report a peer's stalled disk.
  *
  * @param warnings this node's warnings
  * @param isDiskStalled tells whether this node's disk is stalled
  */
-public record NodeAlerts(
-        String selfId,
-        Supplier<List<NodeEntry>> members,
-        Supplier<List<Warning>> warnings,
-        BooleanSupplier isDiskStalled) {
+public record NodeAlerts(ClusterView cluster, Supplier<List<Warning>> warnings, BooleanSupplier isDiskStalled) {
 
     List<Alert> alerts() {
         List<Alert> alerts = new ArrayList<>();
         if (isDiskStalled.getAsBoolean()) {
-            alerts.add(stalledDisk(name(selfId)));
+            alerts.add(stalledDisk(name(cluster.selfId())));
         }
+        Set<String> stalled = new HashSet<>();
         for (Warning warning : warnings.get()) {
             if (warning.kind() == Warning.Kind.DISK_STALLED) {
+                stalled.add(warning.nodeId());
                 alerts.add(stalledDisk(name(warning.nodeId())));
             } else if (warning.kind() == Warning.Kind.CLOCK_UNCONFIRMED) {
                 alerts.add(clock(AlertKind.CLOCK_UNCONFIRMED, "is far ahead of the log", warning));
@@ -38,7 +43,30 @@ public record NodeAlerts(
                 alerts.add(certificate(name(warning.nodeId()), warning));
             }
         }
+        members(ClusterView.State.DOWN).filter(id -> !stalled.contains(id)).forEach(id -> alerts.add(down(name(id))));
         return alerts;
+    }
+
+    /** Returns the names of the nodes that answer heartbeats. */
+    Set<String> running() {
+        return members(ClusterView.State.UP).map(this::name).collect(Collectors.toSet());
+    }
+
+    private Stream<String> members(ClusterView.State state) {
+        return cluster.plan().nodes().stream()
+                .map(NodeEntry::nodeId)
+                .filter(id -> cluster.liveness(id).state() == state
+                        && cluster.changes().membershipState(id) != NodeStanding.REMOVED);
+    }
+
+    Alert down(String node) {
+        return AlertKind.NODE_DOWN
+                .alert(Severity.WARNING, node, "Node " + node + " is down or cut off from " + name(cluster.selfId()))
+                .setAdvice(
+                        "Start it or repair its network, and restart no other node until it is ready. If it is lost for good,"
+                                + " see \"Replace a failed node\" in docs/operations/membership.md.")
+                .addCommands(Remedy.nexus("doctor").text())
+                .build();
     }
 
     private static Alert stalledDisk(String node) {
@@ -69,7 +97,7 @@ public record NodeAlerts(
     }
 
     String name(String nodeId) {
-        return members.get().stream()
+        return cluster.plan().nodes().stream()
                 .filter(node -> node.nodeId().equals(nodeId) && !node.name().isEmpty())
                 .map(NodeEntry::name)
                 .findFirst()

@@ -40,7 +40,16 @@ public record BngEvidence(
      * @param sessions an estimate
      * @param isSilent it has delivered no Interim-Update for two intervals, so its sessions keep their leases
      */
-    public record Path(String name, long sessions, long heardAtMillis, boolean isSilent) {}
+    public record Path(String name, long sessions, long heardAtMillis, boolean isSilent) {
+        /** Returns the name of the path through a node's RADIUS endpoint. Rows store it. */
+        public static String ofNode(String nodeName) {
+            return "node " + nodeName;
+        }
+
+        public boolean isNode(String nodeName) {
+            return name.equals(ofNode(nodeName));
+        }
+    }
 
     private record PathInPool(BngSurvey.Row row, BngPaths.Path path) {}
 

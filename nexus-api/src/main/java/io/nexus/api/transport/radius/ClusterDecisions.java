@@ -14,6 +14,7 @@ import io.nexus.api.error.StatusTable;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.RadiusMeters;
 import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.bng.BngEvidence;
 import io.nexus.api.service.radius.CrossNamedPool;
 import io.nexus.api.service.radius.LogLimiter;
 import io.nexus.api.service.radius.LoginOptions;
@@ -95,7 +96,7 @@ public final class ClusterDecisions implements RadiusDecisions {
             String nodeName,
             Supplier<RadiusClients> clients) {
         this.clients = clients;
-        this.path = "node " + nodeName;
+        this.path = BngEvidence.Path.ofNode(nodeName);
         this.logins = services.access();
         this.reports = services.accounting();
         this.access = access;

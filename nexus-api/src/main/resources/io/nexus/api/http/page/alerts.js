@@ -47,6 +47,7 @@ function linkOf({ kind, subject: id }) {
     case "GROUP": return { text: "Show group", target: { view: "group", id } };
     case "BNG": return { text: "Show BNG", target: { view: "bng", id } };
     case "SEGMENT":
+    case "NODE":
     case "DISK":
     case "CERTIFICATE": return CLUSTER_LINK;
     default: return undefined;

@@ -135,7 +135,12 @@ function copies({ status, segments, meta }) {
 
 function alerts({ alerts: list, alertsFailed, status }) {
   const failure = alertsFailed && status.ready ? [{ level: "warn", text: "The node does not answer the request for alerts, so they may be missing or out of date." }] : [];
-  return [...(list === null ? [] : alertFindings(list)), ...failure];
+  return [...(list === null ? [] : alertFindings(withoutDownNodes(list))), ...failure];
+}
+
+/** The findings of nodes() name these nodes sooner, and with their last heartbeat. */
+function withoutDownNodes(list) {
+  return { ...list, alerts: list.alerts.filter(({ kind }) => kind !== "NODE_DOWN"), totals: { ...list.totals, NODE_DOWN: 0 } };
 }
 
 /** The node's own warnings, except those that another finding repeats. */

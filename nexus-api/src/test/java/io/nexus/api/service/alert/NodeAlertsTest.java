@@ -2,8 +2,10 @@ package io.nexus.api.service.alert;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.api.cluster.SteadyCluster;
 import io.nexus.api.common.Warning;
 import io.nexus.api.common.Warning.Kind;
+import io.nexus.api.local.LocalCluster;
 import io.nexus.api.v1.Alert;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -11,18 +13,18 @@ import org.junit.jupiter.api.Test;
 final class NodeAlertsTest {
     @Test
     void alerts_coverTheOwnDisk_thoseOfPeers_andCertificates() {
+        SteadyCluster cluster = new SteadyCluster("n1", LocalCluster.plan());
         List<Warning> warnings = List.of(
                 Kind.DISK_STALLED.about("n2", "the disk of node n2 is stalled"),
                 Kind.CLOCK_OFFSET.about("n1", "the clock is ahead"),
                 Kind.CERTIFICATE_EXPIRY.about("n1", "node.crt expires tomorrow"));
 
-        assertThat(new NodeAlerts("n1", List::of, () -> warnings, () -> true).alerts())
+        assertThat(new NodeAlerts(cluster, () -> warnings, () -> true).alerts())
                 .map(Alert::getSummary)
                 .containsExactly(
                         "The disk of node n1 is stalled",
                         "The disk of node n2 is stalled",
                         "A certificate in use at node n1 needs renewal");
-        assertThat(new NodeAlerts("n1", List::of, List::of, () -> false).alerts())
-                .isEmpty();
+        assertThat(new NodeAlerts(cluster, List::of, () -> false).alerts()).isEmpty();
     }
 }

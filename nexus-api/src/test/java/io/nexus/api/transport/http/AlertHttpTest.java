@@ -60,6 +60,42 @@ final class AlertHttpTest {
     }
 
     @Test
+    void poolWithAllAddressesOnRequest_raisesNoAlert_andGivesAGroupNoRoom() {
+        http.pool("fixed", "10.0.0.0/31", ALL_ADDRESSES, "\"ttl\":180,\"on_request\":[\"10.0.0.0/31\"]");
+        account("ann", "edge", "Start", "10.0.0.0");
+        account("bob", "edge", "Start", "10.0.0.1");
+        assertThat(RadiusLine.holder(http, "10.0.0.1")).isEqualTo("bob");
+        assertThat(headlines(alerts())).isEmpty();
+
+        http.pool("spare", "10.0.1.0/24", "\"on_request\":[\"10.0.1.0/24\"]");
+        http.pool("open", "10.0.2.0/31", ALL_ADDRESSES);
+        http.post("/api/v1/groups", "{\"id\":\"town\",\"pools\":[\"spare\",\"open\"]}");
+        fill("town", 0, 2);
+        assertThat(headlines(alerts())).containsExactly("CRITICAL GROUP_FULL town");
+    }
+
+    @Test
+    void fullPool_pointsToTheBngWhoseLeasesHaveStoppedReporting() {
+        http.pool("homes", "10.0.0.0/31", ALL_ADDRESSES, "\"ttl\":180");
+        account("ann", "edge", "Start", "10.0.0.0");
+        account("bob", "core", "Start", "10.0.0.1");
+        http.cluster.passSeconds(60);
+        account("bob", "core", "Interim-Update", "10.0.0.1");
+        http.cluster.bngMonitor.check();
+        assertThat(commands(alerts())).containsExactly("nexus pool update homes --cidr=WIDER_CIDR");
+
+        http.cluster.passSeconds(40);
+        assertThat(alerts().toString()).contains("1 lease has stopped reporting");
+        assertThat(commands(alerts()))
+                .containsExactly(
+                        "nexus bng sync edge --space=default -- LIST_COMMAND",
+                        "nexus pool update homes --cidr=WIDER_CIDR");
+        assertThat(alertsOf(Role.MONITOR, "homes").toString())
+                .contains("POOL_FULL")
+                .doesNotContain("edge");
+    }
+
+    @Test
     void newPoolOfAFullGroup_keepsTheBlockLength() {
         http.pool("first", "10.0.0.0/29", ALL_ADDRESSES, "\"block_length\":30");
         http.post("/api/v1/groups", "{\"id\":\"town\",\"pools\":[\"first\"]}");

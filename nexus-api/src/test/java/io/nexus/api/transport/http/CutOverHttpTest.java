@@ -43,7 +43,7 @@ final class CutOverHttpTest {
             http.cluster.accessControl(),
             Duration.ofSeconds(30),
             http.cluster.meters,
-            "n1",
+            "nexus-0",
             () -> new RadiusClients(List.of(proxy))));
 
     @BeforeEach
@@ -121,6 +121,24 @@ final class CutOverHttpTest {
         assertThat(report().get("obstacles").toString())
                 .contains("LOGINS_WITHOUT_ADDRESS", "dan@unknown.example at " + FIRST);
         assertThat(PrometheusText.write(http.cluster.meters)).contains("nexus_radius_logins_without_address_total 2");
+    }
+
+    @Test
+    void bngThatMovesBack_blamesNoRunningNodeForALostStop() {
+        String ann = dial(FIRST, "ann");
+        String bob = dial(FIRST, "bob");
+        http.cluster.passSeconds(58);
+        direct(FIRST, "ann", INTERIM, ann);
+        direct(FIRST, "bob", INTERIM, bob);
+        for (int minute = 0; minute < 6; minute++) {
+            http.cluster.passSeconds(59);
+            copy(FIRST, "ann", INTERIM, ann);
+            http.cluster.bngMonitor.check();
+        }
+
+        assertThat(alerts())
+                .contains("has stopped reporting 1 session", "which is up", "nexus bng sync " + FIRST)
+                .doesNotContainIgnoringCase("repair");
     }
 
     @Test

@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
         name = "alerts",
         description = {
             "List what needs action now, with the remedies.",
-            "Covers lost quorums, address conflicts and collisions, full groups and pools, BNGs, stalled disks, and expiring credentials and"
+            "Covers lost quorums, nodes that are down, address conflicts and collisions, full groups and pools, BNGs, stalled disks, and expiring credentials and"
                     + " certificates. For the state of the nodes, run `nexus status` or `nexus doctor`. The exit code"
                     + " does not depend on the alerts."
         },

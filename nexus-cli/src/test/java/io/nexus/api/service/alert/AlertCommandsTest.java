@@ -6,7 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.util.JsonFormat;
+import io.nexus.api.cluster.SteadyCluster;
 import io.nexus.api.common.Warning;
+import io.nexus.api.local.LocalCluster;
 import io.nexus.api.peer.v1.UpstreamHealth;
 import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.bng.BngEvidence;
@@ -129,6 +131,10 @@ final class AlertCommandsTest {
         } else if (command.startsWith("nexus bng show")) {
             assertThat(result.code).as("%s: %s", command, result.output).isZero();
             assertThat(result.output).containsPattern("expected interval .*a third of the lease time");
+        } else if (command.startsWith("nexus bng sync")) {
+            assertThat(result.output)
+                    .as("%s finds the address that only the BNG has", command)
+                    .contains("10.0.0.250");
         } else if (command.startsWith("nexus disconnect")) {
             assertThat(result.output)
                     .as("%s selects the second session", command)
@@ -146,7 +152,7 @@ final class AlertCommandsTest {
         post(
                 "allocations",
                 Map.of("subscriber_id", "gone", "pool_id", "-homes", "gateway_id", "-old bng's", "ip", "10.0.0.200"));
-        Alert alert = BngAlerts.of(List.of(status(Bng.named("-old bng's"), BngStatus.State.SILENT)))
+        Alert alert = BngAlerts.of(List.of(status(Bng.named("-old bng's"), BngStatus.State.SILENT)), Set.of())
                 .get(0);
 
         assertThat(run(alert.getCommands(1)).output).contains("is not silent", "Nothing was released");
@@ -155,11 +161,16 @@ final class AlertCommandsTest {
 
     @Test
     void silentBngThatSharesItsOnlyLabel_getsNoRelease() {
-        List<Alert> alerts = BngAlerts.of(List.of(
-                status(new Bng("", "192.0.2.2", "", "192.0.2.9"), BngStatus.State.SILENT),
-                status(new Bng("", "192.0.2.2", "", "192.0.2.2"), BngStatus.State.REPORTING)));
+        List<Alert> alerts = BngAlerts.of(
+                List.of(
+                        status(new Bng("", "192.0.2.2", "", "192.0.2.9"), BngStatus.State.SILENT),
+                        status(new Bng("", "192.0.2.2", "", "192.0.2.2"), BngStatus.State.REPORTING)),
+                Set.of());
 
-        assertThat(alerts).flatMap(Alert::getCommandsList).containsOnly("nexus bng show 192.0.2.2");
+        assertThat(alerts)
+                .flatMap(Alert::getCommandsList)
+                .contains("nexus bng show 192.0.2.2")
+                .noneMatch(command -> command.startsWith("nexus release"));
     }
 
     @Test
@@ -225,7 +236,7 @@ final class AlertCommandsTest {
             startSession("ann" + address, name, "s", address);
             startSession("bob", "second", name, address);
             for (BngStatus.State state : BngStatus.State.values()) {
-                alerts.addAll(BngAlerts.of(List.of(status(Bng.named(name), state))));
+                alerts.addAll(BngAlerts.of(List.of(status(Bng.named(name), state)), Set.of()));
             }
             for (String holder : List.of("ann", "bob")) {
                 RadiusConflict report = RadiusConflict.newBuilder()
@@ -248,7 +259,9 @@ final class AlertCommandsTest {
         List<Warning> warnings = Stream.of(Warning.Kind.values())
                 .map(kind -> kind.about("n1", ""))
                 .toList();
-        List<Alert> alerts = new ArrayList<>(new NodeAlerts("n1", List::of, () -> warnings, () -> false).alerts());
+        NodeAlerts nodes = new NodeAlerts(new SteadyCluster("n1", LocalCluster.plan()), () -> warnings, () -> false);
+        List<Alert> alerts = new ArrayList<>(nodes.alerts());
+        alerts.add(nodes.down("n2"));
         alerts.add(QuorumAlerts.alert(1, List.of("-homes"), List.of("n2")));
         alerts.add(CollisionAlerts.alert(POOL, new CollisionRow(5, "ann", "bob", 1), true));
         alerts.add(CollisionAlerts.count("-homes", 1));
@@ -283,6 +296,7 @@ final class AlertCommandsTest {
             case "FIRST-LAST" -> "10.2.0.1-10.2.0.99";
             case "NEW_POOL" -> "new" + alert.getSubject();
             case "CIDR" -> alert.getSubject().equals("-town") ? "2001:db8:1::/56" : "10.5.0.0/24";
+            case "LIST_COMMAND" -> "echo 10.0.0.250";
             case "DIRECTORY" -> "'" + dir.resolve("backup") + "'";
             case "CLUSTER_DIRECTORY" -> "'" + dir.resolve("cluster") + "'";
             default -> throw new AssertionError("The test has no value for " + placeholder);
