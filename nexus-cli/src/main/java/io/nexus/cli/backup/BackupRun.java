@@ -158,6 +158,12 @@ public final class BackupRun {
         }
     }
 
+    /** A quiet segment is complete beyond its last write, up to the start of the backup minus the replica's age. */
+    private static String completeUntil(Position position, DescribeBackupResponse cluster, long ageMillis) {
+        long currentAt = ageMillis < 0 ? 0 : cluster.getNowMs() - ageMillis;
+        return Instant.ofEpochMilli(Math.max(position.clockMillis(), currentAt)).toString();
+    }
+
     private SegmentPart backUpSegment(
             int segment, DescribeBackupResponse cluster, Map<Integer, Long> ages, Path stagingDir, Counter counter)
             throws IOException {
@@ -168,7 +174,7 @@ public final class BackupRun {
                     basePart.incarnation(),
                     basePart.seq(),
                     basePart.logIndex(),
-                    basePart.clock(),
+                    completeUntil(basePart.decoded(), cluster, ages.getOrDefault(segment, -1L)),
                     ages.get(segment),
                     basePart.allocations(),
                     basePart.position(),
@@ -193,7 +199,7 @@ public final class BackupRun {
                 position.incarnation(),
                 position.seq(),
                 position.index(),
-                Instant.ofEpochMilli(position.clockMillis()).toString(),
+                completeUntil(position, cluster, age),
                 age,
                 position.live(),
                 Base64.getEncoder().encodeToString(PositionCodec.encode(position)),

@@ -90,7 +90,7 @@ public record Manifest(
      * One segment.
      *
      * @param position the encoded position up to which the segment is complete, in base64
-     * @param clock the lease clock at that position, in ISO 8601
+     * @param clock the time up to which the part has every write, in ISO 8601; at least the lease clock at the position
      * @param ageMillis the staleness when the segment was read, so every older commit is included; -1 if unknown, or
      *     null if the backup does not record this
      * @param rows the total number of rows

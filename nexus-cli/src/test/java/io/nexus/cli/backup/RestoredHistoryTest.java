@@ -1,6 +1,7 @@
 package io.nexus.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.nexus.cli.NexusCommand;
 import io.nexus.cli.local.EmbeddedNode;
@@ -51,6 +52,26 @@ class RestoredHistoryTest {
                     .doesNotContain("may be wrong");
             assertThat(run(node, "whohad", IP, "--at", lostSince.toString())).contains("may have lost sessions");
             assertThat(run(node, "whohad", IP, "--csv")).contains(",warnings", ",released,LOST_WRITES");
+        }
+    }
+
+    @Test
+    void quietTimeBeforeTheBackup_isNotInDoubt() throws Exception {
+        String backup = dir.resolve("backup").toString();
+        Instant quiet;
+        try (EmbeddedNode node = new EmbeddedNode(dir.resolve("first"))) {
+            run(node, "pool", "create", "homes", "--cidr", "100.64.0.0/28");
+            run(node, "allocate", "ann", "--pool", "homes", "--ip", IP);
+            quiet = Instant.now().plusSeconds(1);
+            await().until(() -> Instant.now().isAfter(quiet.plusSeconds(4)));
+            run(node, "backup", backup);
+        }
+        try (EmbeddedNode node = new EmbeddedNode(dir.resolve("second"))) {
+            run(node, "restore", backup);
+
+            assertThat(run(node, "whohad", IP, "--at", quiet.toString()))
+                    .contains("ann")
+                    .doesNotContain("may have lost sessions");
         }
     }
 

@@ -97,6 +97,7 @@ public final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBas
                 .setNodeId(cluster.selfId())
                 .setSegments(lastSegment())
                 .setFeatureLevel(cluster.plan().featureLevel())
+                .setNowMs(System.currentTimeMillis())
                 .setPools(pools[0]);
         for (int segment = 0; segment <= lastSegment(); segment++) {
             long stalenessMillis =
