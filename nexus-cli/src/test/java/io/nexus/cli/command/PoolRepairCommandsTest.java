@@ -72,6 +72,8 @@ class PoolRepairCommandsTest {
             assertThat(send(request(target, "/metrics")))
                     .contains("nexus_pool_learning_end_timestamp_seconds{pool=\"homes\"}");
             assertThat(login(target, "bob", "?pool_id=homes")).contains("SEGMENT_RECOVERING");
+            await().untilAsserted(() -> assertThat(restored.run(ExitCode.NOT_FOUND, "explain bob"))
+                    .contains("A request of bob was refused", "Pool homes may have lost writes, and is learning"));
 
             assertThat(restored.run(ExitCode.USAGE, "pool resume --all")).contains("running session", "--accept-risk");
             assertThat(restored.ok("pool resume --all --accept-risk")).contains("resumed homes, shops");
