@@ -14,12 +14,15 @@ import java.util.List;
  * are stored in their order, after a version.
  *
  * @param untilMillis the earliest end of the phase; the BNGs may prolong LEARNING. {@link Long#MAX_VALUE} if it has no end.
- * @param bngs the BNGs with sessions in the pool; empty after LEARNING
+ * @param bngs the BNGs with sessions in the pool, and those that synchronize; empty after LEARNING
  */
 @Internal
 public record LearningRow(Loss loss, Phase phase, long untilMillis, List<BngProgress> bngs) {
     /** The pool follows this many BNGs. If it has more, these stand for the rest. */
     public static final int BNGS_MAX = 1_024;
+
+    /** While WATCHING, this entry dates the first call or request of any BNG. No BNG has its empty id. */
+    public static final Bng FIRST_CALLER = Bng.ofApi("");
 
     private static final int VERSION = 1;
 
@@ -78,6 +81,14 @@ public record LearningRow(Loss loss, Phase phase, long untilMillis, List<BngProg
 
     public LearningRow {
         bngs = List.copyOf(bngs);
+    }
+
+    /** True while a WATCHING pool gives BNGs no address: for three call intervals from the first call, and until each caller's table. */
+    public boolean awaitsFirstTables(long nowMillis) {
+        return phase == Phase.WATCHING
+                && !bngs.isEmpty()
+                && (bngs.stream().allMatch(each -> nowMillis - each.firstMillis < SyncCommand.OUTAGE_MILLIS)
+                        || bngs.stream().anyMatch(each -> !each.isDone() && !each.isSilent(nowMillis)));
     }
 
     /** Returns the end of LEARNING if all BNGs report from now on. */

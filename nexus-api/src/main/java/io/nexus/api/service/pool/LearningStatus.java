@@ -47,13 +47,18 @@ public final class LearningStatus {
                 .setPhase(row.phase().name())
                 .setExpectedEnd(row.untilMillis() == Long.MAX_VALUE ? 0 : row.expectedEndMillis(nowMillis) / 1_000)
                 .setLossEndedMs(row.loss().endedMillis())
-                .setBngs(row.bngs().size())
+                .setBngs((int) row.bngs().stream()
+                        .filter(each -> !each.bng().equals(LearningRow.FIRST_CALLER))
+                        .count())
                 .setAwaitedBngs(awaited.size());
         if (scope.isUnlimited()) {
             awaited.stream().limit(LISTED_MAX).forEach(status::addAwaited);
         }
         String summary = summary(row.phase(), status.build());
-        if (row.phase() == Phase.LEARNING && pool.spec().options().sharedRange() != null) {
+        if (row.awaitsFirstTables(nowMillis)) {
+            summary +=
+                    " New sessions of BNGs wait for 30 seconds from the first call, and for the tables of those that synchronize.";
+        } else if (row.phase() == Phase.LEARNING && pool.spec().options().sharedRange() != null) {
             boolean hasLearned = awaited.isEmpty() && row.untilMillis() <= nowMillis;
             summary = (hasLearned ? "The pool awaits no BNG." : summary)
                     + " It does not resume by itself, because the old allocator's share ("

@@ -54,7 +54,7 @@ public final class LearningReport {
         if (serving > 0) {
             server.print("Nexus knows no BNG to wait for in " + Plurals.count(serving, "pool")
                     + ". Such a pool starts to learn when RADIUS or a BNG that synchronizes uses it."
-                    + " Until then, other API clients can allocate, at some risk of repeating a lost allocation."
+                    + " Until then, other API clients can allocate (BNGs after 30 seconds), at some risk of repeating a lost allocation."
                     + " `nexus pool learn POOL --wait DURATION` makes them wait.");
         }
     }

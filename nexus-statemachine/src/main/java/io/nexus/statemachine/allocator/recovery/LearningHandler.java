@@ -54,7 +54,8 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link ReportingPeriods} defines the period.
  *
  * <p>For a BNG on the API, a claim counts as a session, any call as a report, and half a lease time as the interval.
- * For one that synchronizes, the pool waits for a complete table instead.
+ * For one that synchronizes, the pool waits for a complete table instead. It cannot know who began to use it in the
+ * lost period, so it awaits every such BNG that calls. While WATCHING, only the requests of BNGs wait for those tables.
  *
  * <p>A pool of the API without a lease time stays AVOIDING, because its lost allocations never end. A pool with a shared range
  * stays LEARNING until End, because a lost write may have given further addresses to the other allocator.
@@ -199,8 +200,9 @@ public final class LearningHandler {
             listBngs(pool);
         }
         LearningRow row = pool.lostWrites().row();
-        boolean isDue =
-                row.untilMillis() <= now && all(row.bngs(), each -> periods().isComplete(each, now));
+        boolean isDue = row.untilMillis() <= now
+                && (row.phase() == Phase.WATCHING
+                        || all(row.bngs(), each -> periods().isComplete(each, now)));
         if (pool.isSealed() || (isDue && row.phase() == Phase.AVOIDING)) {
             finish(pool);
         } else if (isDue && !(row.phase() == Phase.LEARNING && isShared(pool))) {
@@ -230,34 +232,62 @@ public final class LearningHandler {
                 && pool.ttlSeconds() > 0
                 && !pool.gatewayIds().isEmpty()
                 && pool.bngs().all().isEmpty()) {
-            learn(pool, now + TimeUnit.SECONDS.toMillis(pool.ttlSeconds()) * 3 / 4, List.of());
+            long renewalsMillis = TimeUnit.SECONDS.toMillis(pool.ttlSeconds()) * 3 / 4;
+            learn(
+                    pool,
+                    now + Math.max(renewalsMillis, SyncCommand.OUTAGE_MILLIS),
+                    awaited(pool.lostWrites().row()));
         }
     }
 
-    /** Notes a call of a BNG that synchronizes. The first gives the BNGs that the pool does not know three call intervals. */
+    /**
+     * Notes a call of a BNG that synchronizes, whose table the pool then awaits. If the pool is one of the API, the first call
+     * also gives the BNGs that it does not know three call intervals.
+     */
     public void onSync(PoolState pool, String gateway, boolean usesPool) {
-        LearningRow row = pool.lostWrites().row();
-        if (!isListening(pool)
-                || !(usesPool
-                        || any(pool.bngs().all(), Bng::isOnApi)
-                        || any(row.bngs(), each -> each.bng().isOnApi()))) {
+        if (!isListening(pool)) {
             return;
         }
+        LearningRow row = pool.lostWrites().row();
+        boolean isOfApi = usesPool || any(pool.bngs().all(), Bng::isOnApi);
+        if (isOfApi && row.phase() == Phase.WATCHING) {
+            learn(pool, now + SyncCommand.OUTAGE_MILLIS, awaited(row));
+        } else if (isOfApi && !any(row.bngs(), each -> each.awaitsTable() && each.firstMillis() != 0)) {
+            learn(pool, Math.max(row.untilMillis(), now + SyncCommand.OUTAGE_MILLIS), row.bngs());
+        }
+        noteFirstCaller(pool);
         Bng bng = Bng.ofApi(gateway);
-        List<BngProgress> bngs = new ArrayList<>(row.bngs());
-        boolean isFirst = !any(bngs, each -> each.awaitsTable() && each.firstMillis() != 0);
+        List<BngProgress> bngs = new ArrayList<>(pool.lostWrites().row().bngs());
         bngs.removeIf(each -> each.bng().equals(bng)
                 && !(each.awaitsTable() && (each.isDone() || now - each.firstMillis() < BngRow.PRECISION_MILLIS)));
         if (!any(bngs, each -> each.bng().equals(bng)) && bngs.size() < LearningRow.BNGS_MAX) {
             bngs.add(new BngProgress(bng, 0, now, 0));
             bngs.sort(Comparator.comparing(BngProgress::bng));
-            learn(
-                    pool,
-                    Math.max(
-                            row.phase() == Phase.WATCHING ? 0 : row.untilMillis(),
-                            isFirst ? now + SyncCommand.OUTAGE_MILLIS : 0),
-                    bngs);
+            setBngs(pool, bngs);
         }
+    }
+
+    /** Notes a request of a BNG that does not synchronize. The first shows that BNGs reach the cluster, so the others get time to call. */
+    public void onRequest(PoolState pool) {
+        LearningRow row = pool.lostWrites().row();
+        noteFirstCaller(pool);
+        if (row.phase() == Phase.LEARNING
+                && !row.bngs().isEmpty()
+                && all(row.bngs(), each -> each.firstMillis() == 0 && !each.isDone())) {
+            learn(pool, Math.max(row.untilMillis(), now + SyncCommand.OUTAGE_MILLIS), row.bngs());
+        }
+    }
+
+    private void noteFirstCaller(PoolState pool) {
+        LearningRow row = pool.lostWrites().row();
+        if (row.phase() == Phase.WATCHING && row.bngs().isEmpty()) {
+            setBngs(pool, List.of(new BngProgress(LearningRow.FIRST_CALLER, 0, now, now)));
+        }
+    }
+
+    /** Returns the BNGs that a pool takes from WATCHING to LEARNING. */
+    private static List<BngProgress> awaited(LearningRow row) {
+        return filter(row.bngs(), each -> !each.bng().equals(LearningRow.FIRST_CALLER));
     }
 
     public boolean awaitsTable(PoolState pool, String gateway) {
@@ -308,7 +338,7 @@ public final class LearningHandler {
         if (bngs.equals(row.bngs())) {
             return false;
         }
-        learn(pool, row.untilMillis(), bngs);
+        setBngs(pool, bngs);
         advance(pool);
         return true;
     }
@@ -321,14 +351,14 @@ public final class LearningHandler {
     public void onPacket(PoolState pool, long leaseSeconds, long leaseSecondsMin) {
         LearningRow row = pool.lostWrites().row();
         boolean isFirst = row.phase() == Phase.WATCHING
-                || (row.phase() == Phase.LEARNING && row.bngs().isEmpty() && row.untilMillis() == earliestEnd(row));
+                || (row.phase() == Phase.LEARNING && hasNoOwnBng(pool) && row.untilMillis() == earliestEnd(row));
         if (isFirst) {
             long interval = Math.min(
                     intervalForLease(leaseSeconds),
                     Math.max(
                             intervalForLease(leaseSecondsMin),
                             transaction.rules().assumedIntervalMillisMax()));
-            learn(pool, Math.max(earliestEnd(row) + 1, now + SessionLiveness.evidenceMillis(interval)), List.of());
+            learn(pool, Math.max(earliestEnd(row) + 1, now + SessionLiveness.evidenceMillis(interval)), awaited(row));
         }
     }
 
@@ -444,11 +474,28 @@ public final class LearningHandler {
         set(pool, new LearningRow(pool.lostWrites().row().loss(), Phase.LEARNING, untilMillis, bngs));
     }
 
+    private void setBngs(PoolState pool, List<BngProgress> bngs) {
+        LearningRow row = pool.lostWrites().row();
+        set(pool, new LearningRow(row.loss(), row.phase(), row.untilMillis(), bngs));
+    }
+
+    /** True if the row lists at most the BNGs that have called for the sake of other pools. */
+    private static boolean hasNoOwnBng(PoolState pool) {
+        return all(
+                pool.lostWrites().row().bngs(),
+                each -> each.bng().isOnApi()
+                        && each.awaitsTable()
+                        && !pool.bngs().hasReports(each.bng()));
+    }
+
     private void resume(PoolState pool) {
         LearningRow row = pool.lostWrites().row();
         long leaseMillis = TimeUnit.SECONDS.toMillis(pool.ttlSeconds());
         long silenceMillis = transaction.guard().silenceMillis();
-        long until = leaseMillis == 0 && row.bngs().isEmpty() ? Long.MAX_VALUE : now + leaseMillis + silenceMillis;
+        boolean isWithoutBngs = row.bngs().isEmpty()
+                || (hasNoOwnBng(pool)
+                        && (row.phase() == Phase.WATCHING || row.loss().waitMillis() > 0));
+        long until = leaseMillis == 0 && isWithoutBngs ? Long.MAX_VALUE : now + leaseMillis + silenceMillis;
         set(pool, new LearningRow(row.loss(), Phase.AVOIDING, until, List.of()));
     }
 

@@ -112,7 +112,10 @@ public final class AddressSelector {
 
     public Selection select(PoolState pool, Request request) {
         Selection selection = selectByRules(pool, request);
-        if (isForReports || !pool.lostWrites().isLearning() || !(selection instanceof Selected selected)) {
+        boolean waits = pool.lostWrites().isLearning()
+                || (transaction.call().sender() != null
+                        && pool.lostWrites().row().awaitsFirstTables(transaction.clockMillis()));
+        if (isForReports || !waits || !(selection instanceof Selected selected)) {
             return selection;
         }
         // The LoginHandler has checked the lease that a login finds.

@@ -109,6 +109,8 @@ public final class SyncHandler {
                 || (row != null && now - row.caller().calledAtMillis() < TABLE_INTERVAL_MILLIS);
         if (synchronizes) {
             learning.onSync(pool, gateway, true);
+        } else {
+            learning.onRequest(pool);
         }
         return synchronizes;
     }

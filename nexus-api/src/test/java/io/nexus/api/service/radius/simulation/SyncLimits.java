@@ -105,10 +105,6 @@ final class SyncLimits implements ApiObserver {
         if (session.requestedMillis >= repairedMillis) {
             return null;
         }
-        if (!topology.bngs.stream().allMatch(ApiBng::synchronizes)
-                && restoredClaims(pool).noneMatch(Claim::isSynchronized)) {
-            return Exemption.FORGOTTEN_ADDRESS; // the pool serves the other BNGs without waiting for tables
-        }
         return session.gateways.stream().anyMatch(gateway -> isUnknownAndCutOff(gateway, pool))
                 ? Exemption.UNKNOWN_CUT_OFF_BNG
                 : hasEndedWait ? Exemption.OPERATOR_ORDER : null;
