@@ -12,6 +12,7 @@ import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.local.LocalCluster;
 import io.nexus.cli.local.NodeProcess;
 import io.nexus.cli.system.RadiusLab.Pool;
+import io.nexus.cli.system.lab.Operator;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -248,6 +249,20 @@ class RadiusReplySystemTest {
         lab.line(user).login();
 
         assertThat(lab.leasesOf(user)).hasSize(1);
+    }
+
+    @Test
+    void learningPool_rejectsANewLogin_andIgnoresOneThatNamesItsAddress() {
+        RadiusLab.Pool pool = lab.pool();
+        Operator.Typed learn = Operator.inThisJvm(
+                        Map.of("NEXUS_SERVER", cluster.servers().get(0)))
+                .type("pool", "learn", pool.id());
+        assertThat(learn.exit()).as(learn.text()).isZero();
+        RadiusLine line = pool.line("newcomer");
+
+        assertThat(line.request().code()).isEqualTo("Access-Reject");
+        assertThat(lab.server().client().login(line.with(ADDRESS, "10.1.1.2").attributes(), 2))
+                .isEmpty();
     }
 
     @Test

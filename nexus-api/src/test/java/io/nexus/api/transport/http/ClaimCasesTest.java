@@ -326,6 +326,8 @@ final class ClaimCasesTest {
     void lateReleaseOfALostSession_doesNotFreeANewOneWithItsGeneration() {
         nexus.create(Layout.POOL, 4);
         loseWrites();
+        assertThat(ClaimFixture.result(() -> first.allocate("ann"))).isEqualTo("SEGMENT_RECOVERING");
+        nexus.pass(30);
         Allocation running = first.allocate("ann");
         assertThat(first.release(running)).isEqualTo(OK);
 
