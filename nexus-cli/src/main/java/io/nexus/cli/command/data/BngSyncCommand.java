@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -86,7 +87,7 @@ public final class BngSyncCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        int ageSeconds = source.age();
+        IntSupplier ageSeconds = source.age();
         try (NexusClient client = server.client(server.servers(), Duration.ZERO)) {
             List<Pool> visible = pools(client);
             List<KnownPool> pools = inOneSpace(

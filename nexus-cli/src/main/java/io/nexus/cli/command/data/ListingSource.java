@@ -20,6 +20,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -52,7 +53,7 @@ final class ListingSource {
             paramLabel = DurationConverter.LABEL,
             converter = DurationConverter.Seconds.class,
             description =
-                    "How long ago the BNG began the listing, such as 10m; at most a day. Too much is safe, and too little is not.")
+                    "How long ago the BNG began the listing, such as 10m; less than a day. Too much is safe, and too little is not.")
     @Nullable
     Long ageSeconds;
 
@@ -63,8 +64,8 @@ final class ListingSource {
             description = "Time limit for the command. Default: 5m.")
     long timeoutSeconds = 300;
 
-    /** Checks the options, and returns the age of the listing in seconds. */
-    int age() throws IOException {
+    /** Checks the options, and returns the age of the listing in seconds, which grows while the tokens are taken. */
+    IntSupplier age() throws IOException {
         if (command.isEmpty() == (file == null)) {
             throw usage("Give either a command after `--`, or --file.");
         }
@@ -83,10 +84,13 @@ final class ListingSource {
                                     .toSeconds()
                             + 1);
         }
-        if (age > TimeUnit.DAYS.toSeconds(1)) {
-            throw usage("The listing is over a day old. List the sessions again.");
+        if (age >= TimeUnit.DAYS.toSeconds(1)) {
+            throw usage("The listing must be less than a day old. List the sessions again.");
         }
-        return (int) age;
+        int initial = (int) age;
+        long startNanos = System.nanoTime();
+        return () ->
+                initial + (file == null ? 0 : (int) TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos));
     }
 
     SessionListing read() throws IOException, InterruptedException {

@@ -13,11 +13,14 @@ import io.nexus.statemachine.model.RadiusAttribute;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Compares a BNG's listing with the pools of one address space, and repairs the differences. This class decides what needs the whole
@@ -34,7 +37,8 @@ public final class ListingComparison {
     private final Map<PoolListing, List<ListingEntry>> listed = new HashMap<>();
     private final Map<PoolListing, List<ListingRow>> rows = new LinkedHashMap<>();
     private final Set<RadiusAttribute> kinds = EnumSet.noneOf(RadiusAttribute.class);
-    private final Map<Line, List<Use>> lines = new HashMap<>();
+    private final Set<Use> uses = new HashSet<>();
+    private final Set<Session> listedSessions = new HashSet<>();
     private boolean endsAtPager;
     private boolean isEmpty;
 
@@ -45,11 +49,13 @@ public final class ListingComparison {
     }
 
     /** One address of an access line. */
-    private record Use(RadiusAttribute kind, String session, boolean isListed) {}
+    private record Use(Line line, RadiusAttribute kind, boolean isListed) {}
+
+    private record Session(Line line, String id) {}
 
     /** Takes the tokens, so the caller must read the listing afterwards. Only the selected pools get results. */
     public ListingComparison(
-            NexusClient client, String bng, List<KnownPool> space, Set<String> selected, int ageSeconds) {
+            NexusClient client, String bng, List<KnownPool> space, Set<String> selected, IntSupplier ageSeconds) {
         this.pools = space.stream()
                 .map(pool -> new PoolListing(client, pool, bng, ageSeconds))
                 .toList();
@@ -88,10 +94,13 @@ public final class ListingComparison {
         listed.put(pool, entries);
         rows.put(pool, ofPool);
         List<ListingFinding> known = pool.scan();
-        known.stream()
-                .filter(finding -> finding.getLine() != 0)
-                .forEach(finding -> lines.computeIfAbsent(Line.of(finding), line -> new ArrayList<>())
-                        .add(new Use(pool.kind(), finding.getSessionId(), names.containsKey(finding.getIp()))));
+        for (ListingFinding finding : known) {
+            boolean isListed = names.containsKey(finding.getIp());
+            uses.add(new Use(Line.of(finding), pool.kind(), isListed));
+            if (isListed && !finding.getSessionId().isEmpty()) {
+                listedSessions.add(new Session(Line.of(finding), finding.getSessionId()));
+            }
+        }
         return known.stream()
                 .filter(finding -> !names.containsKey(finding.getIp()))
                 .toList();
@@ -106,14 +115,16 @@ public final class ListingComparison {
         if (!covers(pool.kind())) {
             return Result.NOT_COVERED;
         }
-        for (Use use : lines.getOrDefault(Line.of(finding), List.of())) {
-            boolean isSameSession = !use.session.isEmpty() && use.session.equals(finding.getSessionId());
-            boolean mayBeListedElsewhere = !covers(use.kind)
-                    && !finding.getReported()
-                    && pool.pool.addresses().first().family() == Family.IPV6;
-            if (mayBeListedElsewhere || (use.isListed && (isSameSession || use.kind != pool.kind()))) {
-                return Result.UNUSED;
-            }
+        Line line = Line.of(finding);
+        boolean mayBeUnused =
+                !finding.getReported() && pool.pool.addresses().first().family() == Family.IPV6;
+        boolean mayBeOnline = Stream.of(RadiusAttribute.values())
+                .filter(kind -> kind != pool.kind())
+                .anyMatch(kind -> covers(kind)
+                        ? uses.contains(new Use(line, kind, true))
+                        : mayBeUnused && uses.contains(new Use(line, kind, false)));
+        if ((line.key != 0 && mayBeOnline) || listedSessions.contains(new Session(line, finding.getSessionId()))) {
+            return Result.UNUSED;
         }
         return is(finding, Verdict.RECENT) ? Result.RECENT : Result.ONLY_NEXUS;
     }

@@ -13,6 +13,7 @@ import io.nexus.statemachine.command.ListingStep.Action;
 import io.nexus.statemachine.model.RadiusAttribute;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntSupplier;
 
 /** Sends the steps of one listing to one pool, in pages. Every method blocks. */
 final class PoolListing {
@@ -22,13 +23,13 @@ final class PoolListing {
     private final ListingRequest base;
 
     /** Takes the token. */
-    PoolListing(NexusClient client, KnownPool pool, String bng, int ageSeconds) {
+    PoolListing(NexusClient client, KnownPool pool, String bng, IntSupplier ageSeconds) {
         this.client = client;
         this.pool = pool;
-        ListingRequest.Builder request =
-                ListingRequest.newBuilder().setBng(bng).setPoolId(pool.id()).setAgeSeconds(ageSeconds);
-        this.base =
-                request.setToken(call(client, Action.BEGIN, request).getToken()).build();
+        ListingRequest.Builder request = ListingRequest.newBuilder().setBng(bng).setPoolId(pool.id());
+        this.base = request.setToken(call(client, Action.BEGIN, request).getToken())
+                .setAgeSeconds(ageSeconds.getAsInt())
+                .build();
     }
 
     /** Returns the kind of address, such as a delegated prefix. A listing may show only some kinds. */

@@ -38,7 +38,7 @@ public final class SessionListing {
     /** A routed prefix stands for at most 2 to this power addresses or prefixes of a pool. */
     private static final int SPANNED_BITS_MAX = 8;
 
-    private static final Pattern CONTROL = Pattern.compile("\\e\\[[0-?]*+[ -/]*+[@-~]|[\\x00\\x08]");
+    private static final Pattern CONTROL = Pattern.compile("\\e\\[[0-?]*+[ -/]*+[@-~]|[\\x00\\x08\\xa0]");
     private static final Pattern INVISIBLE = Pattern.compile("\\p{Cf}");
     private static final Pattern PAGER = Pattern.compile(
             "(?i)<?-{2,4} ?\\(?more(?: \\d++%)?\\)? ?-{2,4}>?|Press any key to continue \\(Q to quit\\)|Press Q to quit[^\\r\\n.]{0,120}\\.|-- \\[Q quit[^]\\r\\n]{0,80}]");
@@ -52,7 +52,7 @@ public final class SessionListing {
     /** Reads a listing in any encoding that an import detects. */
     public SessionListing(InputStream bytes) throws IOException {
         String text = LineReader.withoutColours(decode(bytes));
-        text = CONTROL.matcher(INVISIBLE.matcher(text).replaceAll("")).replaceAll(" ");
+        text = CONTROL.matcher(text).replaceAll(" ");
         String[] pages = PAGER.split(text, -1);
         endsAtPager = pages.length > 1
                 && pages[pages.length - 1]
@@ -62,7 +62,8 @@ public final class SessionListing {
                         <= 1
                 && addressesIn(pages[pages.length - 1]).isEmpty();
         text = String.join(" ", pages);
-        new AddressScanner((address, length, line) -> lengths.merge(address, length, Math::min)).scan(text);
+        new AddressScanner((address, length, line) -> lengths.merge(address, length, Math::min))
+                .scan(INVISIBLE.matcher(text).replaceAll(""));
         try (SourceFile file = SourceFile.of(
                 new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)), StandardCharsets.UTF_8)) {
             ImportFormat.detect(file.head()).newReader().read(file, ReadOptions.DEFAULTS, new NameCollector());

@@ -73,6 +73,7 @@ class SessionListingTest {
         }
 
         assertThat(units(read(text))).containsEntry("100.64.0.2", name);
+        assertThat(units(read(text.replace(' ', '\u00a0')))).containsEntry("100.64.0.2", name);
         for (String form : forms) {
             SessionListing listing = read(form);
             assertThat(units(listing)).as(form).containsOnlyKeys("100.64.0.2", "100.64.0.23", "2001:db8:0:100::");
