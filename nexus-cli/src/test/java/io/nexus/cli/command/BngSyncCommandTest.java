@@ -127,6 +127,22 @@ final class BngSyncCommandTest {
     }
 
     @Test
+    void wayBack_countsNoEndedSession_andPinsAListedAddress() throws Exception {
+        connect(2, false);
+        nexus.ok("pool share homes --old all --radippool homes");
+        assertThat(nexus.json("radius report").findValuesAsText("direct_sessions"))
+                .containsExactly("1");
+
+        sync(ExitCode.OK, COMPLETE, "echo", "10.0.0.9");
+
+        assertThat(nexus.json("radius report").findValuesAsText("direct_sessions"))
+                .isEmpty();
+        assertThat(nexus.ok("pool share homes --radippool homes"))
+                .as("the rows that it frees")
+                .contains("'10.0.0.8', '10.0.0.10'");
+    }
+
+    @Test
     void longListing_takesSeveralPages() {
         String listing = IntStream.range(256, 900)
                 .mapToObj(unit -> "10.0." + unit / 256 + "." + unit % 256)

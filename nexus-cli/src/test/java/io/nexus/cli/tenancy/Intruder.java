@@ -4,6 +4,7 @@ import static io.nexus.cli.tenancy.Tenants.AMBER;
 import static io.nexus.cli.tenancy.Tenants.GREEN;
 import static io.nexus.cli.tenancy.Tenants.RED;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.nexus.api.access.AccessRule;
 import io.nexus.api.access.AccessRules;
 import io.nexus.api.access.Permission;
@@ -73,6 +74,10 @@ final class Intruder {
                 : List.of(RED, GREEN, AMBER).get(random.nextInt(3));
         String role = random.nextInt(provisions ? 10 : 2) == 0 ? "bng" : "provisioner";
         Call call = CallGenerators.generate(operation, identity, role, tenants, random);
+        if (operation.endsWith("/ApplyListing")) { // the same fields begin the listing
+            Reply begun = node.send(new Call(call.credential(), "nexus.v1.BngService/CompareListing", call.body()));
+            ((ObjectNode) call.body()).put("token", begun.body().path("token").asText());
+        }
         Reply reply = node.send(call);
         if (!reply.isSuccess()) {
             return;
