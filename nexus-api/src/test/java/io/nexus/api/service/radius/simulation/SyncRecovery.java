@@ -56,7 +56,9 @@ record SyncRecovery(Run run, SimulatedCluster cluster, ApiTopology topology, Map
                         : row.claims().has(claim -> claim.is(Claim.State.ACTIVE) && isUnasked.test(claim.gateway())));
     }
 
+    /** A subscriber may just have moved, so its former BNG first gets time to call. */
     void compare() {
+        cluster.run(SyncCommand.OUTAGE_MILLIS);
         topology.sessions().filter(session -> session.bng.synchronizes()).forEach(session -> {
             if (!(rows.get(session.address) instanceof AllocationRow lease
                     && !lease.stage().isOffer()
