@@ -277,6 +277,23 @@ final class ClaimCasesTest {
     }
 
     @Test
+    void unprovenReleaseInAPoolWithoutTtl_staysSuspectWhileItsBngCalls() {
+        nexus.create(Layout.POOL, 4);
+        nexus.http.pool("static", "10.8.0.0/28");
+        Allocation earlier = first.allocate(first.request("ann").setPoolId("static"));
+        Allocation running = first.allocate(first.request("ann").setPoolId("static"));
+        assertThat(first.release(first.end(earlier).setPoolId("static"))).isEqualTo(OK);
+        for (int minutes = 0; minutes < 240; minutes += 5) {
+            nexus.cluster.passSeconds(300);
+            first.allocate(first.request("bob").setPoolId("static"));
+        }
+
+        assertThat(nexus.isSuspect(running)).isTrue();
+        nexus.cluster.passSeconds(86_400);
+        assertThat(nexus.isSuspect(running)).isFalse();
+    }
+
+    @Test
     void oneCallAfterASilence_settlesNoUnprovenRelease() {
         nexus.create(Layout.POOL, 4);
         Allocation earlier = first.allocate("ann");

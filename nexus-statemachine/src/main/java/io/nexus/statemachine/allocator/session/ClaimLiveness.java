@@ -40,7 +40,8 @@ public record ClaimLiveness(long nowMillis, long silenceMillis, Function<Bng, @N
         long lapsedMillis = nowMillis - claim.expiresAtMillis();
         // The release may have hit a session whose deadline is still a lease time away.
         long leadMillis = claim.end() == Claim.End.UNPROVEN_RELEASE ? claim.leaseMillis() : 0;
-        boolean mayBeProbable = claim.end() == Claim.End.NONE || claim.end() == Claim.End.UNPROVEN_RELEASE;
+        // Without a lease time, no renewal ever shows that the release has hit a running session.
+        boolean mayBeProbable = claim.end() == Claim.End.NONE || leadMillis > 0;
         return claim.state() == Claim.State.OFFERED
                 || lapsedMillis >= silenceMillis
                 || (claim.end() == Claim.End.UNLISTED && lapsedMillis >= leaseMillis(claim))
