@@ -239,6 +239,8 @@ public final class CommandCodec {
                     SessionCommandCodec.LOGIN_2,
                     SessionCommandCodec.LOGIN_3,
                     SessionCommandCodec.REPORT_3,
+                    SessionCommandCodec.LOGIN_4,
+                    SessionCommandCodec.REPORT_4,
                     SessionCommandCodec.REPORT_2,
                     SessionCommandCodec.END_BNG_SESSIONS_2,
                     SessionCommandCodec.END_BNG_SESSIONS_3 -> SessionCommandCodec.read(type, reader);

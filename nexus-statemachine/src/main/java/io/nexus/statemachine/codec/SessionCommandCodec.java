@@ -36,10 +36,12 @@ final class SessionCommandCodec {
     static final int LOGIN_3 = 116;
     static final int REPORT_3 = 117;
     static final int END_BNG_SESSIONS_3 = 119;
+    static final int LOGIN_4 = 162;
+    static final int REPORT_4 = 163;
 
     // The types by feature level, from level 1.
-    private static final List<Integer> LOGINS = List.of(LOGIN, LOGIN_2, LOGIN_3);
-    private static final List<Integer> REPORTS = List.of(REPORT, REPORT_2, REPORT_3);
+    private static final List<Integer> LOGINS = List.of(LOGIN, LOGIN_2, LOGIN_3, LOGIN_4);
+    private static final List<Integer> REPORTS = List.of(REPORT, REPORT_2, REPORT_3, REPORT_4);
 
     // The flags of a report's timing.
     private static final int IS_COPY = 0x01;
@@ -98,9 +100,9 @@ final class SessionCommandCodec {
 
     static Command read(int type, ByteReader reader) {
         return switch (type) {
-            case LOGIN, LOGIN_2, LOGIN_3 -> readLogin(reader, LOGINS.indexOf(type) + 1);
+            case LOGIN, LOGIN_2, LOGIN_3, LOGIN_4 -> readLogin(reader, LOGINS.indexOf(type) + 1);
             case ROLL_BACK_LOGIN -> new RollBackLogin(reader.vint31(), reader.string(), reader.u64());
-            case REPORT, REPORT_2, REPORT_3 ->
+            case REPORT, REPORT_2, REPORT_3, REPORT_4 ->
                 new Report(
                         reader.vint31(),
                         readReport(reader, REPORTS.indexOf(type) + 1),
@@ -216,6 +218,6 @@ final class SessionCommandCodec {
     }
 
     static boolean isLogin(int type) {
-        return type == LOGIN || type == LOGIN_2 || type == LOGIN_3;
+        return LOGINS.contains(type);
     }
 }

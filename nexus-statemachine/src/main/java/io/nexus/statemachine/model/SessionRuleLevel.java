@@ -9,7 +9,7 @@ import io.nexus.crdt.Internal;
 @Internal
 public final class SessionRuleLevel {
     /** The last level that changed a session rule. Each level up to it has type bytes in {@code SessionCommandCodec}. */
-    public static final int NEWEST = FeatureLevel.LEVEL_3;
+    public static final int NEWEST = FeatureLevel.LEVEL_4;
 
     private SessionRuleLevel() {}
 

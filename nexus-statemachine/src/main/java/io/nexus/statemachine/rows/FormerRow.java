@@ -119,11 +119,12 @@ public record FormerRow(
         }
     }
 
-    /** Returns false if the unit is in quarantine for this subscriber, or suspect other than by a release of the subscriber's lease. */
+    /** Returns false if the unit is in quarantine for this subscriber, or suspect other than by a release or Stop of the subscriber's lease. */
     @Internal
     public boolean isReadyFor(String subscriber) {
         if (suspicion != null) {
-            return suspicion.isFromRelease() && holder().subscriber().equals(subscriber);
+            return (suspicion.isFromRelease() || awaitsUnknownSession())
+                    && holder().subscriber().equals(subscriber);
         }
         return kind.isForItsOwner() && (restMillis == 0 || holder().subscriber().equals(subscriber));
     }
@@ -150,6 +151,22 @@ public record FormerRow(
     public long freeAtMillis() {
         long suspectMillis = suspicion == null ? 0 : Math.max(suspicion.millis(), reservedMillis(suspicion));
         return Math.max(saturatedAdd(heldUntilMillis(), restMillis), saturatedAdd(endedAtMillis, suspectMillis));
+    }
+
+    /** True if the unit is suspect only because its last Stop was no proof. */
+    @Internal
+    public boolean awaitsUnknownSession() {
+        return suspicion != null
+                && suspicion.isFromUnprovenStop()
+                && claims().all().isEmpty();
+    }
+
+    /** Returns when an Expire command has to look at the row. The suspicion after a Stop may end before the hold. */
+    @Internal
+    public long dueAtMillis() {
+        return awaitsUnknownSession()
+                ? saturatedAdd(endedAtMillis, Objects.requireNonNull(suspicion).millis())
+                : freeAtMillis();
     }
 
     /** Returns the time from which a pool without another address may give this suspect one to another line. */

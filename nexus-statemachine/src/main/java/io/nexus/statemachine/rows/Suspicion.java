@@ -40,7 +40,7 @@ public record Suspicion(
         SILENCE_LIMIT,
         /** A login or an imported session had no report. */
         NO_START,
-        /** A Stop did not name the address, or may have ended only one link or service. */
+        /** A Stop has ended the lease, but there is a sign of another session. At feature level 3, any Stop that is no proof. */
         PARTIAL_STOP,
         /** The BNG sent Accounting-On or Accounting-Off. */
         RESTART,
@@ -59,11 +59,28 @@ public record Suspicion(
         /** The lease expired while its BNG on the API was silent. */
         SILENT_BNG,
         /** The BNG's session table lacks the address. */
-        UNLISTED;
+        UNLISTED,
+        /** Every known session has sent its Stop, but the last Stop was no proof. */
+        UNPROVEN_STOP,
+        /** The last Stop would have been proof with Nexus' Class. The user name keeps its hold. */
+        STOP_WITHOUT_CLASS;
+
+        private boolean isUnprovenStop() {
+            return this == UNPROVEN_STOP || this == STOP_WITHOUT_CLASS;
+        }
 
         /** True if the use has probably ended. Such an address goes before one whose end is only inferred, and its history has no warning. */
         public boolean isProbable() {
-            return this == CLAIM_REMAINS || this == NOT_RENEWED || this == UNPROVEN_RELEASE || this == UNLISTED;
+            return this == CLAIM_REMAINS
+                    || this == NOT_RENEWED
+                    || this == UNPROVEN_RELEASE
+                    || this == UNLISTED
+                    || isUnprovenStop();
+        }
+
+        /** True if a Stop has ended the lease. */
+        public boolean isStop() {
+            return this == PARTIAL_STOP || isUnprovenStop();
         }
     }
 
@@ -115,7 +132,7 @@ public record Suspicion(
             return false; // a listing has left this row, and no inference from the BNG's accounting
         }
         long roundingMillis = 2_000; // RADIUS counts whole seconds
-        return (cause != Cause.RESTART && cause != Cause.PARTIAL_STOP)
+        return (cause != Cause.RESTART && !cause.isStop())
                 || sentAtMillis + roundingMillis >= endedAtMillis - queuedMillis;
     }
 
@@ -142,6 +159,18 @@ public record Suspicion(
                 Math.max(lease.claims().isNone() ? 1 : Math.max(1, reservedMillis), interval + interval / 2),
                 hasStrictHold,
                 queuedMillis);
+    }
+
+    /** True for the probable end that everyday Stops leave. */
+    public boolean isFromUnprovenStop() {
+        return cause.isUnprovenStop();
+    }
+
+    /** Returns the suspicion after a sign of another session, with which the end by a Stop is no longer probable. */
+    public Suspicion withOtherSession() {
+        return isFromUnprovenStop()
+                ? new Suspicion(Cause.PARTIAL_STOP, bng, lease, millis, reservedMillis, hasStrictHold, queuedMillis)
+                : this;
     }
 
     public Suspicion lasting(long totalMillis) {

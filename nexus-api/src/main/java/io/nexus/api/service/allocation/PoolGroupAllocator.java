@@ -219,11 +219,19 @@ final class PoolGroupAllocator {
                 hints.suspects());
     }
 
+    /** A session that may be running keeps its suspect address. After its Stop, the address counts as a hold. */
+    private boolean mayContinueSuspect(PoolGroupReader.HolderState hints) {
+        return firstPoolId != null
+                && (access.router().featureLevel() < FeatureLevel.LEVEL_4
+                        || hints.reclaimablePools().stream()
+                                .noneMatch(pool -> pool.spec().id().equals(firstPoolId)));
+    }
+
     private CompletableFuture<Granted> checkReservations(PoolGroupReader.HolderState hints) {
         reservedPool = null;
         if (reservations.units().isEmpty()
                 || !hints.allocations().isEmpty()
-                || firstPoolId != null
+                || mayContinueSuspect(hints)
                 || !spec.acceptsAnyAddress()
                 || access.router().featureLevel() < FeatureLevel.LEVEL_3) {
             return checkHints(hints);

@@ -161,7 +161,8 @@ public final class PoolGroupReader {
                     if (row instanceof AllocationRow allocation
                             && !allocation.stage().isOffer()) {
                         allocations.add(allocation.toAllocation(pool, RowKeys.unit(key)));
-                    } else if (row instanceof FormerRow former && former.kind().isForItsOwner()) {
+                    } else if (row instanceof FormerRow former
+                            && (former.kind().isForItsOwner() || former.awaitsUnknownSession())) {
                         reclaimablePools.add(pool);
                     } else if (row.suspicion() != null && !row.claims().all().isEmpty()) {
                         suspects.add(row.suspicion().lease().toAllocation(pool, RowKeys.unit(key)));

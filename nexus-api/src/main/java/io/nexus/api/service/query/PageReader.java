@@ -141,7 +141,9 @@ final class PageReader {
 
         private void addIfSuspect(FormerRow former, long unit) {
             Suspicion suspicion = former.suspicion();
-            if (suspicion != null && filter.matches(suspicion.lease(), nowMillis)) {
+            if (suspicion != null
+                    && !isFreedByOtherAllocator(former, suspicion)
+                    && filter.matches(suspicion.lease(), nowMillis)) {
                 PoolEntry entry = segmentPool.entry();
                 found.add(new AllocationView(
                         suspicion.lease().toAllocation(entry, unit),
@@ -170,6 +172,12 @@ final class PageReader {
                     found.add(new AllocationView(lease.toAllocation(entry, unit), entry, name, former.freeAtMillis()));
                 }
             }
+        }
+
+        /** A session without a login got its address elsewhere, as in shadow mode. That allocator frees it at the Stop. */
+        private static boolean isFreedByOtherAllocator(FormerRow former, Suspicion suspicion) {
+            return former.awaitsUnknownSession()
+                    && suspicion.lease().usage().sessions().stream().allMatch(session -> session.loginAtMillis() == 0);
         }
 
         /**

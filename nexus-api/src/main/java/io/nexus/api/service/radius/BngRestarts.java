@@ -132,7 +132,9 @@ final class BngRestarts {
         for (Survey survey : surveys) {
             for (Bng bng : survey.bngs) {
                 BngRow row = context.directory().bngIn(survey.pool.instance(), bng);
-                count += row != null && (scope.includes(bng) || scope.includesCopied(bng)) ? row.leases() : 0;
+                count += row != null && (scope.includes(bng) || scope.includesCopied(bng) || scope.includesProxied(bng))
+                        ? row.leases()
+                        : 0;
             }
         }
         return count;
@@ -149,6 +151,9 @@ final class BngRestarts {
             } else if (row != null && row.paths().isCopied() && scope.includesCopied(bng)) {
                 parts.add(endSessionsFrom(
                         survey, bng, false, isUndated || !scope.reported().isSentFromNasAddress(), 0, queues, context));
+            } else if (rules().endsProxiedSessions(packet) && scope.includesProxied(bng)) {
+                parts.add(endSessionsFrom(
+                        survey, bng, false, isUndated || !bng.isSentFromNasAddress(), 0, queues, context));
             }
         }
         CompletableFuture<Boolean> all = Futures.all(parts).thenApply(done -> true);

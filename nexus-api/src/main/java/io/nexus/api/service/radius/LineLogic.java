@@ -137,7 +137,7 @@ final class LineLogic implements SessionLogic {
         };
         return found.thenCompose(subscriber -> recorded.apply(subscriber).thenCompose(showsOtherSession -> {
             Set<Flag> flags = flags(packet, isStop, addresses, subscriber, showsOtherSession);
-            SessionReport report = report(packet, identity, flags, subscriber, classAttribute, timing);
+            SessionReport report = report(rules, packet, identity, flags, subscriber, classAttribute, timing);
             ReportPlan.Packet delivered = new ReportPlan.Packet(
                     report,
                     match -> LoginNumbers.hadSessionId(match, identity),
@@ -182,6 +182,7 @@ final class LineLogic implements SessionLogic {
     }
 
     private SessionReport report(
+            NodeRules rules,
             RadiusPacket packet,
             PacketIdentity identity,
             Set<Flag> flags,
@@ -198,7 +199,7 @@ final class LineLogic implements SessionLogic {
                 identity.line(),
                 identity.attachment(),
                 sessionId,
-                PacketIdentity.sessionId(packet.parentSessionId()),
+                PacketIdentity.sessionId(rules.parentId(packet)),
                 classAttribute.login(),
                 (int) Math.min(packet.integer("Acct-Link-Count"), Integer.MAX_VALUE),
                 Math.max(0, startMillis),

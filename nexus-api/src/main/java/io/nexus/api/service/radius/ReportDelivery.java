@@ -10,7 +10,6 @@ import io.nexus.api.service.allocation.LineLeaseService;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.service.radius.packet.Subscriber;
-import io.nexus.api.service.radius.plan.MissedSessions;
 import io.nexus.api.service.radius.plan.NamedLeases;
 import io.nexus.api.service.radius.plan.ReplicaSearch;
 import io.nexus.api.service.radius.plan.ReportPlan;
@@ -27,7 +26,6 @@ import io.nexus.statemachine.rows.LineKeys;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -152,7 +150,7 @@ final class ReportDelivery {
      * login asked for two leases, and its Start has reached one. Yields all matches so far.
      *
      * <p>A failed lookup does not fail the report, because a partial login needs answers while its other pool is unavailable. A missed
-     * lease lists the session only after a later report. Meanwhile, {@link DroppedReports} and {@link #checkProofOfEnd} protect it.
+     * lease lists the session only after a later report. Meanwhile, {@link DroppedReports} keeps it from expiring.
      */
     private CompletableFuture<List<LeaseMatch>> sendToPoolsAtLeaders(List<LeaseMatch> found) {
         if (!plan.mayHaveUnseenLeases(found, sender.hasSent(), namesAPool)) {
@@ -191,49 +189,19 @@ final class ReportDelivery {
                         .forEach(poolId -> sender.send(poolId, plan.report().withoutLoginClaim())));
     }
 
-    /**
-     * Yields the report for the pools of its addresses. A Stop without Class loses its proof of the lease's end if the line may have
-     * another session, by {@link MissedSessions}, {@link #mayPrecedeSuspension} or {@link #stopFirst}.
-     */
     private CompletableFuture<SessionReport> checkProofOfEnd(Subscriber subscriber, SessionReport report) {
         if (!plan.needsProofCheck()) {
             return CompletableFuture.completedFuture(report);
         }
-        Set<String> poolIds = named.byPool().keySet();
-        String first = plan.poolToStopFirst(poolIds);
-        return anchorsInReplica(any(subscriber.leases(), plan::listsSession) ? Set.of() : poolIds)
-                .thenCompose(anchors -> holder(subscriber, anchors))
-                .thenApply(holder -> new MissedSessions(plan.report(), holder, named).exist())
-                .thenCombine(mayPrecedeSuspension(poolIds), Boolean::logicalOr)
-                .thenApply(mayLeaveSession -> mayLeaveSession ? report.withoutProofOfEnd() : report)
-                .thenCompose(stop -> first == null ? CompletableFuture.completedFuture(stop) : stopFirst(first, stop));
+        CompletableFuture<Subscriber> holder = anchorsInReplica(
+                        any(subscriber.leases(), plan::listsSession)
+                                ? Set.of()
+                                : named.byPool().keySet())
+                .thenCompose(anchors -> holder(subscriber, anchors));
+        return new Level3StopCheck(leases, dropped, plan, named, sender, context).check(holder, report);
     }
 
-    /** Yields true if a Start may have been dropped, and a pool's leader may not know yet, as just after its election. */
-    private CompletableFuture<Boolean> mayPrecedeSuspension(Set<String> poolIds) {
-        if (!dropped.mayAnyNodeDrop()) {
-            return CompletableFuture.completedFuture(false);
-        }
-        List<PoolEntry> known = poolIds.stream()
-                .map(context.directory()::byId)
-                .filter(Objects::nonNull)
-                .toList();
-        return leases.isExpirySuspended(known).thenApply(isSuspended -> !isSuspended);
-    }
-
-    /**
-     * Sends the Stop to one pool, and returns its form for the other named pools. If the line may still have a session in that
-     * pool, the Stop must free no other address. A failure or a repeated Stop does not rule such a session out.
-     */
-    private CompletableFuture<SessionReport> stopFirst(String poolId, SessionReport stop) {
-        sender.send(poolId, stop);
-        return sender.outcomeIn(poolId)
-                .thenApply(reported -> reported.isLate() || any(reported.matches(), LeaseMatch::isInUse))
-                .exceptionally(thrown -> true)
-                .thenApply(mayBeOnline -> mayBeOnline ? stop.withoutProofOfEnd() : stop);
-    }
-
-    /** Reads the named leases of these pools from the local replica. It may lag, so a Stop uses them only for {@link MissedSessions}. */
+    /** Reads the named leases of these pools from the local replica. It may lag, so a Stop uses them only for a {@link Level3StopCheck}. */
     private CompletableFuture<List<LeaseMatch>> anchorsInReplica(Collection<String> poolIds) {
         List<CompletableFuture<Optional<StoredUnit>>> reads = new ArrayList<>();
         poolIds.forEach(poolId -> {

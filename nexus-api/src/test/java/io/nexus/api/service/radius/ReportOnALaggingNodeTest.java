@@ -191,6 +191,8 @@ class ReportOnALaggingNodeTest {
 
     @Test
     void stopWithAnotherPortThanItsLogin_keepsAMissedAddress() {
+        node.cluster.router.featureLevel(3); // later levels take no Stop without Class for proof
+
         createPrefixPool();
         int segment = node.cluster.directory.byId("a").segment();
         RadiusPacket line = packet("NAS-Port-Id", "eth1", "NAS-Port", "2");
@@ -209,6 +211,8 @@ class ReportOnALaggingNodeTest {
 
     @Test
     void missedSessionOnAnotherPort_keepsNoAddressOfTheStop() {
+        node.cluster.router.featureLevel(3); // later levels take no Stop without Class for proof
+
         createPrefixPool();
         RadiusPacket own = packet("NAS-Port", "1");
         node.login(with(own, "reply:Framed-IP-Address", IPV4), "a,pd", "Class");
@@ -402,6 +406,8 @@ class ReportOnALaggingNodeTest {
     @ParameterizedTest
     @CsvSource({"500, false, suspect", "700, false, free", "0, true, free", "-1, false, free"})
     void suspension_concernsOnlyStopsWithoutClassOfLoginsAroundIt(int leadSeconds, boolean hasClass, String state) {
+        node.cluster.router.featureLevel(3); // later levels take no Stop without Class for proof
+
         node.login(packet(MAC, "02:00:00:00:00:09", "reply:Framed-IP-Address", "10.1.0.5"), "a", "Class");
         suspendExpiry(3, false);
         if (leadSeconds < 0) {

@@ -177,7 +177,7 @@ class HistoryWarningsHttpTest extends RadiusHttpTestBase {
     void suspectTime_hasAWarning_untilTheRetentionEnds() {
         ann.up();
         advanceTo(20);
-        ann.report("Stop", "Framed-IP-Address", "");
+        RadiusLine.restart(http, "NAS-Identifier", "bng-1", "NAS-IP-Address", "192.0.2.1", "Acct-Delay-Time", "0");
         assertThat(at(19, 30)).containsExactly("ann", "SUSPECT");
         advanceTo(50);
         line("eve", 3).query("pool_id=p").up().report("Stop");

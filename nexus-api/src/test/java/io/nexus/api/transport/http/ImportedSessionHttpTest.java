@@ -32,6 +32,9 @@ class ImportedSessionHttpTest extends RadiusHttpTestBase {
         assertThat(RadiusLine.holder(http, "10.1.0.2")).isEqualTo("ann");
         ann.report("Stop");
 
+        // A Stop without Class leaves the address suspect for a lease time.
+        pass(4, 60, line("dan", 4).with("Framed-IP-Address", "10.1.0.9"));
+
         assertThat(line("cid", 3).query("pool_id=p").up().ip()).isEqualTo("10.1.0.2");
     }
 

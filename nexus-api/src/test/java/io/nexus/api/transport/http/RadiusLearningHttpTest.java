@@ -163,7 +163,8 @@ class RadiusLearningHttpTest extends RadiusHttpTestBase {
         submit(instance -> new LearningCommand.End(instance, false));
 
         String delay = isReplayed ? "15" : "0";
-        restored.report(UPDATE, "Acct-Delay-Time", delay).report("Stop", "Acct-Delay-Time", delay);
+        restored.report(UPDATE, "Acct-Delay-Time", delay)
+                .report("Stop", "Acct-Delay-Time", delay, "Class", restored.classValue());
 
         PoolEntry pool = http.cluster.directory.byId("p");
         FormerRow ended = (FormerRow)
@@ -390,15 +391,17 @@ class RadiusLearningHttpTest extends RadiusHttpTestBase {
         user(3).query("pool_id=p&interim_interval=300").up();
         loseWrites(0);
 
-        pass(8, 60, majority);
+        pass(10, 60, majority);
         assertThat(user(4).access().text("reason")).isEqualTo(WAITS);
 
-        pass(1, 60, majority);
+        pass(2, 60, majority);
         assertThat(user(4).access().status()).isEqualTo(200);
     }
 
     @Test
     void pauseInTheReportsOfABusyBng_prolongsTheWait() {
+        http.cluster.router.featureLevel(3); // LearningPausesTest covers the later levels
+
         http.pool("p", "10.1.0.0/25", "\"ttl\":180");
         List<RadiusLine> lines = IntStream.rangeClosed(1, 65)
                 .mapToObj(number -> user(number).up())

@@ -74,6 +74,11 @@ final class RadiusLine {
         return this;
     }
 
+    /** Sends a Stop with the Class, which proves the end. */
+    RadiusLine stop() {
+        return report("Stop", "Class", classValue);
+    }
+
     String ip() {
         return given.getOrDefault("Framed-IP-Address", "");
     }

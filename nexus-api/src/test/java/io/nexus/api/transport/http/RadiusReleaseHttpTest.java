@@ -105,7 +105,7 @@ class RadiusReleaseHttpTest extends RadiusHttpTestBase {
         http.cluster.passSeconds(50);
         assertThat(http.get("/api/v1/explain?ip=" + FIRST).body()).contains("SUSPECT", "released it before a Stop");
         assertThat(http.get(history).body()).contains("SUSPECT");
-        live.report(type);
+        live.report(type, "Class", live.classValue());
 
         assertThat(http.get(history).body()).contains("user1");
         assertThat(http.get("/api/v1/alerts").body()).doesNotContain("DISPROVED");

@@ -154,10 +154,10 @@ class RadiusSuspectHttpTest extends RadiusSessionTestBase {
         List<RadiusLine> lines = up(3, "p");
         lines.get(2).report("Stop", "Framed-IP-Address", "");
         accountingOn();
-        lines.get(0).report("Stop");
+        lines.get(0).stop();
         lines.get(1).report("Stop", "Framed-IP-Address", "");
 
-        assertThat(churn("p"))
+        assertThat(Stream.generate(() -> newcomer("p").up().stop().ip()).limit(6))
                 .contains(lines.get(0).ip())
                 .doesNotContain(lines.get(1).ip(), lines.get(2).ip());
     }
@@ -369,7 +369,7 @@ class RadiusSuspectHttpTest extends RadiusSessionTestBase {
             http.cluster.passSeconds(2);
             suspects.add(lines.get(i).report("Stop", "Framed-IP-Address", "").ip());
         }
-        lines.get(1).report("Stop");
+        lines.get(1).stop();
 
         assertThat(lines.get(7).with(ID, "again").up().ip()).isEqualTo(suspects.remove(0));
         assertThat(up(3, "g")).extracting(RadiusLine::ip).doesNotContainAnyElementsOf(suspects);
@@ -423,9 +423,9 @@ class RadiusSuspectHttpTest extends RadiusSessionTestBase {
         RadiusLine hidden = user(1, "p").up();
         RadiusLine neighbour = user(2, "p").up();
         pass(1, 60, hidden, neighbour);
-        http.cluster.router.expiryLimits(ExpiryLimits.DEFAULT.at(FeatureLevel.LEVEL_3, true));
+        http.cluster.router.expiryLimits(ExpiryLimits.DEFAULT.at(FeatureLevel.HIGHEST, true));
         pass(6, 60, neighbour);
-        http.cluster.router.expiryLimits(ExpiryLimits.DEFAULT.at(FeatureLevel.LEVEL_3, false));
+        http.cluster.router.expiryLimits(ExpiryLimits.DEFAULT.at(FeatureLevel.HIGHEST, false));
         pass(3, 60, neighbour);
         assertThat(hidden.leased()).containsExactly(true);
 
@@ -466,7 +466,7 @@ class RadiusSuspectHttpTest extends RadiusSessionTestBase {
         RadiusLine first = onCircuit(1).up();
         RadiusLine line = onCircuit(2).login();
         String own = line.ip();
-        http.cluster.router.expiryLimits(ExpiryLimits.DEFAULT.at(FeatureLevel.LEVEL_3, true));
+        http.cluster.router.expiryLimits(ExpiryLimits.DEFAULT.at(FeatureLevel.HIGHEST, true));
 
         pass(5, 60, first);
 

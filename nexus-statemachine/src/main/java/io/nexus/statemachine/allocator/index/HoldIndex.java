@@ -34,6 +34,7 @@ public final class HoldIndex {
     private long count;
     private final RoaringBitmap suspects = new RoaringBitmap();
     private final RoaringBitmap notAwaited = new RoaringBitmap();
+    private final RoaringBitmap stopped = new RoaringBitmap();
     private @Nullable BlockHoldIndex byBlock;
 
     /**
@@ -66,6 +67,11 @@ public final class HoldIndex {
         return (isProbable ? probable : suspect).first(isInUse);
     }
 
+    /** Returns the first wanted unit among the {@code limit} oldest probable ends. */
+    public long firstProbableAmong(int limit, LongPredicate isInUse, LongPredicate isWanted) {
+        return probable.firstAmong(limit, isInUse, isWanted);
+    }
+
     private ReuseQueue queueOf(Suspicion suspicion) {
         return suspicion.cause().isProbable() ? probable : suspect;
     }
@@ -84,6 +90,11 @@ public final class HoldIndex {
     public long firstOfRestart(Bng bng) {
         RoaringBitmap ofBng = trustedRestarts.get(bng);
         return ofBng == null ? UnitBitmap.NONE : Integer.toUnsignedLong(ofBng.first());
+    }
+
+    /** True if the unit is suspect only because its last Stop was no proof. */
+    public boolean isStopped(long unit) {
+        return stopped.contains((int) unit);
     }
 
     public long count() {
@@ -155,6 +166,9 @@ public final class HoldIndex {
         if (former.suspicion() != null) {
             queueOf(former.suspicion()).add(unit, former.reusableAtMillis());
             suspects.add((int) unit);
+            if (former.awaitsUnknownSession()) {
+                stopped.add((int) unit);
+            }
             if (!former.suspicion().isAwaited()) {
                 notAwaited.add((int) unit);
             }
@@ -186,6 +200,7 @@ public final class HoldIndex {
         if (former.suspicion() != null) {
             queueOf(former.suspicion()).remove(unit, former.reusableAtMillis());
             suspects.remove((int) unit);
+            stopped.remove((int) unit);
             notAwaited.remove((int) unit);
             flipRestart(unit, former);
             return;

@@ -367,8 +367,13 @@ public final class ReleaseHandler {
      */
     private boolean expireHold(UnitState unitState, FormerRow former) {
         PoolState pool = unitState.pool();
-        if (!pool.isSealed() && former.freeAtMillis() > transaction.clockMillis()) {
+        if (!pool.isSealed() && former.dueAtMillis() > transaction.clockMillis()) {
             return false;
+        }
+        if (!pool.isSealed()
+                && former.awaitsUnknownSession()
+                && transaction.suspects().settleStop(unitState, former)) {
+            return true;
         }
         ClaimLiveness liveness = transaction.claims().liveness(pool);
         if (!pool.isSealed()

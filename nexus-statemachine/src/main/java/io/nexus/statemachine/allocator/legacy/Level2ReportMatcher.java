@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.legacy;
 
-import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.SessionReport;
@@ -8,7 +7,7 @@ import io.nexus.statemachine.rows.AllocationRow;
 import java.util.List;
 
 /** How feature level 2 compares a report with a lease. */
-class Level2ReportMatcher extends ReportMatcher {
+class Level2ReportMatcher extends Level3ReportMatcher {
     Level2ReportMatcher(SessionReport report) {
         super(report);
     }

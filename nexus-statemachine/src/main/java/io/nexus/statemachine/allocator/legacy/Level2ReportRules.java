@@ -1,11 +1,10 @@
 package io.nexus.statemachine.allocator.legacy;
 
 import io.nexus.statemachine.allocator.session.ReportMatcher;
-import io.nexus.statemachine.allocator.session.ReportRules;
 import io.nexus.statemachine.rows.BngRow;
 
 /** What feature level 2 does differently with a report. */
-class Level2ReportRules extends ReportRules {
+class Level2ReportRules extends Level3ReportRules {
     Level2ReportRules(ReportMatcher matcher) {
         super(matcher);
     }

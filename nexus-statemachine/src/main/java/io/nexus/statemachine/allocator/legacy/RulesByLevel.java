@@ -51,6 +51,7 @@ public final class RulesByLevel {
         return switch (timing == null ? FeatureLevel.LEVEL_1 : timing.featureLevel()) {
             case FeatureLevel.LEVEL_1 -> new Level1ReportRules(report);
             case FeatureLevel.LEVEL_2 -> new Level2ReportRules(new Level2ReportMatcher(report));
+            case FeatureLevel.LEVEL_3 -> new Level3ReportRules(new Level3ReportMatcher(report));
             default -> new ReportRules(new ReportMatcher(report));
         };
     }

@@ -111,6 +111,6 @@ final class PoolReport {
 
     /** Judges this Stop, given the lease before it and the sessions that remain. */
     EndEvidence evidence(AllocationRow before, LeaseUsage after, Reference reference) {
-        return EndEvidence.ofStop(rules, reference, before, after, liveness(), leaseMillis(before));
+        return rules.judgeStop(reference, before, after, liveness(), leaseMillis(before));
     }
 }

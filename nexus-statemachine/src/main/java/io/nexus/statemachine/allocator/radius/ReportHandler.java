@@ -6,7 +6,6 @@ import io.nexus.statemachine.allocator.lease.BngReleaseHandler;
 import io.nexus.statemachine.allocator.lease.RenewHandler;
 import io.nexus.statemachine.allocator.lease.RequestedLease;
 import io.nexus.statemachine.allocator.recovery.LearningHandler;
-import io.nexus.statemachine.allocator.session.EndEvidence;
 import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.allocator.session.ReportMatcher.Reference;
 import io.nexus.statemachine.allocator.session.ReportRule;
@@ -59,7 +58,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>If the lease is the session's ({@link ReportMatcher}), a Start or Interim-Update extends it and a Stop ends the
  *       session. A Stop of an earlier session with the same id changes nothing, because the address is in use again. The last Stop
- *       ends the lease, and {@link EndEvidence#ofStop} says whether it leaves the address suspect.
+ *       ends the lease, and {@link ReportRules#judgeStop} says whether it leaves the address suspect.
  *   <li>If the session's lease has ended by inference, the report resumes it, and a Stop confirms the end.
  *   <li>If the packet does not name the address, the session gets no lease. A suspect address of its line stays in doubt.
  *       A lease that may be its line's is put <em>in doubt</em>: its last Stop will leave the address suspect.
@@ -248,7 +247,8 @@ public final class ReportHandler {
         boolean wasInUse = sessions.has(AccountingSession::isUser)
                 || row.usage().isInUse(sessions::isLive)
                 || row.usage().hasImportedSession();
-        SessionTracker tracker = new SessionTracker(input.rules, sessions, binding, input.command.leaseSeconds(), now);
+        SessionTracker tracker =
+                new SessionTracker(input.rules, reference, sessions, binding, input.command.leaseSeconds(), now);
         boolean isStop = report.is(Flag.STOP);
         boolean verifies = verifies(lease.row(), isNew, reference, tracker);
         if (isStop && tracker.isOfEarlierLogin()) {

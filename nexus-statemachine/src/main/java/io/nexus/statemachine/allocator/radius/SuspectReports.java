@@ -60,7 +60,8 @@ final class SuspectReports {
         }
         LeaseUsage usage = suspicion.lease().usage();
         Reference refined = matcher.refine(suspicion.lease(), reference);
-        boolean renews = !candidates.isSessionOpen && transaction.suspects().isHalfOver(unit);
+        boolean renews = !candidates.isSessionOpen
+                && (suspicion.isFromUnprovenStop() || transaction.suspects().isHalfOver(unit));
         if (refined != Reference.REPLACED
                 && (renews || !input.liveness().isInDoubt(usage))
                 && (matcher.match(suspicion.lease(), refined).matches() || mayUse(suspicion.lease()))) {
@@ -91,21 +92,20 @@ final class SuspectReports {
         return !candidates.isSessionOpen && matcher.mayUseUnderOtherRemoteId(lease);
     }
 
-    /** Takes the session out of the ended lease. The last Stop that is proof lifts the suspicion. */
+    /** Takes the session out of the ended lease. The last Stop lifts the suspicion, or makes the end probable. */
     void stop(UnitState unit, Reference reference) {
         AllocationRow ended = Objects.requireNonNull(unit.suspicion()).lease();
         LeaseUsage usage = ended.usage();
         Binding binding = usage.binding();
-        if (binding == null
-                || input.hasStopped
-                || input.evidence(ended, LeaseUsage.NONE, reference) != EndEvidence.PROOF) {
+        EndEvidence evidence = input.evidence(ended, LeaseUsage.NONE, reference);
+        if (binding == null || input.hasStopped || !(evidence == EndEvidence.PROOF || evidence.isProbable())) {
             return;
         }
         SessionList sessions = new SessionList(usage, input.liveness().withoutInference());
         SessionTracker tracker = new SessionTracker(
-                input.rules, sessions, binding, input.command.leaseSeconds(), transaction.clockMillis());
+                input.rules, reference, sessions, binding, input.command.leaseSeconds(), transaction.clockMillis());
         boolean isEarlier = tracker.isOfEarlierLogin();
-        SessionTracker.Result result = tracker.open(true);
+        SessionTracker.Result result = tracker.open(reference == Reference.NAMED);
         if (isEarlier || input.timer.isOlderThanLogin(result)) {
             return;
         }
@@ -118,7 +118,7 @@ final class SuspectReports {
                     .suspects()
                     .update(unit, suspicion -> suspicion.withUsage(rest, transaction.incarnation(), transaction.seq()));
         } else {
-            transaction.suspects().confirm(unit, input.timer.sentAtMillis());
+            transaction.suspects().confirm(unit, input.timer.sentAtMillis(), afterStop(ended, rest, reference));
         }
     }
 

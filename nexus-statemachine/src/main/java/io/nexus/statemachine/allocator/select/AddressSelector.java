@@ -24,6 +24,7 @@ import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.Suspicion;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -234,7 +235,11 @@ public final class AddressSelector {
 
         long own = suspects.own(pool, request.holder);
         if (own != UnitBitmap.NONE) {
-            return new Selected(Prospect.RETURNED, own);
+            UnitState suspect = transaction.unit(pool, own);
+            Selected renumbered = Objects.requireNonNull(suspect.former()).awaitsUnknownSession()
+                    ? blockSelector.select(pool, request, suspect)
+                    : null;
+            return renumbered != null ? renumbered : new Selected(Prospect.RETURNED, own);
         }
         UnitState previous = request.current;
         if (previous != null
@@ -279,7 +284,7 @@ public final class AddressSelector {
         if (surplus != UnitBitmap.NONE) {
             return suspects.reuse(surplus, 0); // a pool group tries its other pools first
         }
-        Selection suspect = suspects.last(pool);
+        Selection suspect = suspects.last(pool, request.gateway);
         if (suspect != null) {
             return suspect;
         }

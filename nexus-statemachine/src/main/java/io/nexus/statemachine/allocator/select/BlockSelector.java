@@ -149,6 +149,7 @@ final class BlockSelector {
      */
     private boolean keepsPrevious(UnitState previous, Request request) {
         FormerRow former = previous.former();
+        former = former != null && former.suspicion() != null ? former.withoutSuspicion() : former;
         return (former != null
                         && (former.kind() == FormerRow.Kind.KEPT
                                 || transaction.clockMillis() < former.restedAtMillis()))

@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 /** Tells the {@link AddressSelector} which {@linkplain SuspectAddresses suspect addresses} the current command may take. */
 @Internal
 public final class SuspectSelector {
+    /** The number of the oldest probable ends among which a request looks for one in its BNG's blocks. */
+    private static final int BLOCK_CANDIDATES_MAX = 256;
+
     private final BatchTransaction transaction;
     private boolean mayReuse = true;
     private List<UnitState> ofName = List.of();
@@ -85,7 +88,9 @@ public final class SuspectSelector {
         if (lease.claims().has(claim -> claim.otherHolder() != null && liveness.keepsOthersOut(claim))) {
             return false;
         }
-        if (suspicion.isFromRelease() || lease.claims().has(claim -> claim.otherHolder() != null)) {
+        if (suspicion.isFromRelease()
+                || former(unit).awaitsUnknownSession()
+                || lease.claims().has(claim -> claim.otherHolder() != null)) {
             return former(unit).isHeldOrQuarantined(transaction.clockMillis());
         }
         // A lease that ran out in the lost period may have gone to somebody else.
@@ -98,12 +103,12 @@ public final class SuspectSelector {
 
     /** Selects in a pool without another address: one that may be the line's, or else the oldest, and a
      * probable end before any inferred one. Null if there is none. */
-    AddressSelector.@Nullable Selection last(PoolState pool) {
+    AddressSelector.@Nullable Selection last(PoolState pool, String gateway) {
         List<UnitState> possible = claimed(pool, SuspectClaim.POSSIBLY_OWN);
         if (!possible.isEmpty()) {
             return reuse(possible.get(0).unit(), 0);
         }
-        UnitState probable = first(pool, true);
+        UnitState probable = firstProbable(pool, gateway);
         if (probable != null && former(probable).reusableAtMillis() <= transaction.clockMillis()) {
             return reuse(probable.unit(), Math.max(1, former(probable).endedAtMillis() - ExpiryLimits.MILLIS_MAX));
         }
@@ -153,7 +158,7 @@ public final class SuspectSelector {
         Suspicion suspicion = unit.suspicion();
         return !isForLogin
                         && suspicion != null
-                        && (suspicion.isFromRelease() || suspicion.isOfClaims())
+                        && (suspicion.isFromRelease() || suspicion.isFromUnprovenStop() || suspicion.isOfClaims())
                         && returnsTo(unit, holder)
                 ? former(unit).withoutSuspicion()
                 : null;
@@ -191,6 +196,24 @@ public final class SuspectSelector {
                         && !pool.plan().isOffLimits(unit.unit())
                         && !isBlocked(pool, unit.unit())
                         && claims.apply(unit) == claim);
+    }
+
+    /** Prefers a stopped session's unit in the BNG's blocks, which needs no host route. */
+    private @Nullable UnitState firstProbable(PoolState pool, String gateway) {
+        if (pool.blocks().index() != null && !gateway.isEmpty()) {
+            long unit = pool.holds()
+                    .firstProbableAmong(
+                            BLOCK_CANDIDATES_MAX,
+                            each -> isBlocked(pool, each),
+                            each -> pool.blocks().isBoundTo(each, gateway));
+            UnitState inBlock = unit == UnitBitmap.NONE ? null : transaction.unit(pool, unit);
+            if (inBlock != null
+                    && former(inBlock).awaitsUnknownSession()
+                    && former(inBlock).reusableAtMillis() <= transaction.clockMillis()) {
+                return inBlock;
+            }
+        }
+        return first(pool, true);
     }
 
     private @Nullable UnitState first(PoolState pool, boolean isProbable) {

@@ -1,12 +1,9 @@
 package io.nexus.statemachine.allocator.session;
 
 import io.nexus.crdt.Internal;
-import io.nexus.statemachine.allocator.session.ReportMatcher.Reference;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.LeaseUsage;
-import io.nexus.statemachine.model.SessionReport;
-import io.nexus.statemachine.model.SessionReport.Flag;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.Suspicion.Cause;
 import java.util.List;
@@ -29,14 +26,16 @@ public enum EndEvidence {
     UNPROVEN_RELEASE(Cause.UNPROVEN_RELEASE),
     /** Another BNG has a live claim. */
     CLAIM_REMAINS(Cause.CLAIM_REMAINS),
-    /** The Stop does not name the address, so it may end only the session of another address family. */
-    ADDRESS_NOT_NAMED(Cause.PARTIAL_STOP),
-    /** The Stop ends a service, or a link of a bundle whose size is unknown. */
-    PART_OF_CONNECTION(Cause.PARTIAL_STOP),
-    /** The node has seen a sign of another session of the line, which this lease may not list. */
-    OTHER_SESSION_SEEN(Cause.PARTIAL_STOP),
-    /** A node that was out of touch may have acknowledged the Start of another session. A Class attribute rules that out. */
+    /** The Stop lacks only Nexus' Class. */
+    STOP_WITHOUT_CLASS(Cause.STOP_WITHOUT_CLASS),
+    /** The last known session has stopped, but a session that the lease does not list may use the address. */
+    UNPROVEN_STOP(Cause.UNPROVEN_STOP),
+    /** Only up to feature level 3: the Stop may end only a part of the line's connection. */
+    PARTIAL_STOP(Cause.PARTIAL_STOP),
+    /** Only up to feature level 3: a node that was out of touch may have acknowledged the Start of another session. */
     START_MAY_BE_MISSED(Cause.PARTIAL_STOP),
+    /** The Stop is no proof, and the lease has dropped another session without proof. */
+    UNPROVEN_STOP_IN_DOUBT(Cause.PARTIAL_STOP),
     /** The Stop ends its own session, but the lease has dropped another without proof. */
     EARLIER_DOUBT(Cause.PARTIAL_STOP),
     /** The lease has expired, and its login or imported session has never reported. */
@@ -61,33 +60,6 @@ public enum EndEvidence {
     /** Returns the cause that a suspect address stores; null for PROOF. */
     public @Nullable Cause cause() {
         return cause;
-    }
-
-    /**
-     * Judges the Stop of a lease's last listed session.
-     *
-     * @param after the lease's usage without that session
-     * @param leaseMillis the time within which a live session reports
-     */
-    public static EndEvidence ofStop(
-            ReportRules rules,
-            Reference reference,
-            AllocationRow before,
-            LeaseUsage after,
-            SessionLiveness liveness,
-            long leaseMillis) {
-        SessionReport stop = rules.report;
-        boolean hasParent = !stop.parentId().isEmpty() && !stop.parentId().equals(stop.sessionId());
-        if (reference != Reference.NAMED) {
-            return ADDRESS_NOT_NAMED;
-        } else if (stop.is(Flag.SERVICE) || (hasParent && stop.links() == 0)) {
-            return PART_OF_CONNECTION;
-        } else if (rules.hasNodeSeenOtherSession()) {
-            return OTHER_SESSION_SEEN;
-        } else if (!stop.is(Flag.HAS_TAGGED_LEASE) && liveness.mayHaveMissedStart(before, leaseMillis)) {
-            return START_MAY_BE_MISSED;
-        }
-        return liveness.isInDoubt(after) ? EARLIER_DOUBT : PROOF;
     }
 
     public boolean isProbable() {
@@ -135,7 +107,7 @@ public enum EndEvidence {
     public long suspectMillis(LeaseUsage after, SessionLiveness liveness, long leaseMillis) {
         return switch (this) {
             case EARLIER_DOUBT -> liveness.remainingDoubtMillis(after);
-            case START_MAY_BE_MISSED ->
+            case STOP_WITHOUT_CLASS, UNPROVEN_STOP, UNPROVEN_STOP_IN_DOUBT, START_MAY_BE_MISSED ->
                 Math.max(liveness.remainingDoubtMillis(after), Math.min(leaseMillis, liveness.silenceMillis()));
             default -> liveness.silenceMillis();
         };

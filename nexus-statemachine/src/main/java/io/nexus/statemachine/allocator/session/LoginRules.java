@@ -253,11 +253,17 @@ public class LoginRules {
         boolean isAlike = rule == LineRule.NO_PROOF
                 && line.equals(login.line())
                 && suspicion.bng().mayBe(login.bng());
-        if (rule.isSameLine() || (isAlike && isOnlyLine && suspicion.cause() == Suspicion.Cause.PARTIAL_STOP)) {
+        if (rule.isSameLine() || (isAlike && isOnlyLine && suspicion.cause().isStop())) {
             return SuspectClaim.OWN_LINE;
         }
         boolean hasSameId = (isOnlyLine && line.hasSameDevice(login.line()))
                 || AccessLine.agree(line.agentCircuit(), login.line().agentCircuit());
+        boolean isHeldForName = isOnlyLine
+                && suspicion.cause() == Suspicion.Cause.STOP_WITHOUT_CLASS
+                && suspect.isHeldOrQuarantined(liveness.nowMillis());
+        if (suspicion.isFromUnprovenStop() && rule != LineRule.TWIN_DEVICES && (hasSameId || isHeldForName)) {
+            return SuspectClaim.OWN_LINE; // the line has stopped, so it may have another port, BNG or router by now
+        }
         if (rule == LineRule.UNUSED
                 && suspicion.isOfClaims()
                 && lease.usage().binding() != null
@@ -268,7 +274,9 @@ public class LoginRules {
             // suspect
         }
         boolean isRelabelled = rule == LineRule.OTHER_PORT || rule == LineRule.OTHER_REMOTE_ID;
-        return rule == LineRule.NO_PROOF || (isRelabelled && hasSameId)
+        return rule == LineRule.NO_PROOF
+                        || suspicion.cause() == Suspicion.Cause.STOP_WITHOUT_CLASS
+                        || (isRelabelled && hasSameId)
                 ? SuspectClaim.POSSIBLY_OWN
                 : SuspectClaim.OTHER_LINE;
     }

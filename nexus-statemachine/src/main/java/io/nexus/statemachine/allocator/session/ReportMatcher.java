@@ -8,6 +8,7 @@ import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AccountingSession.State;
+import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.ReportTiming;
 import io.nexus.statemachine.model.SentNames;
@@ -267,7 +268,9 @@ public class ReportMatcher {
     /** True if the entry is the reporting session itself, or its login under the same id. */
     public boolean isSameSession(AccountingSession session) {
         if (!session.id().equals(report.sessionId())
-                || !(session.bng().mayBe(report.bng()) || hasChangedNasAddress(session))) {
+                || !(session.bng().mayBe(report.bng())
+                        || hasChangedNasAddress(session)
+                        || hasChangedNasIdentifier(session))) {
             return false;
         }
         if (report.sessionId().isEmpty()) {
@@ -281,10 +284,25 @@ public class ReportMatcher {
      * does not count, because it may come from a BNG whose standby has taken the session over.
      */
     protected boolean hasChangedNasAddress(AccountingSession session) {
-        return report.login() != 0
-                && session.login() == report.login()
-                && session.bng().name().equals(report.bng().name())
-                && !report.is(Flag.STOP);
+        return goesOnWithClass(session)
+                && session.bng().name().equals(report.bng().name());
+    }
+
+    /**
+     * True if the session's BNG has kept its NAS address under a new name. A standby may share that address, so the packets must come
+     * from it, or the session must go on with its Class.
+     */
+    protected boolean hasChangedNasIdentifier(AccountingSession session) {
+        Bng before = session.bng();
+        Bng now = report.bng();
+        return now.hasAddress()
+                && before.ipv4().equals(now.ipv4())
+                && before.ipv6().equals(now.ipv6())
+                && ((before.isSentFromNasAddress() && now.isSentFromNasAddress()) || goesOnWithClass(session));
+    }
+
+    private boolean goesOnWithClass(AccountingSession session) {
+        return report.login() != 0 && session.login() == report.login() && !report.is(Flag.STOP);
     }
 
     /** True if the entry is the parent of the reporting session. */

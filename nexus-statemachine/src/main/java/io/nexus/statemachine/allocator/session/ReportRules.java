@@ -4,6 +4,7 @@ import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.session.ReportMatcher.Reference;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.LeaseUsage.Binding;
 import io.nexus.statemachine.model.ReportTiming;
 import io.nexus.statemachine.model.SessionReport;
@@ -92,11 +93,6 @@ public class ReportRules {
         return true;
     }
 
-    /** True if the node has seen a sign of another session of the line, so that this Stop is no proof. */
-    protected boolean hasNodeSeenOtherSession() {
-        return !report.mayProveEnd();
-    }
-
     /** A quiet segment may never evict a remembered Stop, so an Interim-Update disregards one that is due for eviction. */
     public boolean disregardsOldStop() {
         return !report.is(Flag.STOP) && Objects.requireNonNull(report.timing()).isUpdate();
@@ -127,5 +123,42 @@ public class ReportRules {
      */
     public boolean countsShortGap(BngRow bng, boolean isFirstOfSession) {
         return isFirstOfSession || bng.observedMillis() == 0 || bng.leases() <= 2;
+    }
+
+    /**
+     * Judges the Stop of a lease's last listed session. It is proof if it ends a whole connection, names the address and has Nexus'
+     * Class. Without Class, the Start of another session of the line may have missed the lease.
+     *
+     * @param after the lease's usage without that session
+     * @param leaseMillis the time within which a live session reports
+     */
+    public EndEvidence judgeStop(
+            Reference reference, AllocationRow before, LeaseUsage after, SessionLiveness liveness, long leaseMillis) {
+        boolean isProof = endsConnection(reference) && report.is(Flag.HAS_TAGGED_LEASE);
+        if (liveness.isInDoubt(after)) {
+            return isProof ? EndEvidence.EARLIER_DOUBT : EndEvidence.UNPROVEN_STOP_IN_DOUBT;
+        } else if (isProof) {
+            return EndEvidence.PROOF;
+        }
+        return endsConnection(reference) && !liveness.mayHaveMissedStart(before, leaseMillis)
+                ? EndEvidence.STOP_WITHOUT_CLASS
+                : EndEvidence.UNPROVEN_STOP;
+    }
+
+    /** False if the Stop may end only another address family, a service, or a link of a bundle whose size is unknown. */
+    protected final boolean endsConnection(Reference reference) {
+        return reference == Reference.NAMED && !report.is(Flag.SERVICE) && !mayBeSubSession();
+    }
+
+    final boolean mayBeSubSession() {
+        return !report.parentId().isEmpty() && !report.parentId().equals(report.sessionId()) && report.links() == 0;
+    }
+
+    /**
+     * True if a session with an unknown parent may claim a login. SR OS, for example, names a queue instance as every session's
+     * parent, and that need not report. The session's Stop is no proof.
+     */
+    protected boolean claimsUnderUnknownParent(Reference reference) {
+        return reference.isNamed() || report.is(Flag.RESOLVED);
     }
 }

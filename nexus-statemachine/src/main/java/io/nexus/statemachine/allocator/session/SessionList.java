@@ -63,7 +63,10 @@ public final class SessionList {
      * @param former the address's row before the new lease; null if it had none
      */
     public void inheritDoubt(@Nullable FormerRow former, boolean isSameLine) {
-        if (former == null || former.suspicion() == null || former.suspicion().isFromRelease()) {
+        if (former == null
+                || former.suspicion() == null
+                || former.suspicion().isFromRelease()
+                || former.suspicion().isFromUnprovenStop()) {
             return;
         }
         LeaseUsage usage = former.suspicion().lease().usage();

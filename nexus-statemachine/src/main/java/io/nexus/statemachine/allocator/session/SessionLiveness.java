@@ -106,6 +106,14 @@ public class SessionLiveness {
                         || any(lease.usage().sessions(), session -> mayBeUnseen(session.loginAtMillis())));
     }
 
+    /** Returns how much longer a session of the BNG needs to have had this time to report; at most 0 if it has had it. */
+    public long millisUntilHeard(Bng bng, long leaseMillis) {
+        BngRow row = bngs.apply(bng);
+        return guard.limits().isSuspended() || (row != null && row.isSilent(nowMillis))
+                ? leaseMillis
+                : leaseMillis - (nowMillis - guard.resumedMillis());
+    }
+
     /** True if the login's Start may have been missed, and the session has not yet had 1.5 intervals to report again. */
     boolean awaitsFirstUpdate(AccountingSession login) {
         long leaseMillis = login.expiresAtMillis() - login.seenAtMillis();

@@ -1,5 +1,6 @@
 package io.nexus.statemachine.allocator.session;
 
+import static io.nexus.statemachine.allocator.session.Loops.all;
 import static io.nexus.statemachine.allocator.session.Loops.any;
 import static io.nexus.statemachine.allocator.session.Loops.filter;
 
@@ -11,6 +12,7 @@ import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionReport.Flag;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +36,7 @@ public final class SessionTracker {
     private final Binding binding;
     private final long nowMillis;
     private final long leaseMillis;
+    private final boolean claimsUnderUnknownParent;
 
     /**
      * The effect of a report on the session list.
@@ -44,8 +47,15 @@ public final class SessionTracker {
     public record Result(
             AccountingSession session, @Nullable AccountingSession previous, List<AccountingSession> replaced) {}
 
-    public SessionTracker(ReportRules rules, SessionList sessions, Binding binding, long leaseSeconds, long nowMillis) {
+    public SessionTracker(
+            ReportRules rules,
+            ReportMatcher.Reference reference,
+            SessionList sessions,
+            Binding binding,
+            long leaseSeconds,
+            long nowMillis) {
         this.rules = rules;
+        this.claimsUnderUnknownParent = rules.claimsUnderUnknownParent(reference);
         this.report = rules.report;
         this.matcher = rules.matcher();
         this.sessions = sessions;
@@ -87,8 +97,10 @@ public final class SessionTracker {
         if (replaced.isEmpty() && report.sessionId().isEmpty()) {
             takeOnlySession(replaced);
         }
-        if (mayClaim && replaced.isEmpty()) {
-            claim(replaced);
+        if (mayClaim && (replaced.isEmpty() || isOnlySessionWithoutLogin(replaced))) {
+            List<AccountingSession> claimed = new ArrayList<>();
+            claim(claimed);
+            replaced.addAll(claimed);
         } else if (mayClaim && canClaimLogin()) {
             replaced.addAll(sessions.take(this::isOwnLogin)); // retransmissions that came after the first report
         }
@@ -142,6 +154,12 @@ public final class SessionTracker {
         }
     }
 
+    private boolean isOnlySessionWithoutLogin(List<AccountingSession> own) {
+        return standsForUnknownParent()
+                && all(own, entry -> entry.loginAtMillis() == 0)
+                && !sessions.has(AccountingSession::isReporting);
+    }
+
     /** A report without the mandatory session id can only mean the lease's only session. */
     private void takeOnlySession(List<AccountingSession> replaced) {
         List<AccountingSession> users = sessions.matching(AccountingSession::isUser);
@@ -156,7 +174,12 @@ public final class SessionTracker {
         }
         claimed.addAll(sessions.take(this::isOwnLogin));
         // The first link of a bundle could not claim its login until this one showed that it is a bundle.
-        int claims = report.links() == 0 && isSecondOfBundle() ? 2 : 1;
+        int claims = report.links() == 0
+                        && isSecondOfBundle()
+                        && !(claimsUnderUnknownParent
+                                && sessions.has(first -> matcher.isSibling(first) && first.loginAtMillis() != 0))
+                ? 2
+                : 1;
         for (int i = claimed.isEmpty() ? 0 : 1; i < claims; i++) {
             AccountingSession login = sessions.takeOldest(this::isClaimable);
             if (login != null) {
@@ -177,10 +200,15 @@ public final class SessionTracker {
                 || binding.line().isContradictedBy(report.line())) {
             return false;
         }
-        return report.parentId().isEmpty()
-                || report.parentId().equals(report.sessionId())
-                || report.links() > 0
-                || isSecondOfBundle();
+        return !rules.mayBeSubSession() || isSecondOfBundle() || standsForUnknownParent();
+    }
+
+    /** A waiting login may be that of a parent whose Start is lost. By the session's Interim-Update, that parent would have reported. */
+    private boolean standsForUnknownParent() {
+        return claimsUnderUnknownParent
+                && rules.mayBeSubSession()
+                && !sessions.has(matcher::isParent)
+                && (Objects.requireNonNull(report.timing()).isUpdate() || !sessions.has(AccountingSession::isPending));
     }
 
     /**

@@ -284,7 +284,7 @@ public final class BatchTransaction implements AutoCloseable {
     private void setFormer(UnitState unitState, @Nullable FormerRow former) {
         change(unitState, former);
         if (former != null) {
-            expiry.put(unitState.pool().instance(), unitState.unit(), former.freeAtMillis());
+            expiry.put(unitState.pool().instance(), unitState.unit(), former.dueAtMillis());
         }
         pools.touch(unitState.pool());
     }
@@ -386,7 +386,7 @@ public final class BatchTransaction implements AutoCloseable {
      */
     private void unschedule(UnitState unitState, FormerRow former) {
         expiry.discard(
-                unitState.pool().instance(), unitState.unit(), unitState.pool().isSealed() ? 0 : former.freeAtMillis());
+                unitState.pool().instance(), unitState.unit(), unitState.pool().isSealed() ? 0 : former.dueAtMillis());
     }
 
     /* --------------- the change set --------------- */

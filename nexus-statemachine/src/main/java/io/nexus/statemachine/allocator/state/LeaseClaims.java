@@ -385,6 +385,8 @@ public record LeaseClaims(BatchTransaction transaction) {
                     0,
                     base.kind() == FormerRow.Kind.KEPT,
                     0);
+        } else if (claims.has(claim -> !EndEvidence.ofClaim(claim, liveness).isProbable())) {
+            suspicion = suspicion.withOtherSession();
         }
         return base.withSuspicion(suspicion.withClaims(claims, suspectMillis, liveMillis));
     }

@@ -63,7 +63,7 @@ public final class LostWrites {
                     || lastUseMillis(lease) < endedMillis();
         }
         return !(unitRow instanceof FormerRow former
-                && former.kind().isForItsOwner()
+                && (former.kind().isForItsOwner() || former.awaitsUnknownSession())
                 && isAfterLoss(former.incarnation(), former.seq()));
     }
 

@@ -146,7 +146,7 @@ public final class SegmentState {
         if (row instanceof FormerRow former) {
             pool.load(unit, former);
             pool.bngs().claims().changed(unit, null, former);
-            expiry.put(pool.instance(), unit, pool.isSealed() ? 0 : former.freeAtMillis());
+            expiry.put(pool.instance(), unit, pool.isSealed() ? 0 : former.dueAtMillis());
         } else if (row instanceof AllocationRow allocation) {
             pool.load(unit, allocation);
             if (allocation.expiresAtMillis() != 0) {

@@ -66,7 +66,7 @@ public record StaticReservations(BatchTransaction transaction) {
         return pool.reservations()
                 .fromRepliesBeyond((pool.plan().allocatable() + 1) / 2)
                 .filter(unit -> !pool.isAllocated(unit)
-                        && !pool.holds().contains(unit)
+                        && (!pool.holds().contains(unit) || pool.holds().isStopped(unit))
                         && !pool.plan().isOffLimits(unit)
                         && !pool.widePrefixes().covers(unit)
                         && !pool.hasCollision(unit))
@@ -81,7 +81,7 @@ public record StaticReservations(BatchTransaction transaction) {
         long quarantineMillis = TimeUnit.SECONDS.toMillis(unit.pool().terms().quarantineSeconds());
         ReservationRow row = of(unit);
         return row != null
-                && unit.currentRow() == null
+                && (unit.currentRow() == null || unit.pool().holds().isStopped(unit.unit()))
                 && (quarantineMillis == 0
                         || row.usedMillis() + USE_PRECISION_MILLIS + quarantineMillis <= transaction.clockMillis());
     }

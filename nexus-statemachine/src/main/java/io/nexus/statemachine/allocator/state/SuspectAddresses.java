@@ -150,17 +150,24 @@ public final class SuspectAddresses {
     /** Ends a lease by this inference, or with null by proof. */
     public void end(UnitState lease, EndReason reason, @Nullable Suspicion suspicion) {
         FormerRow former = ReleasePolicy.released(lease, transaction.clockMillis(), transaction);
-        if (suspicion != null && !ReleasePolicy.isStrictQuarantine(former)) {
-            former = ReleasePolicy.suspect(lease, suspicion, transaction);
+        if (overrides(suspicion, former)) {
+            former = ReleasePolicy.suspect(lease, Objects.requireNonNull(suspicion), transaction);
             announce(SuspectEvent.INFERRED, suspicion, lease);
         }
         transaction.end(lease, former, reason);
     }
 
+    /** A strict quarantine protects better than any suspicion, and one that outlasts the lease better than a probable end. */
+    private static boolean overrides(@Nullable Suspicion suspicion, @Nullable FormerRow former) {
+        return suspicion != null
+                && !ReleasePolicy.isStrictQuarantine(former)
+                && !(suspicion.cause().isProbable() && former != null && former.suspicion() != null);
+    }
+
     /** Makes the lease that a report has just created continue the one that had ended. */
     public void resume(UnitState lease, FormerRow ended) {
         Suspicion suspicion = Objects.requireNonNull(ended.suspicion());
-        boolean haveStopped = suspicion.cause() == Suspicion.Cause.PARTIAL_STOP;
+        boolean haveStopped = suspicion.cause().isStop();
         LeaseUsage usage = suspicion.lease().usage();
         LeaseUsage.Binding binding = usage.binding();
         usage = haveStopped || binding == null
@@ -178,7 +185,7 @@ public final class SuspectAddresses {
 
     /** Records that the session of a resumed lease was up after the inference. */
     public void disproved(UnitState lease, Suspicion suspicion) {
-        announce(SuspectEvent.DISPROVED, suspicion, lease);
+        announce(SuspectEvent.DISPROVED, suspicion.withOtherSession(), lease);
         if (suspicion.isFromRelease()) {
             return; // the BNG's accounting was not at fault
         }
@@ -212,10 +219,33 @@ public final class SuspectAddresses {
         return missingMillis(unit) > transaction.guard().silenceMillis() / 2;
     }
 
+    /**
+     * Settles the probable end of a Stop whose time is over. It lasts longer if an unknown session could not have reported, and
+     * otherwise gives way to the rest of the hold. Returns false if the address is due to become free.
+     */
+    public boolean settleStop(UnitState unit, FormerRow former) {
+        Suspicion suspicion = Objects.requireNonNull(former.suspicion());
+        long elapsedMillis = transaction.clockMillis() - former.endedAtMillis();
+        long waitMillis = Math.min(
+                transaction.guard().silenceMillis() - elapsedMillis,
+                transaction
+                        .guard()
+                        .liveness(unit.pool())
+                        .millisUntilHeard(suspicion.bng(), suspicion.lease().leaseMillis()));
+        if (waitMillis > 0) {
+            update(unit, before -> before.lasting(elapsedMillis + waitMillis));
+        } else if (former.isHeldOrQuarantined(transaction.clockMillis())) {
+            lift(unit);
+        } else {
+            return false;
+        }
+        return true;
+    }
+
     /** Lets the suspicion last for the silence limit from now. */
     public void renew(UnitState unit) {
         long missingMillis = missingMillis(unit);
-        update(unit, suspicion -> suspicion.lasting(suspicion.millis() + missingMillis));
+        update(unit, suspicion -> suspicion.withOtherSession().lasting(suspicion.millis() + missingMillis));
     }
 
     private long missingMillis(UnitState unit) {
@@ -228,6 +258,11 @@ public final class SuspectAddresses {
 
     /** Lifts the suspicion, and adds the time until the Stop to the history. */
     public void confirm(UnitState unit, long stoppedAtMillis) {
+        confirm(unit, stoppedAtMillis, null);
+    }
+
+    /** Like {@link #confirm(UnitState, long)}, for a Stop that leaves this probable end, or with null is proof. */
+    public void confirm(UnitState unit, long stoppedAtMillis, @Nullable Suspicion probable) {
         PoolState pool = unit.pool();
         FormerRow ended = Objects.requireNonNull(unit.former());
         if (!pool.hasCausalLengthLeft() || pool.lostWrites().isLearning()) {
@@ -239,11 +274,12 @@ public final class SuspectAddresses {
         UnitState lease = transaction.allocate(pool, unit.unit(), row, false);
         long endedAt = Math.max(stoppedAtMillis, ended.endedAtMillis());
         FormerRow hold = ReleasePolicy.released(lease, endedAt, transaction);
-        transaction.end(
-                lease,
-                hold != null && hasOtherUnit ? ReleasePolicy.withoutRightToReturn(hold, transaction) : hold,
-                EndReason.RELEASED,
-                endedAt);
+        if (overrides(probable, hold)) {
+            hold = ReleasePolicy.suspect(lease, Objects.requireNonNull(probable), transaction);
+        } else if (hold != null && hasOtherUnit) {
+            hold = ReleasePolicy.withoutRightToReturn(hold, transaction);
+        }
+        transaction.end(lease, hold, EndReason.RELEASED, endedAt);
     }
 
     /** Returns the row as a lease that began when the former one ended. */

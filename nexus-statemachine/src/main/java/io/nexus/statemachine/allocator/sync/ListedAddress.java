@@ -155,7 +155,7 @@ final class ListedAddress {
 
     /** True if a Stop has proved the end of the listed session since the listing began. */
     private boolean hasStoppedSince(String name) {
-        if (unit.suspicion() != null
+        if ((unit.suspicion() != null && !pool.holds().isStopped(unit.unit()))
                 || pool.lostWrites().isLearning()
                 || pool.plan().isOffLimits(unit.unit())) {
             return false;

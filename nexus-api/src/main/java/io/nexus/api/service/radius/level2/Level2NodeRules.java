@@ -2,18 +2,18 @@ package io.nexus.api.service.radius.level2;
 
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.directory.PoolDirectory;
+import io.nexus.api.service.radius.level3.Level3NodeRules;
 import io.nexus.api.service.radius.packet.PacketIdentity;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.service.radius.packet.ReportedAddresses;
 import io.nexus.api.service.radius.packet.Subscriber;
 import io.nexus.api.service.radius.plan.LoginPlan;
-import io.nexus.api.service.radius.plan.NodeRules;
 import io.nexus.api.service.radius.plan.ReportPlan;
 import io.nexus.api.service.radius.session.LeaseSource;
 import java.util.List;
 
 /** What a node decides differently up to feature level 2. */
-public class Level2NodeRules extends NodeRules {
+public class Level2NodeRules extends Level3NodeRules {
     public Level2NodeRules(int featureLevel) {
         super(featureLevel);
     }

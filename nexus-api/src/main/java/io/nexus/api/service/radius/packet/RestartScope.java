@@ -39,9 +39,20 @@ public record RestartScope(Bng reported, Set<Bng> known, boolean isComplete) {
      * its NAS address, a sender that has sessions of its own may be a look-alike.
      */
     public boolean includesCopied(Bng candidate) {
+        return includesByOtherRoute(candidate, reported);
+    }
+
+    /** Decides for a copied packet on a BNG that has reported directly. The copy cannot tell two such look-alikes apart. */
+    public boolean includesProxied(Bng candidate) {
+        return includesByOtherRoute(candidate, candidate)
+                && (candidate.isSentFromNasAddress()
+                        || known.stream().filter(reported::mayBe).allMatch(candidate::mayBeSenderOf));
+    }
+
+    private boolean includesByOtherRoute(Bng candidate, Bng direct) {
         Bng fromAnywhere = new Bng(reported.name(), reported.ipv4(), reported.ipv6(), "");
         return candidate.isIdenticalTo(fromAnywhere)
-                && (reported.isSentFromNasAddress()
+                && (direct.isSentFromNasAddress()
                         || (isComplete && known.stream().noneMatch(reported::isIdenticalTo)));
     }
 }

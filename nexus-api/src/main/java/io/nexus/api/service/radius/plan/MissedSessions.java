@@ -16,7 +16,8 @@ import java.util.List;
 
 /**
  * Finds the <em>missed sessions</em> of a Stop's line: those that one of its leases lists and another does not. For example, only
- * the prefix's lease lists the IPv6 session, because the IPv4 pool had no leader when that session started. Pure.
+ * the prefix's lease lists the IPv6 session, because the IPv4 pool had no leader when that session started. Only feature level 3
+ * needs this. Pure.
  */
 public final class MissedSessions {
     private final SessionReport stop;

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Creates a node's plans, and makes its other RADIUS decisions that differ between feature levels. This class states today's
- * rules, and the subclasses in {@code level2} and {@code level1} override them. Pure.
+ * rules, and the subclasses in {@code level3} to {@code level1} override them. Pure.
  */
 public class NodeRules {
     /** A BNG with more leases might give up before they have all ended. */
@@ -107,5 +107,18 @@ public class NodeRules {
     /** True if the sessions may still be up, because the packet does not say when the BNG restarted. */
     public boolean doubtsRestart(RadiusPacket packet, long nowMillis) {
         return !RestartTime.isIn(packet, nowMillis);
+    }
+
+    /** True for a copied Accounting-On or Accounting-Off, whose BNG may have gone back from the proxy to the AAA server. */
+    public boolean endsProxiedSessions(RadiusPacket restart) {
+        return restart.isCopy();
+    }
+
+    /** SR OS marks its services, and otherwise names a queue instance in Acct-Multi-Session-Id, which is no parent session. */
+    public String parentId(RadiusPacket packet) {
+        boolean isQueue = !packet.text("Alc-Client-Hardware-Addr").isEmpty()
+                && !packet.isServiceSession()
+                && packet.integer("Acct-Link-Count") == 0;
+        return isQueue ? "" : packet.parentSessionId();
     }
 }

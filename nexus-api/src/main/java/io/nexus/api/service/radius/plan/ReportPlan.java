@@ -15,7 +15,6 @@ import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.command.SessionCommand.Report;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.Bng;
-import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.LeaseMatch;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.PoolEntry;
@@ -46,7 +45,7 @@ public class ReportPlan {
     /** The local replicas may lack the leases and the pools of a session this new. */
     private static final long NEW_SESSION_SECONDS = 60;
 
-    private final Packet packet;
+    protected final Packet packet;
     private final PoolDirectory directory;
 
     /**
@@ -99,26 +98,9 @@ public class ReportPlan {
 
     // Round 1: the pools that the packet names
 
-    /** True for a Stop without Class. It may free an address that another session of its line uses, so the node checks it first. */
+    /** True if the node checks a Stop before the leaders get it, as only feature level 3 does. */
     public boolean needsProofCheck() {
-        return packet.report.is(Flag.STOP) && packet.classAttribute.leases().isEmpty();
-    }
-
-    /**
-     * Returns the IPv4 pool that must answer a Stop without Class before the other named pools get it, or null if all get it at once.
-     * The Start of the line's other session may have reached only the IPv4 lease.
-     */
-    public @Nullable String poolToStopFirst(Set<String> namedPoolIds) {
-        if (namedPoolIds.size() < 2) {
-            return null;
-        }
-        for (String poolId : namedPoolIds) {
-            PoolEntry pool = directory.byId(poolId);
-            if (pool != null && pool.spec().cidr().family() == Family.IPV4) {
-                return poolId;
-            }
-        }
-        return null;
+        return false;
     }
 
     /** True if the report needs an anchor or a lookup to find the leases that it does not name. */

@@ -1,0 +1,17 @@
+package io.nexus.statemachine.allocator.legacy;
+
+import io.nexus.statemachine.allocator.session.ReportMatcher;
+import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.SessionReport;
+
+/** How feature level 3 differs in matching a report. */
+class Level3ReportMatcher extends ReportMatcher {
+    Level3ReportMatcher(SessionReport report) {
+        super(report);
+    }
+
+    @Override
+    protected boolean hasChangedNasIdentifier(AccountingSession session) {
+        return false;
+    }
+}
