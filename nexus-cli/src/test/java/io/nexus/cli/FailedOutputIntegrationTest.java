@@ -2,7 +2,7 @@ package io.nexus.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.api.local.LocalNodes;
+import io.nexus.cli.local.EmbeddedNode;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,8 +23,8 @@ final class FailedOutputIntegrationTest {
 
     @Test
     void closedPipe_endsAListingQuietly_andAFullDiskIsAnError() throws Exception {
-        try (LocalNodes nodes = new LocalNodes(1, 1, dir, Map.of("NEXUS_SEGMENTS", "1"))) {
-            String server = " --server " + nodes.grpcAddress(0);
+        try (EmbeddedNode node = new EmbeddedNode(dir.resolve("data"))) {
+            String server = " --server " + node.grpc();
             assertThat(run("pool create homes --cidr 10.0.0.0/24" + server, Redirect.PIPE)
                             .exitCode())
                     .isZero();

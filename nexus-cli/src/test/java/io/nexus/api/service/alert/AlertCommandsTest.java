@@ -6,9 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.util.JsonFormat;
-import io.nexus.api.cluster.SteadyCluster;
+import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.common.Warning;
-import io.nexus.api.local.LocalCluster;
 import io.nexus.api.peer.v1.UpstreamHealth;
 import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.bng.BngEvidence;
@@ -27,6 +26,7 @@ import io.nexus.cli.local.EmbeddedNode;
 import io.nexus.cli.local.LocalSecurity;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
@@ -259,7 +259,7 @@ final class AlertCommandsTest {
         List<Warning> warnings = Stream.of(Warning.Kind.values())
                 .map(kind -> kind.about("n1", ""))
                 .toList();
-        NodeAlerts nodes = new NodeAlerts(new SteadyCluster("n1", LocalCluster.plan()), () -> warnings, () -> false);
+        NodeAlerts nodes = new NodeAlerts(new LoneNode("n1"), () -> warnings, () -> false);
         List<Alert> alerts = new ArrayList<>(nodes.alerts());
         alerts.add(nodes.down("n2"));
         alerts.add(QuorumAlerts.alert(1, List.of("-homes"), List.of("n2")));
@@ -374,5 +374,22 @@ final class AlertCommandsTest {
                 .setErr(new PrintWriter(output))
                 .execute(arguments);
         return new Result(code, output.toString());
+    }
+
+    private record LoneNode(String selfId) implements ClusterView {
+        @Override
+        public ClusterPlan plan() {
+            return new ClusterPlan(1, "c", List.of(), 1, 0, 2, 1, List.of(List.of(selfId), List.of(selfId)));
+        }
+
+        @Override
+        public ClusterView.Liveness liveness(String nodeId) {
+            return new ClusterView.Liveness(ClusterView.State.UP, 0);
+        }
+
+        @Override
+        public long stalenessMillis(int segment) {
+            return 0;
+        }
     }
 }
