@@ -117,11 +117,14 @@ public record RadiusClient(
 
     /** Returns the secrets with which the entry's requests may reach its upstreams. */
     public Stream<SharedSecret> upstreamSecrets() {
-        return overrides.upstream != null
-                ? Stream.of(overrides.upstream)
-                : Stream.concat(
-                        Stream.ofNullable(secret),
-                        overrides.bySource == null ? Stream.empty() : overrides.bySource.within(networks));
+        return overrides.upstream != null ? Stream.of(overrides.upstream) : bngSecrets();
+    }
+
+    /** Returns the secrets of the entry's sources. */
+    Stream<SharedSecret> bngSecrets() {
+        return Stream.concat(
+                Stream.ofNullable(secret),
+                overrides.bySource == null ? Stream.empty() : overrides.bySource.within(networks));
     }
 
     /**

@@ -22,9 +22,41 @@ public record RadiusConfig(@Nullable HostPort authAddr, HostPort acctAddr, Path 
         this(authAddr, acctAddr, clientsFile, "");
     }
 
-    /** Returns warnings about entries that are valid, but will probably not work. */
+    /** Returns warnings about entries that are valid, but will probably not work or expose passwords. */
     public List<String> warnings(RadiusClients clients) {
-        return Stream.concat(missingLoginPort(clients), mixedSecrets(clients)).toList();
+        return Stream.of(missingLoginPort(clients), mixedSecrets(clients), exposedUpstreamSecret(clients))
+                .flatMap(warnings -> warnings)
+                .toList();
+    }
+
+    /**
+     * Finds a BNG that has the upstream secret of BNGs with other secrets. An entry in shadow mode does not count, because its
+     * source is usually the AAA server itself.
+     */
+    private static Stream<String> exposedUpstreamSecret(RadiusClients clients) {
+        List<RadiusClient> proxies = clients.all().stream()
+                .filter(client -> client.mode() == RadiusClient.Mode.PROXY)
+                .toList();
+        Map<SharedSecret, String> entryByUpstreamSecret = new HashMap<>();
+        for (RadiusClient client : proxies) {
+            SharedSecret upstream = client.overrides().upstream();
+            if (upstream != null && !client.bngSecrets().allMatch(upstream::equals)) {
+                entryByUpstreamSecret.putIfAbsent(upstream, client.name());
+            }
+        }
+        if (entryByUpstreamSecret.isEmpty()) {
+            return Stream.empty();
+        }
+        return proxies.stream()
+                .flatMap(client -> Stream.concat(
+                                client.bngSecrets(),
+                                Stream.ofNullable(client.overrides().disconnect()))
+                        .filter(entryByUpstreamSecret::containsKey)
+                        .map(secret -> "a BNG of the RADIUS client " + client.name() + " has the secret of "
+                                + entryByUpstreamSecret.get(secret)
+                                + ".upstream_secret_file, which decrypts the passwords of other BNGs"
+                                + " on their way to the AAA server; choose an upstream secret that no BNG has"))
+                .limit(1);
     }
 
     /** This is no error, because some servers select the secret by NAS-Identifier. */

@@ -104,12 +104,36 @@ final class RadiusSecretsTest {
                 .contains("10.0.5.1:1812:1813", "clients e1 and e2", "upstream_secret_file");
         assertThat(config.warnings(read(LISTED))).singleElement().asString().contains("client e1,");
         for (String valid : List.of(
-                first + entry(2, "secret_file: b, upstream_secret_file: a"),
+                first + entry(2, "secret_file: a, upstream_secret_file: a"),
                 first + second.replace("proxy", "shadow"),
                 first + second.replace("10.0.5.1", "10.0.5.1:1645:1646"),
                 entry(2, "secrets_file: table"))) {
             assertThat(config.warnings(read(valid))).as(valid).isEmpty();
         }
+    }
+
+    @Test
+    void bngWithTheUpstreamSecretOfOtherBngs_givesAWarning() throws IOException {
+        String first = entry(1, "secret_file: a");
+        String second = entry(2, "secret_file: b, upstream_secret_file: a");
+        write("listed", "hunter-2");
+
+        assertThat(config.warnings(read(first + second)))
+                .singleElement()
+                .asString()
+                .contains("client e1 has the secret of e2.upstream_secret_file")
+                .doesNotContain("hunter");
+        for (String keys :
+                List.of("upstream_secret_file: listed", "upstream_secret_file: a, disconnect_secret_file: a")) {
+            assertThat(config.warnings(read(entry(1, "secrets_file: table, " + keys))))
+                    .singleElement()
+                    .asString()
+                    .contains("client e1 has the secret of e1.upstream_secret_file");
+        }
+        assertThat(config.warnings(read(first.replace("proxy", "shadow") + second)))
+                .isEmpty();
+        assertThat(config.warnings(read(entry(1, "secrets_file: table, upstream_secret_file: a") + second)))
+                .isEmpty();
     }
 
     private static String entry(int number, String keys) {
