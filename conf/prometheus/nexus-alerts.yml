@@ -206,7 +206,6 @@ groups:
           summary: Addresses of pool {{ $labels.pool }} were given out twice around a recovery.
           runbook_url: docs/operations/runbook.md#nexusaddresscollision
 
-      # The counter appears with the first conflict, which increase() alone would miss.
       # The counter appears with the first conflict, which increase() alone would miss. It is new if the scrape of 30 minutes
       # ago lacked it. If that scrape failed, or the node is younger, the day before it decides.
       - alert: NexusAddressConflict

@@ -164,7 +164,8 @@ final class CapacityAlerts {
     }
 
     private static String describe(Reserved reserved) {
-        return (reserved.byOperator() == 0 ? "" : "Static reservations cover " + reserved.byOperator() + ". ")
+        return (reserved.onRequest() == 0 ? "" : "Ranges on request cover " + reserved.onRequest() + ". ")
+                + (reserved.byOperator() == 0 ? "" : "Static reservations cover " + reserved.byOperator() + ". ")
                 + (reserved.forLines() == 0
                         ? ""
                         : "Nexus keeps " + reserved.forLines() + " for lines that may still be online, "

@@ -4,6 +4,7 @@ import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.service.directory.Capacity;
 import io.nexus.api.service.directory.CatalogueDirectory;
+import io.nexus.api.service.directory.OnRequestUnits;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.PoolDirectory.PoolUsage;
 import io.nexus.api.service.directory.ShareRoom;
@@ -25,8 +26,8 @@ import java.util.TreeSet;
 import java.util.function.LongSupplier;
 
 /**
- * Finds each {@link Capacity} whose whole room is reserved or declined, so that it refuses new subscribers although its counters show
- * free addresses. It reads a pool's allocation rows only if reservations, holds and suspect addresses could cover the pool's room.
+ * Finds each {@link Capacity} whose whole room is reserved, on request or declined, so that it refuses new subscribers although its counters show
+ * free addresses. It reads a pool's allocation rows only if such addresses, holds and suspect addresses could cover the pool's room.
  * The range of another allocator counts as reserved; see {@link ShareRoom}. Thread-safe; blocks on disk.
  */
 public final class ReservedRoom {
@@ -40,16 +41,18 @@ public final class ReservedRoom {
     /**
      * The unallocated addresses that no new subscriber can get.
      *
+     * @param onRequest those in a range from which the pool never chooses; the other counts leave them out
      * @param byOperator those with a static reservation
      * @param forLines the suspect ones that are kept for their own lines, as after an Accounting-On
      * @param firstEndMillis when the first of the latter becomes available
      * @param declined those that a decline or a conflict has quarantined, which the counters do not tell from soft holds
      */
-    record Reserved(long byOperator, long forLines, long firstEndMillis, long declined) {
-        static final Reserved NONE = new Reserved(0, 0, Long.MAX_VALUE, 0);
+    record Reserved(long onRequest, long byOperator, long forLines, long firstEndMillis, long declined) {
+        static final Reserved NONE = new Reserved(0, 0, 0, Long.MAX_VALUE, 0);
 
         Reserved plus(Reserved other) {
             return new Reserved(
+                    onRequest + other.onRequest,
                     byOperator + other.byOperator,
                     forLines + other.forLines,
                     Math.min(firstEndMillis, other.firstEndMillis),
@@ -106,7 +109,8 @@ public final class ReservedRoom {
             Reserved sum = capacity.pools().stream()
                     .map(pool -> found.getOrDefault(pool.instance(), Reserved.NONE))
                     .reduce(Reserved.NONE, Reserved::plus);
-            if (!capacity.isFull() && (double) (sum.byOperator + sum.forLines + sum.declined) >= capacity.room()) {
+            if (!capacity.isFull()
+                    && (double) (sum.onRequest + sum.byOperator + sum.forLines + sum.declined) >= capacity.room()) {
                 exhausted.put(capacity.id(), sum);
             }
         }
@@ -128,8 +132,10 @@ public final class ReservedRoom {
             PoolUsage usage = pools.usage(pool.instance());
             long suspect = usage == null ? 0 : usage.suspect();
             long held = usage == null || alone.blocked() > 0 ? 0 : usage.onHold();
+            long onRequest = pool.spec().options().onRequest().isEmpty() ? 0 : new OnRequestUnits(pool.spec()).count();
             if (!alone.isFull()
-                    && (double) (reservations.getOrDefault(pool.instance(), 0L) + suspect + held) >= alone.room()) {
+                    && (double) (reservations.getOrDefault(pool.instance(), 0L) + onRequest + suspect + held)
+                            >= alone.room()) {
                 found.put(pool.instance(), count(pool, alone.blocked() > 0, suspect + held > 0));
             }
         }
@@ -140,14 +146,13 @@ public final class ReservedRoom {
     private Reserved count(PoolEntry pool, boolean areHoldsBlocked, boolean hasFormerRows) {
         Rows rows = store.segment(pool.segment());
         AddressPlan plan = AddressPlan.of(pool.spec());
+        OnRequestUnits onRequest = new OnRequestUnits(pool.spec());
         long[] byOperator = {0};
         rows.scan(RowKeys.reservationsOf(pool.instance()), (key, value) -> {
             long unit = RowKeys.unit(key);
             byte[] row = rows.get(RowKeys.allocation(pool.instance(), unit));
-            boolean isRoom = row == null
-                    || (UnitRow.decode(row) instanceof FormerRow former
-                            && (former.suspicion() != null || !areHoldsBlocked));
-            byOperator[0] += isRoom && !plan.isWithheld(unit) ? 1 : 0;
+            boolean isRoom = row == null || isRoom(row, areHoldsBlocked);
+            byOperator[0] += isRoom && !plan.isWithheld(unit) && !onRequest.contains(unit) ? 1 : 0;
         });
         LongSummaryStatistics ends = new LongSummaryStatistics();
         long[] declined = {0};
@@ -161,6 +166,7 @@ public final class ReservedRoom {
                                 ? former.reusableAtMillis() > now
                                 : !areHoldsBlocked && former.kind().isStrictQuarantine() && former.freeAtMillis() > now)
                         && !plan.isWithheld(unit)
+                        && !onRequest.contains(unit)
                         && rows.get(RowKeys.reservation(pool.instance(), unit)) == null) {
                     if (former.suspicion() == null) {
                         declined[0]++;
@@ -170,6 +176,20 @@ public final class ReservedRoom {
                 }
             });
         }
-        return new Reserved(byOperator[0], ends.getCount(), ends.getMin(), declined[0]);
+        long[] freeOnRequest = {onRequest.count()};
+        if (freeOnRequest[0] > 0) {
+            rows.scan(
+                    RowKeys.allocationsOf(pool.instance()),
+                    (key, value) -> freeOnRequest[0] -=
+                            onRequest.contains(RowKeys.unit(key)) && !isRoom(value, areHoldsBlocked) ? 1 : 0);
+        }
+        return new Reserved(freeOnRequest[0], byOperator[0], ends.getCount(), ends.getMin(), declined[0]);
+    }
+
+    /** Returns whether {@link Capacity#room} counts the unit that has this row. */
+    private static boolean isRoom(byte[] row, boolean areHoldsBlocked) {
+        return !UnitRow.isAllocation(row)
+                && UnitRow.decode(row) instanceof FormerRow former
+                && (former.suspicion() != null || !areHoldsBlocked);
     }
 }

@@ -1,13 +1,11 @@
 package io.nexus.api.service.directory;
 
 import io.nexus.api.service.directory.PoolDirectory.PoolUsage;
-import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.HoldPolicy;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.PoolTerms;
-import io.nexus.statemachine.model.UnitRange;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -86,11 +84,7 @@ public record Capacity(
     }
 
     private static boolean isOnlyOnRequest(PoolSpec spec) {
-        if (spec.options().onRequest().isEmpty()) {
-            return false;
-        }
-        AddressPlan plan = AddressPlan.of(spec.withOptions(spec.options().withSharedRange(null)));
-        return plan.offLimits().stream().mapToLong(UnitRange::count).sum() == plan.unitCount();
+        return !spec.options().onRequest().isEmpty() && new OnRequestUnits(spec).areAll();
     }
 
     /** Returns the id of the group or pool. */

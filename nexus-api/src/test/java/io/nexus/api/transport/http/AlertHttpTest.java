@@ -75,6 +75,19 @@ final class AlertHttpTest {
     }
 
     @Test
+    void poolWithOnlyAddressesOnRequestLeft_isFull() {
+        http.pool("mixed", "10.0.0.0/29", ALL_ADDRESSES, "\"ttl\":3600,\"on_request\":[\"10.0.0.4/30\"]");
+        account("ann", "edge", "Start", "10.0.0.5");
+        fill("mixed", 0, 3);
+        assertThat(headlines(alerts())).isEmpty();
+
+        fill("mixed", 3, 4);
+        http.cluster.passSeconds(60);
+        assertThat(headlines(alerts())).containsExactly("CRITICAL POOL_FULL mixed");
+        assertThat(alerts().toString()).contains("Ranges on request cover 3.");
+    }
+
+    @Test
     void fullPool_pointsToTheBngWhoseLeasesHaveStoppedReporting() {
         http.pool("homes", "10.0.0.0/31", ALL_ADDRESSES, "\"ttl\":180");
         account("ann", "edge", "Start", "10.0.0.0");
