@@ -58,6 +58,7 @@ final class LineLogic implements SessionLogic {
     private final BngRestarts restarts;
     private final RadiusCounters counters;
     private final DroppedReports dropped;
+    private final ReauthenticatingBngs reauthenticating = new ReauthenticatingBngs();
 
     LineLogic(
             LineLeaseService leases,
@@ -78,7 +79,7 @@ final class LineLogic implements SessionLogic {
 
     @Override
     public CompletableFuture<LoginTransaction> begin(RadiusPacket packet, Policy policy, CallContext context) {
-        return LineLogin.begin(leases, records, packet, policy, context);
+        return LineLogin.begin(leases, records, reauthenticating, packet, policy, context);
     }
 
     @Override

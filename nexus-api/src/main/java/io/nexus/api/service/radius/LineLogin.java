@@ -37,10 +37,20 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Carries out the {@link LoginPlan} of one login: it asks the pools for the leases, and commits or rolls back. */
-record LineLogin(LineLeaseService leases, RadiusSessions sessions, LoginPlan.Request request, LoginPlan plan)
+record LineLogin(
+        LineLeaseService leases,
+        RadiusSessions sessions,
+        ReauthenticatingBngs reauthenticating,
+        LoginPlan.Request request,
+        LoginPlan plan)
         implements LoginTransaction {
     static CompletableFuture<LoginTransaction> begin(
-            LineLeaseService leases, RadiusSessions sessions, RadiusPacket packet, Policy policy, CallContext context) {
+            LineLeaseService leases,
+            RadiusSessions sessions,
+            ReauthenticatingBngs reauthenticating,
+            RadiusPacket packet,
+            Policy policy,
+            CallContext context) {
         String problem = Ids.subscriberProblem(packet.subscriber());
         if (problem != null) {
             throw Problem.field("subscriber_id", "%s", problem).exception();
@@ -76,7 +86,8 @@ record LineLogin(LineLeaseService leases, RadiusSessions sessions, LoginPlan.Req
                                         subscriber.id())
                                 .exception();
                     }
-                    return new LineLogin(leases, sessions, request, plan);
+                    reauthenticating.observe(request);
+                    return new LineLogin(leases, sessions, reauthenticating, request, plan);
                 });
     }
 
@@ -211,7 +222,10 @@ record LineLogin(LineLeaseService leases, RadiusSessions sessions, LoginPlan.Req
 
     @Override
     public SessionEvidence sessionEvidence() {
-        return SessionEvidence.of(request.packet(), request.identity(), request.subscriber());
+        SessionEvidence evidence = SessionEvidence.of(request.packet(), request.identity(), request.subscriber());
+        return evidence == SessionEvidence.NONE && reauthenticating.includes(request)
+                ? SessionEvidence.POSSIBLE
+                : evidence;
     }
 
     @Override

@@ -208,6 +208,7 @@ final class UpstreamAccept {
         });
         DNS_SERVERS.forEach(family -> reply.put("reply:" + family.names().get(0), all(family)));
         reply.put("reply:Framed-IP-Netmask", all("Framed-IP-Netmask"));
+        reply.put("reply:Termination-Action", all("Termination-Action"));
         reply.put(
                 "reply:Framed-Route",
                 all(ROUTES).stream()

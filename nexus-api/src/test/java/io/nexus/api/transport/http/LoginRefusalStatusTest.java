@@ -19,6 +19,11 @@ class LoginRefusalStatusTest extends RadiusHttpTestBase {
         "auto, Service-Type Authorize-Only, 503",
         "auto, ERX-Dhcp-Mac-Addr 0200.0000.0001, 503",
         "auto, Huawei-User-Mac 02:00:00:00:00:01 Framed-Protocol PPP, 409",
+        "auto, Cisco-AVPair client-mac-address=0200.0000.0001, 503",
+        "auto, Cisco-AVPair client-mac-address=0200.0000.0001 Framed-Protocol PPP, 409",
+        "auto, reply:Termination-Action RADIUS-Request, 503",
+        "auto, reply:Termination-Action Default, 409",
+        "auto, NAS-Port-Type Ethernet, 409",
         "true, Framed-Protocol PPP, 503",
         "false, Framed-IP-Address 10.0.0.5, 409",
         ", Framed-Protocol PPP, 503"
@@ -54,6 +59,30 @@ class LoginRefusalStatusTest extends RadiusHttpTestBase {
                 ann.query("pool_id=v4,pd&reauthenticates=false").access(ID, id);
 
         assertThat(answer.text("reason")).isEqualTo("POOL_EXHAUSTED");
+        assertThat(answer.status()).isEqualTo(status);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Interim-Update, Acct-Session-Id S1, NAS-Identifier bng-1, 503",
+        "Interim-Update, Acct-Session-Id S1, NAS-Identifier bng-2, 409",
+        "Interim-Update, Acct-Session-Id S1, Framed-Protocol PPP, 409",
+        "Interim-Update, Acct-Session-Id redial, NAS-Identifier bng-1, 409",
+        "Interim-Update, Class 0x01, NAS-Identifier bng-1, 409",
+        "Start, Acct-Session-Id S1, NAS-Identifier bng-1, 409"
+    })
+    void unknownSession_getsNoAnswer_onceItsBngHasReauthenticatedWithoutASign(
+            String lastReport, String ofKnownSession, String ofUnknownSession, int status) {
+        RadiusLine ann = line("ann", 1).query("pool_id=v4").up();
+        http.cluster.passSeconds(60);
+        ann.report(lastReport);
+        loseWrites();
+        ann.access(ofKnownSession.split(" ", -1));
+
+        HttpFixture.Answer answer =
+                line("bob", 2).query("pool_id=v4&reauthenticates=auto").access(ofUnknownSession.split(" ", -1));
+
+        assertThat(answer.text("reason")).isEqualTo("SEGMENT_RECOVERING");
         assertThat(answer.status()).isEqualTo(status);
     }
 

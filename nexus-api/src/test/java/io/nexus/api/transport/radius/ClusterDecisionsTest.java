@@ -135,6 +135,7 @@ class ClusterDecisionsTest {
                 .isEqualTo(Map.of("Reply-Message", List.of("No address was assigned: SEGMENT_RECOVERING")));
         assertSilent(Reason.SEGMENT_RECOVERING, login("User-Name=jane", "Framed-IP-Address=10.0.0.9"));
         assertSilent(Reason.SEGMENT_RECOVERING, login("User-Name=jane", "Service-Type=17"));
+        assertSilent(Reason.SEGMENT_RECOVERING, login("User-Name=jane", "reply:Termination-Action=1"));
         useRules(new ReplyRules(NetmaskMeaning.AUTO, List.of(), List.of(), false, Reauthenticates.TRUE));
         assertSilent(Reason.SEGMENT_RECOVERING, login("User-Name=jane"));
     }

@@ -121,7 +121,7 @@ public record RadiusPacket(
     }
 
     /** The value of the Cisco-AVPair {@code key=value}, read like an {@link #identifier}. */
-    String ciscoPair(String key) {
+    public String ciscoPair(String key) {
         for (String pair : attributes.getOrDefault("Cisco-AVPair", List.of())) {
             if (pair.startsWith(key) && pair.startsWith("=", key.length())) {
                 return AttributeText.identifier(pair.substring(key.length() + 1));

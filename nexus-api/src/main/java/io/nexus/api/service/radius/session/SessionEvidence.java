@@ -30,6 +30,12 @@ public enum SessionEvidence {
     private static final List<String> VENDOR_MACS =
             List.of("ERX-Dhcp-Mac-Addr", "Alc-Client-Hardware-Addr", "Huawei-User-Mac");
 
+    /** So can IOS XR, which has the MAC address in this Cisco-AVPair. */
+    private static final String CISCO_MAC = "client-mac-address";
+
+    /** The Termination-Action that asks for a new Access-Request at the Session-Timeout (RFC 2865, section 5.29). */
+    private static final Set<String> RADIUS_REQUEST = Set.of("RADIUS-Request", "1");
+
     /** The Service-Type of a request that a CoA-Request has triggered (RFC 5176, section 3.2), by name and by number. */
     private static final Set<String> AUTHORIZE_ONLY = Set.of("Authorize-Only", "17");
 
@@ -67,11 +73,32 @@ public enum SessionEvidence {
         return isPossible ? POSSIBLE : NONE;
     }
 
+    /**
+     * Returns whether only its lease shows that a request is a re-authentication. The session must have sent an Interim-Update,
+     * because a retransmission of its first login can arrive after its Start.
+     */
+    public static boolean isUnmarkedReauthentication(
+            RadiusPacket request, PacketIdentity identity, Subscriber subscriber) {
+        for (StoredUnit unit : subscriber.units()) {
+            AllocationRow lease = unit.lastLease();
+            if (lease != null
+                    && lease.usage().sessions().stream()
+                            .anyMatch(session -> identity.isSession(session)
+                                    && session.timing().hasUpdated())) {
+                return !hasSignsOfSession(request) && of(request, identity, subscriber) == LISTED;
+            }
+        }
+        return false;
+    }
+
     private static boolean hasSignsOfSession(RadiusPacket request) {
         Predicate<String> isSent = name -> !request.text(name).isEmpty();
         return request.addresses().stream().anyMatch(address -> !NO_ADDRESS.contains(address.address()))
                 || SESSION_STATE.stream().anyMatch(isSent)
                 || AUTHORIZE_ONLY.contains(request.text("Service-Type"))
-                || (!isSent.test("Framed-Protocol") && VENDOR_MACS.stream().anyMatch(isSent));
+                || RADIUS_REQUEST.contains(request.text("reply:Termination-Action"))
+                || (!isSent.test("Framed-Protocol")
+                        && (VENDOR_MACS.stream().anyMatch(isSent)
+                                || !request.ciscoPair(CISCO_MAC).isEmpty()));
     }
 }

@@ -32,6 +32,7 @@ public final class AttributeDictionary {
             0 25 Class OCTETS
             0 27 Session-Timeout INTEGER
             0 28 Idle-Timeout INTEGER
+            0 29 Termination-Action INTEGER Default=0 RADIUS-Request=1
             0 30 Called-Station-Id TEXT
             0 31 Calling-Station-Id TEXT
             0 32 NAS-Identifier TEXT

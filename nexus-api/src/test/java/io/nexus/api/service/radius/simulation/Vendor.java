@@ -71,7 +71,8 @@ enum Vendor {
     Map<String, String> device(AccessLine line, int link) {
         String imsi = Long.toString(1_001_010_000_000_000L + line.device()).substring(1);
         return switch (this) {
-            case CISCO -> Map.of("Cisco-AVPair", "client-mac-address=" + dotted(line.mac(link)));
+            case CISCO ->
+                Map.of("Cisco-AVPair", "client-mac-address=" + dotted(line.mac(link)), "Framed-Protocol", "PPP");
             case OCSERV -> Map.of("Calling-Station-Id", "198.18.0." + (1 + line.device() % 5));
             case PPPD_SSTP -> Map.of("Calling-Station-Id", "pptpd");
             case L2TP_LNS -> Map.of();
