@@ -27,13 +27,17 @@ import io.nexus.statemachine.command.SessionCommand.RollBackLogin;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Ids;
+import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.LineKeys;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Carries out the {@link LoginPlan} of one login: it asks the pools for the leases, and commits or rolls back. */
@@ -77,17 +81,19 @@ record LineLogin(
                             sessions.nowMillis(),
                             level);
                     LoginPlan plan = NodeRulesByLevel.of(level).loginPlan(request);
+                    LineLogin login = new LineLogin(leases, sessions, reauthenticating, request, plan);
                     if (plan.breaksOneLinePolicy()) {
                         leases.ruleLog()
                                 .decided(LoginRule.ONE_LINE_POLICY, subscriber.id(), identity.sessionId(), null);
-                        throw Problem.of(
+                        throw new LoginRefusedException(
+                                Problem.of(
                                         Reason.SUBSCRIBER_LIMIT,
                                         "Subscriber %s is online on another line, and the policy allows one line for each user name.",
-                                        subscriber.id())
-                                .exception();
+                                        subscriber.id()),
+                                login);
                     }
                     reauthenticating.observe(request);
-                    return new LineLogin(leases, sessions, reauthenticating, request, plan);
+                    return login;
                 });
     }
 
@@ -226,6 +232,17 @@ record LineLogin(
         return evidence == SessionEvidence.NONE && reauthenticating.includes(request)
                 ? SessionEvidence.POSSIBLE
                 : evidence;
+    }
+
+    @Override
+    public boolean involvesLearningPool() {
+        Stream<PoolEntry> ofSources = request.policy().sources().stream()
+                .flatMap(source -> source.poolIds().stream())
+                .map(request.directory()::byId);
+        return Stream.concat(ofSources, request.subscriber().leases().stream().map(StoredUnit::pool))
+                .filter(Objects::nonNull)
+                .map(pool -> request.directory().learning(pool.instance()))
+                .anyMatch(row -> row != null && row.phase() == LearningRow.Phase.LEARNING);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.nexus.api.config.Reauthenticates;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.error.StatusTable;
+import io.nexus.api.service.radius.session.LoginTransaction;
 import io.nexus.api.service.radius.session.SessionEvidence;
 import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.model.Reason;
@@ -15,10 +16,12 @@ import java.util.concurrent.CompletionException;
  */
 public final class LoginRefusedException extends ProblemException {
     private final SessionEvidence evidence;
+    private final boolean involvesLearningPool;
 
-    LoginRefusedException(Problem problem, SessionEvidence evidence) {
+    LoginRefusedException(Problem problem, LoginTransaction login) {
         super(problem);
-        this.evidence = evidence;
+        this.evidence = login.sessionEvidence();
+        this.involvesLearningPool = login.involvesLearningPool();
     }
 
     /** Returns whether a login that has failed in this way gets an Access-Reject. Otherwise it gets no answer. */
@@ -33,14 +36,19 @@ public final class LoginRefusedException extends ProblemException {
             return false;
         }
         Problem problem = failure.problem();
-        if (problem.reason() != Reason.SEGMENT_RECOVERING) {
-            return StatusTable.isFinal(problem.reason());
+        boolean isFinal = StatusTable.isFinal(problem.reason());
+        boolean mayBeOutdated =
+                isFinal && failure instanceof LoginRefusedException refusal && refusal.involvesLearningPool;
+        if (problem.reason() != Reason.SEGMENT_RECOVERING && !mayBeOutdated) {
+            return isFinal;
         }
         return switch (setting) {
             case TRUE -> false;
             case FALSE -> true;
             // While a restore, recovery or split is still adding rows, the lack of a lease shows nothing.
-            case AUTO -> evidence == SessionEvidence.NONE && problem.message().contains(LearningCommand.REFUSAL);
+            case AUTO ->
+                evidence == SessionEvidence.NONE
+                        && (mayBeOutdated || problem.message().contains(LearningCommand.REFUSAL));
         };
     }
 }

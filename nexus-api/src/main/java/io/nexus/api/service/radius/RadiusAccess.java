@@ -335,7 +335,7 @@ public final class RadiusAccess {
             cause = Problem.of(
                     Reason.MESSAGE_TOO_LARGE, "With its addresses, the Access-Accept would exceed 4,096 octets.");
         }
-        RuntimeException rejection = new LoginRefusedException(cause, login.sessionEvidence());
+        RuntimeException rejection = new LoginRefusedException(cause, login);
         return rollBack(login, results, context)
                 .thenCompose(done -> login.abort(context))
                 .thenCompose(done -> CompletableFuture.failedFuture(rejection));

@@ -86,6 +86,27 @@ class LoginRefusalStatusTest extends RadiusHttpTestBase {
         assertThat(answer.status()).isEqualTo(status);
     }
 
+    /** The user has moved to another line since the backup, so the lease that refuses the request is out of date. */
+    @ParameterizedTest
+    @CsvSource({
+        "v4&second_line=reject, '', 0x01, 503",
+        "v4&second_line=reject, '', '', 409",
+        "pd&second_line=reject, '', 0x01, 503",
+        "v4, 10.0.0.5, 0x01, 503",
+        "v4, 10.0.0.5, '', 409"
+    })
+    void restoredLeaseOfAnotherLine_rejectsNoSessionThatMayBeRunning(
+            String query, String staticAddress, String classValue, int status) {
+        line("ann", 1).with("reply:Framed-IP-Address", staticAddress).up();
+        loseWrites();
+
+        HttpFixture.Answer answer = line("ann", 2)
+                .query("reauthenticates=auto&pool_id=" + query)
+                .access("reply:Framed-IP-Address", staticAddress, "Class", classValue);
+
+        assertThat(answer.status()).as(answer.body()).isEqualTo(status);
+    }
+
     private void loseWrites() {
         http.cluster.passSeconds(60);
         PoolEntry pool = http.cluster.directory.byId("v4");

@@ -32,6 +32,11 @@ public interface LoginTransaction {
         return SessionEvidence.POSSIBLE;
     }
 
+    /** Returns whether a pool of the login or of its user's leases is learning, so that an outdated lease may refuse it. */
+    default boolean involvesLearningPool() {
+        return false;
+    }
+
     /** True if the user name has several leases whose logins no Start has followed. */
     default boolean hasUnstartedLogins() {
         return false;
