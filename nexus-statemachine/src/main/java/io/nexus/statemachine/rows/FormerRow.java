@@ -158,6 +158,7 @@ public record FormerRow(
     public boolean awaitsUnknownSession() {
         return suspicion != null
                 && suspicion.isFromUnprovenStop()
+                && suspicion.listedUntilMillis() == 0
                 && claims().all().isEmpty();
     }
 

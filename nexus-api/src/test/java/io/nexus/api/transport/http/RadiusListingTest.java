@@ -266,4 +266,18 @@ class RadiusListingTest extends RadiusSessionTestBase {
                         () -> service.compare(request, LocalCluster.deadline()).join())
                 .hasMessageContaining("must be one of");
     }
+
+    @Test
+    void addressListedAfterAnUnprovenStop_outlastsTheProbableEnd() {
+        RadiusLine witness = witness(3_600);
+        unknown(FREE).report("Start").report("Stop");
+        assertThat(new Listing("bng-1").apply("PROTECT", FREE)).containsExactly("ONLY_BNG");
+        pass(8, 1_200, witness);
+        assertThat(fill()).doesNotContain(FREE);
+
+        new Listing("bng-1").apply("END_MISSING", FREE);
+        pass(1, 1_200, witness);
+        assertThat(http.get("/api/v1/explain?ip=" + FREE).json().toString()).contains("possibly still used");
+        assertThat(fill()).containsExactly(FREE);
+    }
 }

@@ -267,7 +267,7 @@ final class ListedAddress {
         if (unit.isAllocated()) {
             endSessions(own);
         } else if (hasInferredEndAtBng()
-                || Objects.requireNonNull(unit.suspicion()).cause() == Suspicion.Cause.UNLISTED) {
+                || Objects.requireNonNull(unit.suspicion()).cause().isProbable()) {
             long elapsed = Math.max(
                     0,
                     transaction.clockMillis()
@@ -278,7 +278,9 @@ final class ListedAddress {
                             unit,
                             before -> before.isOfClaims()
                                     ? before
-                                    : probableEnd(before.lease(), elapsed, before.hasStrictHold()));
+                                    : before.isFromUnprovenStop()
+                                            ? before.lasting(elapsed + ListingMarks.leaseMillis(pool))
+                                            : probableEnd(before.lease(), elapsed, before.hasStrictHold()));
         }
         return Verdict.ENDED;
     }
