@@ -50,7 +50,7 @@ public record ListingStep(
         SCAN,
         /** Judges listed addresses. */
         COMPARE,
-        /** Judges listed addresses, and marks those that no reporting session keeps. */
+        /** Judges listed addresses, and marks them. */
         PROTECT,
         /** Stops a learning pool from waiting for the BNG. */
         STOP_AWAITING,

@@ -95,7 +95,8 @@ public record AccountingSession(
     }
 
     public boolean isAt(Bng other) {
-        return state == State.INHERITED ? other.hasLabel(bng.name()) : bng.mayBe(other);
+        boolean hasOnlyLabel = state == State.INHERITED && !(ListingMark.isMark(this) && bng.hasAddress());
+        return hasOnlyLabel ? other.hasLabel(bng.name()) : bng.mayBe(other);
     }
 
     /** The same session with a deadline that is at least this late. */

@@ -4,6 +4,7 @@ import io.nexus.api.service.access.Scope;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.ListingMark;
 import io.nexus.statemachine.rows.AllocationRow;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,7 +69,10 @@ final class LeaseUsageText {
         return switch (session.state()) {
             case OPEN, STOPPED -> "session" + id + where;
             case PENDING, PENDING_CREATOR, PENDING_ADOPTER -> "login" + id + where + " has not reported yet";
-            case INHERITED -> "sessions from before the first report may exist";
+            case INHERITED ->
+                ListingMark.isMark(session)
+                        ? "protected by a session listing" + where
+                        : "sessions from before the first report may exist";
             case OVERFLOW -> "further sessions are not listed";
             case FOREIGN -> "CONFLICT: session" + id + " of " + session.related() + where + " reports it too";
         };

@@ -146,13 +146,14 @@ class RadiusListingTest extends RadiusSessionTestBase {
         assertThat(fill()).hasSize(3).doesNotContain(address);
     }
 
-    @Test
-    void listedSessionWhoseReportsAreLost_keepsItsLeaseForItsLine() {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2})
+    void listedSessionWhoseReportsAreLost_keepsItsLeaseForItsLine(int lostBeforeListing) {
         RadiusLine ann = line("ann", 1).up();
         String address = ann.ip();
         RadiusLine witness = witness(3_600);
         pass(1, 1_200, ann, witness);
-        pass(2, 1_200, witness);
+        pass(lostBeforeListing, 1_200, witness);
         assertThat(new Listing("bng-1").apply("PROTECT", address)).containsExactly("AGREED");
         pass(8, 1_200, witness);
 
@@ -279,5 +280,20 @@ class RadiusListingTest extends RadiusSessionTestBase {
         pass(1, 1_200, witness);
         assertThat(http.get("/api/v1/explain?ip=" + FREE).json().toString()).contains("possibly still used");
         assertThat(fill()).containsExactly(FREE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"bng-1", ""})
+    void listedAddress_returnsOnlyToItsLineAfterAnAccountingOn(String bngName) {
+        RadiusLine ann = line("ann", 1).with("NAS-Identifier", bngName).up();
+        String address = ann.ip();
+        new Listing("192.0.2.1").apply("PROTECT", address);
+        http.cluster.passSeconds(60);
+        RadiusLine.restart(http, "NAS-Identifier", bngName, "NAS-IP-Address", "192.0.2.1");
+
+        assertThat(fill()).hasSize(4).doesNotContain(address);
+        assertThat(ann.with(ID, "redial").up().ip()).isEqualTo(address);
+        ann.report("Stop");
+        assertThat(fill()).containsExactly(address);
     }
 }

@@ -169,7 +169,7 @@ public final class ListingComparison {
         return doubts;
     }
 
-    /** Sends the agreeing addresses too, because a restored or overdue lease does not keep its address by itself. */
+    /** Sends the agreeing addresses too, because a lease can end if its next reports are lost. */
     public void protect() {
         rows.forEach((pool, ofPool) -> {
             pool.send(Action.PROTECT, listed.getOrDefault(pool, List.of()));

@@ -10,6 +10,7 @@ import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.LeaseUsage;
+import io.nexus.statemachine.model.ListingMark;
 import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.rows.AllocationRow;
@@ -158,7 +159,9 @@ public class LoginRules {
      * For the same reason, the policy does not wait for a login whose Start may have been missed.
      */
     public final boolean isOtherLineOnline(AllocationRow lease, boolean isNameShared, SessionLiveness liveness) {
-        boolean isOverdue = lease.usage().binding() != null && !lease.usage().isInUse(liveness.nowMillis());
+        boolean isOverdue = lease.usage().binding() != null
+                && !lease.usage()
+                        .isInUse(session -> !ListingMark.isMark(session) && !session.hasLapsed(liveness.nowMillis()));
         return !isOverdue
                 && matcher.match(lease, isNameShared, true, liveness.withoutMissedStarts())
                         .isOtherLine();

@@ -8,6 +8,7 @@ import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.LeaseUsage;
+import io.nexus.statemachine.model.ListingMark;
 import io.nexus.statemachine.model.SessionTiming;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.BngPaths;
@@ -190,8 +191,10 @@ public class SessionLiveness {
         if (bng == null || guard.limits().isSuspended()) {
             return false;
         }
-        boolean isDue = session.isPending() || session.timing().hasUpdated() || bng.observedMillis() > 0;
-        long requested = (session.expiresAtMillis() - session.seenAtMillis()) / REPORTS_PER_LEASE;
+        // The holder's mark counts as a report, but its deadline says nothing about the interval.
+        boolean isListed = ListingMark.isMark(session) && ListingMark.isOfHolder(session);
+        boolean isDue = isListed || session.isPending() || session.timing().hasUpdated() || bng.observedMillis() > 0;
+        long requested = isListed ? 0 : (session.expiresAtMillis() - session.seenAtMillis()) / REPORTS_PER_LEASE;
         long interval = Math.max(
                 Math.max(requested, bng.expectedMillis()), session.timing().intervalMillis());
         long since = Math.max(session.seenAtMillis(), Math.max(guard.resumedMillis(), guard.outageEndedMillis()));

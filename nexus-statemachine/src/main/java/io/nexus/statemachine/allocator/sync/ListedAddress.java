@@ -31,8 +31,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares one address with a RADIUS BNG's listing. A listed address gets a {@link ListingMark}, unless a session that reports on
- * time keeps it. A missing one gets a probable end, unless its use may have begun after the listing. Lives for one step.
+ * Compares one address with a RADIUS BNG's listing. A listed address gets a {@link ListingMark}, unless it is the listed user's
+ * permanent allocation. A missing one gets a probable end, unless its use may have begun after the listing. Lives for one step.
  */
 final class ListedAddress {
     /** A BNG may need this long after an Access-Accept before it lists the address. */
@@ -118,7 +118,7 @@ final class ListedAddress {
                 && !pool.lostWrites().isUnverified(lease)
                 && (unit.isAllocated() || lease.usage().binding() != null);
         boolean isKept = unit.isAllocated()
-                ? isOfHolder && (unit.row().type() == AllocType.PERMANENT || any(own, this::isOnTime))
+                ? isOfHolder && unit.row().type() == AllocType.PERMANENT
                 : pool.widePrefixes().covers(unit.unit());
         if (verdict != Verdict.RECENT && !isKept) {
             long now = transaction.clockMillis();
