@@ -1,6 +1,8 @@
 package io.nexus.statemachine.rows;
 
 import io.nexus.crdt.Internal;
+import io.nexus.statemachine.model.LeaseUsage;
+import io.nexus.statemachine.model.ListingMark;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -17,10 +19,22 @@ public record Doubt(Kind kind, long fromMillis, long toMillis) {
         LOST_WRITES,
         /** The stored times may differ from the real ones. */
         MISDATED,
-        /** A session whose end Nexus has only inferred may have gone on. */
+        /** A session whose end Nexus has only inferred may have gone on, or only a listing has shown a session. */
         SUSPECT,
         /** A restore has not loaded all of the history yet. */
         RESTORING
+    }
+
+    /** Returns the period of each {@link ListingMark} in the row whose session the history may not name. */
+    public static List<Doubt> ofMarks(UnitRow row) {
+        Suspicion suspicion = row.suspicion();
+        LeaseUsage usage = row instanceof AllocationRow lease
+                ? lease.usage()
+                : suspicion == null ? LeaseUsage.NONE : suspicion.lease().usage();
+        return usage.sessions().stream()
+                .filter(entry -> ListingMark.isMark(entry) && (suspicion != null || !ListingMark.isOfHolder(entry)))
+                .map(mark -> new Doubt(Kind.SUSPECT, mark.seenAtMillis(), mark.expiresAtMillis()))
+                .toList();
     }
 
     public boolean overlaps(long from, long to) {

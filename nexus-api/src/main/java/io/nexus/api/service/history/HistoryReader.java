@@ -240,7 +240,12 @@ public final class HistoryReader {
                 doubts.add(new Doubt(Doubt.Kind.SUSPECT, former.endedAtMillis(), end));
             }
             if (current != null) {
-                addSilentClaims(rows, UnitRow.decode(current), doubts);
+                UnitRow row = UnitRow.decode(current);
+                addSilentClaims(rows, row, doubts);
+                for (Doubt listed : Doubt.ofMarks(row)) {
+                    doubts.add(
+                            listed.toMillis() > rows.position().clockMillis() ? listed.endingAt(Doubt.OPEN) : listed);
+                }
             }
             byte[] collisions = CollisionRow.prefix(pool.instance(), unit);
             rows.scan(collisions, collisions, (key, value) -> {

@@ -296,4 +296,23 @@ class RadiusListingTest extends RadiusSessionTestBase {
         ann.report("Stop");
         assertThat(fill()).containsExactly(address);
     }
+
+    @Test
+    void history_warnsOfASessionThatOnlyAListingHasShown() {
+        RadiusLine ann = line("ann", 1).up();
+        new Listing("bng-1").apply("PROTECT", ann.ip(), FREE);
+        assertThat(warnings(ann.ip())).isEmpty();
+        assertThat(warnings(FREE)).containsExactly("SUSPECT");
+
+        new Listing("bng-1").apply("END_MISSING", FREE);
+        assertThat(fill()).contains(FREE);
+        assertThat(warnings(FREE)).containsExactly("SUSPECT");
+    }
+
+    private List<String> warnings(String address) {
+        return http.get("/api/v1/history/" + address + "?from=2000-01-01T00:00:00Z&to=2100-01-01T00:00:00Z")
+                .json()
+                .path("warnings")
+                .findValuesAsText("kind");
+    }
 }

@@ -5,6 +5,7 @@ import io.nexus.statemachine.rows.Doubt;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.HistoryNoteRow;
 import io.nexus.statemachine.rows.RowKeys;
+import io.nexus.statemachine.rows.UnitRow;
 import io.nexus.statemachine.storage.RowUpdate;
 import io.nexus.statemachine.storage.Rows;
 import java.util.ArrayList;
@@ -71,6 +72,16 @@ public final class HistoryNotes {
     public void suspicionEnded(PoolState pool, long unit, FormerRow suspect) {
         if (!Objects.requireNonNull(suspect.suspicion()).cause().isProbable()) {
             addSuspect(pool, unit, suspect.endedAtMillis(), Math.min(nowMillis, suspect.freeAtMillis()));
+        }
+        marksEnded(pool, unit, suspect);
+    }
+
+    /** Records the doubts of the row's listing marks, before they go away without a report. A learning pool's own doubt covers them. */
+    public void marksEnded(PoolState pool, long unit, UnitRow row) {
+        if (!pool.lostWrites().isLearning()) {
+            Doubt.ofMarks(row)
+                    .forEach(
+                            doubt -> addSuspect(pool, unit, doubt.fromMillis(), Math.min(nowMillis, doubt.toMillis())));
         }
     }
 

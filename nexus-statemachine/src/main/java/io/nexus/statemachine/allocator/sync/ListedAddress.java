@@ -124,10 +124,17 @@ final class ListedAddress {
             long now = transaction.clockMillis();
             long millis = Math.max(transaction.guard().silenceMillis(), ListingMarks.leaseMillis(pool));
             boolean wasInDoubt = any(own, entry -> ListingMark.isMark(entry) && !ListingMark.isOfHolder(entry));
-            marks.remove(unit, entry -> ListingMark.isMark(entry) && own.contains(entry));
+            removeOwnMark();
             marks.add(unit, ListingMark.of(step.bng(), isOfHolder && !wasInDoubt, now, now + millis), name);
         }
         return verdict;
+    }
+
+    private void removeOwnMark() {
+        if (any(own, ListingMark::isMark)) {
+            transaction.notes().marksEnded(pool, unit.unit(), Objects.requireNonNull(unit.currentRow()));
+            marks.remove(unit, entry -> ListingMark.isMark(entry) && own.contains(entry));
+        }
     }
 
     private boolean isOfHolder(AllocationRow row, String name) {
@@ -263,7 +270,7 @@ final class ListedAddress {
         if (verdict != Verdict.ON_TIME && verdict != Verdict.OVERDUE) {
             return verdict;
         }
-        marks.remove(unit, entry -> ListingMark.isMark(entry) && own.contains(entry));
+        removeOwnMark();
         if (unit.isAllocated()) {
             endSessions(own);
         } else if (hasInferredEndAtBng()
