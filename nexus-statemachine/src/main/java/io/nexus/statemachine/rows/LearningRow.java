@@ -14,7 +14,7 @@ import java.util.List;
  * are stored in their order, after a version.
  *
  * @param untilMillis the earliest end of the phase; the BNGs may prolong LEARNING. {@link Long#MAX_VALUE} if it has no end.
- * @param bngs the BNGs with sessions in the pool, and those that synchronize; empty after LEARNING
+ * @param bngs the BNGs with sessions in the pool, newcomers, and those that synchronize; empty after LEARNING
  */
 @Internal
 public record LearningRow(Loss loss, Phase phase, long untilMillis, List<BngProgress> bngs) {
@@ -65,6 +65,14 @@ public record LearningRow(Loss loss, Phase phase, long untilMillis, List<BngProg
             return intervalMillis == 0;
         }
 
+        /**
+         * True for a <em>newcomer</em>: a RADIUS BNG that sends packets to the pool, but has no reporting session in it. The first time is
+         * then that by which its forgotten sessions will have reported.
+         */
+        public boolean isNewcomer() {
+            return !bng.isOnApi() && awaitsTable() && !isDone();
+        }
+
         public boolean isDone() {
             return awaitsTable() ? lastMillis != 0 : lastMillis - firstMillis >= neededMillis();
         }
@@ -91,10 +99,18 @@ public record LearningRow(Loss loss, Phase phase, long untilMillis, List<BngProg
                         || bngs.stream().anyMatch(each -> !each.isDone() && !each.isSilent(nowMillis)));
     }
 
+    /** Returns the BNGs on which LEARNING depends. A newcomer counts only if a listing or a waiver has cut another RADIUS BNG's wait short. */
+    public List<BngProgress> decidingBngs(long nowMillis) {
+        boolean isCutShort = bngs.stream().anyMatch(each -> !each.bng.isOnApi() && each.awaitsTable() && each.isDone());
+        return bngs.stream()
+                .filter(each -> !each.isNewcomer() || (isCutShort && nowMillis < each.firstMillis))
+                .toList();
+    }
+
     /** Returns the end of LEARNING if all BNGs report from now on. */
     public long expectedEndMillis(long nowMillis) {
         long end = Math.max(nowMillis, untilMillis);
-        for (BngProgress each : bngs) {
+        for (BngProgress each : decidingBngs(nowMillis)) {
             end = Math.max(end, (each.isSilent(nowMillis) ? nowMillis : each.firstMillis) + each.neededMillis());
         }
         return end;

@@ -38,7 +38,7 @@ public final class LearningStatus {
         if (row == null || row.phase() == Phase.OVER) {
             return null;
         }
-        List<AwaitedBng> awaited = row.bngs().stream()
+        List<AwaitedBng> awaited = row.decidingBngs(nowMillis).stream()
                 .filter(bng -> !bng.isDone())
                 .map(bng -> awaited(bng, nowMillis))
                 .sorted(Comparator.comparingInt(bng -> bng.getSilent() ? -1 : bng.getPercent()))
@@ -47,7 +47,7 @@ public final class LearningStatus {
                 .setPhase(row.phase().name())
                 .setExpectedEnd(row.untilMillis() == Long.MAX_VALUE ? 0 : row.expectedEndMillis(nowMillis) / 1_000)
                 .setLossEndedMs(row.loss().endedMillis())
-                .setBngs((int) row.bngs().stream()
+                .setBngs((int) row.decidingBngs(nowMillis).stream()
                         .filter(each -> !each.bng().equals(LearningRow.FIRST_CALLER))
                         .count())
                 .setAwaitedBngs(awaited.size());

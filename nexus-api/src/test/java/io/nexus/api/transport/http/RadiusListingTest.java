@@ -315,4 +315,23 @@ class RadiusListingTest extends RadiusSessionTestBase {
                 .path("warnings")
                 .findValuesAsText("kind");
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void restoredPool_awaitsAnUnknownBngThatSendsLogins(boolean isListed) {
+        RadiusLine ann = line("ann", 1).up();
+        loseWrites();
+        RadiusLine cid = atSecondBng(line("cid", 3));
+        assertThat(cid.access().text("reason")).isEqualTo("SEGMENT_RECOVERING");
+        new Listing("bng-1").apply("STOP_AWAITING");
+        pass(2, 1_200, ann);
+        assertThat(cid.access().text("reason")).isEqualTo("SEGMENT_RECOVERING");
+
+        if (isListed) {
+            new Listing("bng-2").apply("STOP_AWAITING");
+        } else {
+            pass(1, 1_200, ann);
+        }
+        assertThat(cid.access().status()).isEqualTo(200);
+    }
 }

@@ -110,6 +110,7 @@ public final class LoginHandler {
         announce(decision, holder.subscriber(), command.attempt().sessionId());
         targets.forEach(pool -> learning.onPacket(
                 pool,
+                command.attempt().bng(),
                 command.attempt().leaseSeconds(),
                 command.attempt().binding().leaseSecondsMin()));
         Rejected rejection = rejection(decision, holder.subscriber());

@@ -123,7 +123,7 @@ public final class ReportHandler {
             return recovering; // the session's lease may still be on its way into the pool
         }
         if (!candidates.references.isEmpty()) {
-            context.learning.onPacket(pool, input.command.leaseSeconds(), 0);
+            context.learning.onPacket(pool, report.bng(), input.command.leaseSeconds(), 0);
         }
         long verifiedBefore = verifiedLeases();
         candidates.references.forEach((unit, reference) -> applyToUnit(commandId, unit, reference));

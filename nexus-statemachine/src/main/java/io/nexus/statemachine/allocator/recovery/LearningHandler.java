@@ -202,7 +202,7 @@ public final class LearningHandler {
         LearningRow row = pool.lostWrites().row();
         boolean isDue = row.untilMillis() <= now
                 && (row.phase() == Phase.WATCHING
-                        || all(row.bngs(), each -> periods().isComplete(each, now)));
+                        || all(row.decidingBngs(now), each -> periods().isComplete(each, now)));
         if (pool.isSealed() || (isDue && row.phase() == Phase.AVOIDING)) {
             finish(pool);
         } else if (isDue && !(row.phase() == Phase.LEARNING && isShared(pool))) {
@@ -252,7 +252,8 @@ public final class LearningHandler {
         boolean isOfApi = usesPool || any(pool.bngs().all(), Bng::isOnApi);
         if (isOfApi && row.phase() == Phase.WATCHING) {
             learn(pool, now + SyncCommand.OUTAGE_MILLIS, awaited(row));
-        } else if (isOfApi && !any(row.bngs(), each -> each.awaitsTable() && each.firstMillis() != 0)) {
+        } else if (isOfApi
+                && !any(row.bngs(), each -> each.bng().isOnApi() && each.awaitsTable() && each.firstMillis() != 0)) {
             learn(pool, Math.max(row.untilMillis(), now + SyncCommand.OUTAGE_MILLIS), row.bngs());
         }
         noteFirstCaller(pool);
@@ -272,8 +273,8 @@ public final class LearningHandler {
         LearningRow row = pool.lostWrites().row();
         noteFirstCaller(pool);
         if (row.phase() == Phase.LEARNING
-                && !row.bngs().isEmpty()
-                && all(row.bngs(), each -> each.firstMillis() == 0 && !each.isDone())) {
+                && !row.decidingBngs(now).isEmpty()
+                && all(row.decidingBngs(now), each -> each.firstMillis() == 0 && !each.isDone())) {
             learn(pool, Math.max(row.untilMillis(), now + SyncCommand.OUTAGE_MILLIS), row.bngs());
         }
     }
@@ -316,7 +317,8 @@ public final class LearningHandler {
         }
         for (Bng bng : filter(pool.bngs().all(), isMeant)) {
             if (bngs.size() < LearningRow.BNGS_MAX
-                    && bngs.putIfAbsent(bng, new BngProgress(bng, 0, 0, now)) == null) { // it has only logins
+                    && (bngs.putIfAbsent(bng, new BngProgress(bng, 0, 0, now)) == null
+                            || !pool.bngs().hasReports(bng))) { // it has only logins
                 ownWait = Math.max(
                         ownWait, row.loss().endedMillis() + SessionLiveness.evidenceMillis(intervalOf(pool, bng)));
             }
@@ -348,18 +350,39 @@ public final class LearningHandler {
      *
      * @param leaseSecondsMin three times the interval that the operator has set; 0 if unknown
      */
-    public void onPacket(PoolState pool, long leaseSeconds, long leaseSecondsMin) {
+    public void onPacket(PoolState pool, Bng bng, long leaseSeconds, long leaseSecondsMin) {
+        if (!isListening(pool)) {
+            return;
+        }
         LearningRow row = pool.lostWrites().row();
         boolean isFirst = row.phase() == Phase.WATCHING
                 || (row.phase() == Phase.LEARNING && hasNoOwnBng(pool) && row.untilMillis() == earliestEnd(row));
+        long interval = Math.min(
+                intervalForLease(leaseSeconds),
+                Math.max(intervalForLease(leaseSecondsMin), transaction.rules().assumedIntervalMillisMax()));
+        long heardAtMillis = now + SessionLiveness.evidenceMillis(interval);
         if (isFirst) {
-            long interval = Math.min(
-                    intervalForLease(leaseSeconds),
-                    Math.max(
-                            intervalForLease(leaseSecondsMin),
-                            transaction.rules().assumedIntervalMillisMax()));
-            learn(pool, Math.max(earliestEnd(row) + 1, now + SessionLiveness.evidenceMillis(interval)), awaited(row));
+            learn(pool, Math.max(earliestEnd(row) + 1, heardAtMillis), awaited(row));
         }
+        if (transaction.rules().learnsOnlyFromReports()) {
+            noteNewcomer(pool, bng, heardAtMillis);
+        }
+    }
+
+    /** Newcomers take at most half of the row, which leaves room for the BNGs with sessions. */
+    private void noteNewcomer(PoolState pool, Bng bng, long heardAtMillis) {
+        List<BngProgress> bngs = new ArrayList<>(pool.lostWrites().row().bngs());
+        if (!bng.isOnApi()
+                && bngs.size() < LearningRow.BNGS_MAX / 2
+                && !any(bngs, each -> isSameRadiusBng(each.bng(), bng))) {
+            bngs.add(new BngProgress(bng, 0, heardAtMillis, 0));
+            bngs.sort(Comparator.comparing(BngProgress::bng));
+            setBngs(pool, bngs);
+        }
+    }
+
+    private static boolean isSameRadiusBng(Bng known, Bng sender) {
+        return !known.isOnApi() && known.mayBe(sender);
     }
 
     /**
@@ -376,7 +399,7 @@ public final class LearningHandler {
         }
         List<Bng> identities =
                 pool.bngTable().identitiesOf(bng).stream().map(BngRow::bng).toList();
-        if (!any(pool.lostWrites().row().bngs(), each -> each.bng().equals(bng))) {
+        if (!any(pool.lostWrites().row().bngs(), each -> each.bng().equals(bng) && !each.isNewcomer())) {
             listBngs(pool);
         }
         List<BngProgress> bngs = new ArrayList<>(pool.lostWrites().row().bngs());
@@ -400,7 +423,7 @@ public final class LearningHandler {
             }
         }
         learn(pool, until, bngs);
-        if (all(bngs, BngProgress::isDone)) {
+        if (all(bngs, each -> each.isDone() || each.isNewcomer())) {
             advance(pool);
         }
     }
@@ -439,7 +462,13 @@ public final class LearningHandler {
             boolean isUnheard = each.firstMillis() == 0
                     && each.bng().isOnApi()
                     && pool.bngs().claims().contains(each.bng().name());
-            if (each.isDone()
+            if (each.isNewcomer()) {
+                if (!any(
+                        pool.bngs().all(),
+                        bng -> isSameRadiusBng(bng, each.bng()) && pool.bngs().hasReports(bng))) {
+                    bngs.put(each.bng(), each);
+                }
+            } else if (each.isDone()
                     || pool.bngs().hasReports(each.bng())
                     || isUnheard
                     || (each.awaitsTable() && !each.isSilent(now))) {

@@ -81,8 +81,10 @@ record ReportingPeriods(SegmentRules rules, long outageEndedMillis) {
 
     /** Returns the time up to which this BNG's reports or calls can have prolonged the wait. */
     static long latestEnd(BngProgress period) {
-        return period.firstMillis()
-                + Math.max(SyncCommand.OUTAGE_MILLIS, SessionLiveness.evidenceMillis(period.intervalMillis()));
+        return period.isNewcomer()
+                ? 0
+                : period.firstMillis()
+                        + Math.max(SyncCommand.OUTAGE_MILLIS, SessionLiveness.evidenceMillis(period.intervalMillis()));
     }
 
     /** Without the strict rules, one interval of reports will do if the BNG then sends nothing for another. */
