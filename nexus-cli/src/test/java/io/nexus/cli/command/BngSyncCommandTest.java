@@ -152,4 +152,18 @@ final class BngSyncCommandTest {
         assertThat(sync(ExitCode.OK, COMPLETE + " --force", "true")).contains("644 only_nexus");
         assertThat(sync(ExitCode.OK, "bng-1", "true")).contains("Addresses: 0 agreed.");
     }
+
+    @Test
+    void learningPool_refusesAListingWithFewerSessions_butNotOneWithOthers() throws Exception {
+        for (int number = 2; number <= 11; number++) {
+            connect(number, false);
+        }
+        nexus.ok("pool learn homes");
+        String firstPage = "10.0.0.2 10.0.0.3 10.0.0.4 10.0.0.5 10.0.0.6 10.0.0.7";
+
+        assertThat(sync(ExitCode.REFUSED, COMPLETE, "echo", firstPage)).contains("4 sessions short", "still learns");
+        assertThat(sync(ExitCode.OK, COMPLETE, "echo", firstPage + " 10.0.0.20 10.0.0.21"))
+                .contains("4 only_nexus")
+                .doesNotContain("still learns");
+    }
 }

@@ -97,7 +97,7 @@ public final class BngSyncCommand implements Callable<Integer> {
             ListingComparison comparison = new ListingComparison(client, source.bng, pools, selected, ageSeconds);
             comparison.compare(source.read());
             requireKnownBng(client, comparison.rows());
-            List<String> doubts = comparison.doubts();
+            List<String> doubts = comparison.doubts(learning(visible, selected));
             boolean isRefused = isComplete && !isForced && !doubts.isEmpty();
             if (applies && !isRefused) {
                 comparison.protect();

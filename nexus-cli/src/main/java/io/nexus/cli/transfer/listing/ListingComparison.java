@@ -138,7 +138,7 @@ public final class ListingComparison {
     }
 
     /** Returns the signs that the listing is cut short, as sentences. */
-    public List<String> doubts() {
+    public List<String> doubts(Set<String> learningPools) {
         List<ListingFinding> missing = rows().stream()
                 .filter(row -> row.result() == Result.ONLY_NEXUS)
                 .map(ListingRow::finding)
@@ -161,12 +161,38 @@ public final class ListingComparison {
         if (since > 0) {
             doubts.add("The listing lacks " + Plurals.count(since, "session") + " that reported afterwards.");
         }
-        if (onTime > Math.min(shown, Math.max(MISSING_TOLERATED, shown * MISSING_PERCENT_MAX / 100))) {
+        if (onTime > tolerated(shown)) {
             doubts.add("The listing lacks " + Plurals.count(onTime, "session") + " that reported on time.");
         } else if (missing.size() > Math.max(MISSING_TOLERATED, shown)) {
             doubts.add("The listing lacks more of the BNG's addresses than it shows.");
         }
+        rows.forEach((pool, ofPool) -> {
+            long shortfall = shortfall(ofPool);
+            if (learningPools.contains(pool.pool.id())
+                    && shortfall
+                            > tolerated(listed.getOrDefault(pool, List.of()).size())) {
+                doubts.add("The listing is " + Plurals.count(shortfall, "session") + " short of what the learning pool "
+                        + pool.pool.id() + " has for this BNG.");
+            }
+        });
         return doubts;
+    }
+
+    private static long tolerated(long shown) {
+        return Math.min(shown, Math.max(MISSING_TOLERATED, shown * MISSING_PERCENT_MAX / 100));
+    }
+
+    /** Sessions have come and gone since a backup, so only their number can show that a listing is cut short. */
+    private static long shortfall(List<ListingRow> ofPool) {
+        return ofPool.stream()
+                .mapToLong(row -> switch (row.result()) {
+                    case ONLY_NEXUS -> 1;
+                    // A new user on the address of one of the BNG's sessions leaves the number as it is.
+                    case ONLY_BNG, PROTECTED, CONFLICT ->
+                        row.finding().getSessionId().isEmpty() ? -1 : 0;
+                    default -> 0;
+                })
+                .sum();
     }
 
     /** Sends the agreeing addresses too, because a lease can end if its next reports are lost. */
