@@ -334,4 +334,15 @@ class RadiusListingTest extends RadiusSessionTestBase {
         }
         assertThat(cid.access().status()).isEqualTo(200);
     }
+
+    @Test
+    void listedSessionWhoseStopIsLost_countsAsALineOnlyForItsLeaseTime() {
+        RadiusLine ann = line("ann", 1).up();
+        RadiusLine next = line("ann", 2).query("pool_id=v4&second_line=reject");
+        new Listing("bng-1").apply("PROTECT", ann.ip());
+        assertThat(next.access().text("reason")).isEqualTo("SUBSCRIBER_LIMIT");
+        http.cluster.passSeconds(3_601);
+
+        assertThat(next.up().ip()).isNotEqualTo(ann.ip());
+    }
 }

@@ -2,6 +2,9 @@ package io.nexus.api.transport.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.api.local.LocalCluster;
+import io.nexus.api.service.sync.ListingService;
+import io.nexus.api.v1.ListingRequest;
 import io.nexus.statemachine.model.FeatureLevel;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,6 +86,25 @@ final class StaticTakeoverHttpTest {
 
         earlier.report("Stop");
         assertThat(line(change, 2).access().status()).isEqualTo(200);
+    }
+
+    @Test
+    void listedSession_isTakenOverAfterAMissedReport() {
+        setPolicy("acme", "takeover");
+        connect(line(Change.ROUTER, 1)).report("Interim-Update");
+        ListingService listings = new ListingService(http.cluster.router, http.cluster.sync, http.cluster.bngs);
+        ListingRequest.Builder listing =
+                ListingRequest.newBuilder().setPoolId("v4").setBng("bng-1");
+        listing.setToken(listings.compare(listing.build(), LocalCluster.deadline())
+                .join()
+                .getToken());
+        listing.addEntriesBuilder().setIp(ADDRESS);
+        listings.apply(listing.build(), LocalCluster.deadline()).join();
+        missReport();
+
+        connect(line(Change.ROUTER, 2));
+
+        assertThat(replaced).containsExactly("S1");
     }
 
     @Test
