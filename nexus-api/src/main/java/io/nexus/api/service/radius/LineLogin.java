@@ -59,6 +59,48 @@ record LineLogin(
         if (problem != null) {
             throw Problem.field("subscriber_id", "%s", problem).exception();
         }
+        return fromReplica(leases, sessions, reauthenticating, packet, policy, context)
+                .thenCompose(login -> {
+                    List<String> poolIds = login.plan.poolsToAwait();
+                    return poolIds.isEmpty()
+                            ? CompletableFuture.completedFuture(login)
+                            : Futures.all(poolIds.stream()
+                                            .map(poolId -> leases.statics()
+                                                    .catchUp(poolId, context)
+                                                    .thenApply(done -> true))
+                                            .toList())
+                                    .thenCompose(done ->
+                                            fromReplica(leases, sessions, reauthenticating, packet, policy, context));
+                })
+                .thenApply(LineLogin::checkOneLinePolicy);
+    }
+
+    private LoginTransaction checkOneLinePolicy() {
+        if (plan.breaksOneLinePolicy()) {
+            leases.ruleLog()
+                    .decided(
+                            LoginRule.ONE_LINE_POLICY,
+                            request.subscriber().id(),
+                            request.identity().sessionId(),
+                            null);
+            throw new LoginRefusedException(
+                    Problem.of(
+                            Reason.SUBSCRIBER_LIMIT,
+                            "Subscriber %s is online on another line, and the policy allows one line for each user name.",
+                            request.subscriber().id()),
+                    this);
+        }
+        reauthenticating.observe(request);
+        return this;
+    }
+
+    private static CompletableFuture<LineLogin> fromReplica(
+            LineLeaseService leases,
+            RadiusSessions sessions,
+            ReauthenticatingBngs reauthenticating,
+            RadiusPacket packet,
+            Policy policy,
+            CallContext context) {
         int level = leases.featureLevel();
         PacketIdentity identity = PacketIdentity.of(packet, level);
         String name = Ids.withLowerCaseRealm(Ids.subscriber(packet.subscriber()));
@@ -81,19 +123,7 @@ record LineLogin(
                             sessions.nowMillis(),
                             level);
                     LoginPlan plan = NodeRulesByLevel.of(level).loginPlan(request);
-                    LineLogin login = new LineLogin(leases, sessions, reauthenticating, request, plan);
-                    if (plan.breaksOneLinePolicy()) {
-                        leases.ruleLog()
-                                .decided(LoginRule.ONE_LINE_POLICY, subscriber.id(), identity.sessionId(), null);
-                        throw new LoginRefusedException(
-                                Problem.of(
-                                        Reason.SUBSCRIBER_LIMIT,
-                                        "Subscriber %s is online on another line, and the policy allows one line for each user name.",
-                                        subscriber.id()),
-                                login);
-                    }
-                    reauthenticating.observe(request);
-                    return login;
+                    return new LineLogin(leases, sessions, reauthenticating, request, plan);
                 });
     }
 

@@ -2,7 +2,6 @@ package io.nexus.statemachine.allocator.legacy;
 
 import io.nexus.statemachine.allocator.session.LineMatcher;
 import io.nexus.statemachine.allocator.session.LineRule;
-import io.nexus.statemachine.allocator.session.LoginRules;
 import io.nexus.statemachine.allocator.session.Reauthentication;
 import io.nexus.statemachine.allocator.session.SessionList;
 import io.nexus.statemachine.allocator.session.SessionLiveness;
@@ -16,13 +15,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** What feature level 2 does differently with a login. */
-class Level2LoginRules extends LoginRules {
+class Level2LoginRules extends Level3LoginRules {
     Level2LoginRules(LineMatcher matcher) {
         super(matcher);
     }
 
     Level2LoginRules(LoginAttempt login, Attachment attachment) {
-        this(new LineMatcher(login, attachment) {
+        this(new Level3LineMatcher(login, attachment) {
             @Override
             protected boolean hasStayed(List<AccountingSession> users) {
                 return false;
@@ -35,7 +34,8 @@ class Level2LoginRules extends LoginRules {
 
             @Override
             protected boolean considers(Reauthentication result) {
-                return result != Reauthentication.LATEST_TO_START
+                return super.considers(result)
+                        && result != Reauthentication.LATEST_TO_START
                         && result != Reauthentication.ID_REUSED_ON_OTHER_PORT
                         && result != Reauthentication.ID_OF_STRAY_REPORT;
             }

@@ -35,4 +35,19 @@ class Level3ReportRules extends ReportRules {
     protected boolean claimsUnderUnknownParent(Reference reference) {
         return false;
     }
+
+    @Override
+    public boolean revealsLostWrites() {
+        return false;
+    }
+
+    @Override
+    public boolean datesReplayByLogin() {
+        return false;
+    }
+
+    @Override
+    public boolean warnsOfUnlistedUse() {
+        return false;
+    }
 }

@@ -18,4 +18,14 @@ class Level3SegmentRules extends SegmentRules {
     public boolean tracksClaims() {
         return false;
     }
+
+    @Override
+    public boolean forgetsRejectedLogins() {
+        return false;
+    }
+
+    @Override
+    public boolean sparesOvertakingLogins() {
+        return false;
+    }
 }

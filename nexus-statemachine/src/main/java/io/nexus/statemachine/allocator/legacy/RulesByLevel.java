@@ -42,6 +42,7 @@ public final class RulesByLevel {
         return switch (login.featureLevel()) {
             case FeatureLevel.LEVEL_1 -> new Level1LoginRules(login, attachment);
             case FeatureLevel.LEVEL_2 -> new Level2LoginRules(login, attachment);
+            case FeatureLevel.LEVEL_3 -> new Level3LoginRules(new Level3LineMatcher(login, attachment));
             default -> new LoginRules(new LineMatcher(login, attachment));
         };
     }

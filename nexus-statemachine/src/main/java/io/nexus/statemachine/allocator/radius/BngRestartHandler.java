@@ -7,6 +7,7 @@ import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.index.BngIndex;
 import io.nexus.statemachine.allocator.index.UnitBitmap;
 import io.nexus.statemachine.allocator.lease.BngReleaseHandler;
+import io.nexus.statemachine.allocator.session.LineMatcher;
 import io.nexus.statemachine.allocator.session.SessionList;
 import io.nexus.statemachine.allocator.session.SessionTracker;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
@@ -281,7 +282,15 @@ public final class BngRestartHandler {
     }
 
     private boolean isBeforeRestart(AccountingSession session, EndBngSessions command) {
-        return isBeforeRestart(session.seenAtMillis(), session.timing().clockOffsetMillis(), command);
+        return isBeforeRestart(session.seenAtMillis(), session.timing().clockOffsetMillis(), command)
+                && !mayHaveOvertaken(session, command);
+    }
+
+    /** An Event-Timestamp in the future, as under a slow lease clock, hides how long the packet was under way. */
+    private boolean mayHaveOvertaken(AccountingSession session, EndBngSessions command) {
+        return transaction.rules().sparesOvertakingLogins()
+                && command.eventMillis() > command.restartedAtMillis() + EVENT_AGE_MILLIS_MIN
+                && session.loginAtMillis() > command.restartedAtMillis() - LineMatcher.START_MILLIS_MAX;
     }
 
     /**

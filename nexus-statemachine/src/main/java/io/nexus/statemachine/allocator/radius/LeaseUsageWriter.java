@@ -13,6 +13,7 @@ import io.nexus.statemachine.model.Claims;
 import io.nexus.statemachine.model.EndReason;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.Suspicion;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +65,29 @@ public record LeaseUsageWriter(BatchTransaction transaction, CommandDeduplicator
     void end(UnitState lease, EndReason reason, @Nullable Suspicion suspicion) {
         deduplicator.rememberEnd(lease, transaction.clockMillis());
         transaction.suspects().end(lease, reason, suspicion);
+    }
+
+    /**
+     * Ends a lease of a held or suspect address that no BNG was given. The hold and the quarantine begin again only while those of
+     * the last real use would last, or a line whose logins keep failing would block the address for ever.
+     */
+    void withdrawIfUnused(UnitState lease, @Nullable Suspicion suspicion) {
+        if (!endIfUnused(lease, EndReason.UNCONFIRMED, suspicion)) {
+            return;
+        }
+        FormerRow former = lease.former();
+        if (former != null
+                && former.suspicion() != null
+                && !transaction
+                        .history()
+                        .mayShowUseSince(
+                                lease, transaction.clockMillis() - former.heldMillis() - former.restMillis())) {
+            transaction.setFormer(
+                    lease,
+                    former,
+                    former.withQuarantine(0, false)
+                            .withSuspicion(former.suspicion().withoutStrictHold()));
+        }
     }
 
     /** Frees an address that no BNG was ever given, so it needs neither a hold nor a quarantine. */

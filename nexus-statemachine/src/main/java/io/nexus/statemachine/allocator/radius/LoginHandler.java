@@ -371,6 +371,10 @@ public final class LoginHandler {
                     sessions.toUsage(LineMoves.afterRollback(lease.row().usage().binding(), login, sessions)));
             if (login.state() == State.PENDING_CREATOR) {
                 writer.discardIfUnused(lease);
+            } else if (login.state() == State.PENDING
+                    && transaction.rules().forgetsRejectedLogins()
+                    && lease.row().allocatedAtMillis() == login.seenAtMillis()) {
+                writer.withdrawIfUnused(lease, suspicion);
             } else if (login.state() == State.PENDING) {
                 writer.endIfUnused(lease, EndReason.RELEASED, suspicion);
             }

@@ -10,6 +10,7 @@ import io.nexus.statemachine.allocator.session.SessionTimer;
 import io.nexus.statemachine.allocator.session.SessionTracker;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.CommandDeduplicator;
+import io.nexus.statemachine.allocator.state.LostWrites;
 import io.nexus.statemachine.allocator.state.PoolState;
 import io.nexus.statemachine.allocator.state.UnitState;
 import io.nexus.statemachine.command.SessionCommand.Report;
@@ -93,7 +94,19 @@ final class PoolReport {
 
     /** False if the report is late or older than a lease time, or if the pool leaves the address out. */
     boolean showsUse(UnitState unit) {
-        return !command.isOutdated() && !isLate() && !pool.plan().isWithheld(unit.unit());
+        return (!command.isOutdated() || mayBeForgotten(unit))
+                && !isLate()
+                && !pool.plan().isWithheld(unit.unit());
+    }
+
+    /** True if lost writes may have leased the unit to the session. Nothing but this report then protects the address. */
+    boolean mayBeForgotten(UnitState unit) {
+        LostWrites lost = pool.lostWrites();
+        return rules.revealsLostWrites()
+                && !unit.isAllocated()
+                && lost.isUnverified(unit.currentRow())
+                && command.report().beganAtMillis() < lost.endedMillis()
+                && timer.sentAtMillis() >= lost.row().loss().beganMillis();
     }
 
     long leaseMillis() {

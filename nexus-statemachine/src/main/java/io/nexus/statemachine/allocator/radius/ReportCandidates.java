@@ -13,6 +13,7 @@ import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.PoolState;
 import io.nexus.statemachine.allocator.state.UnitState;
 import io.nexus.statemachine.model.AccountingSession.State;
+import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.LeaseUsage.Binding;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.SessionReport;
@@ -111,7 +112,23 @@ final class ReportCandidates {
 
     ReportRule match(UnitState lease, Reference reference) {
         AllocationRow row = rowForReport(lease, reference);
-        return mayBeOfForgottenUser(lease.row(), row, reference) ? ReportRule.NO_PROOF : matcher.match(row, reference);
+        return mayBeOfForgottenUser(lease.row(), row, reference) || isOfForgottenLogin(lease, reference)
+                ? ReportRule.NO_PROOF
+                : matcher.match(row, reference);
+    }
+
+    /**
+     * True if the report's Class shows a login that a restored lease has lost, and neither the user name nor the MAC address ties it
+     * to the holder. The circuit or port may have a new subscriber by now.
+     */
+    private boolean isOfForgottenLogin(UnitState lease, Reference reference) {
+        AllocationRow row = lease.row();
+        return input.rules.revealsLostWrites()
+                && pool.lostWrites().isUnverified(row)
+                && reference == Reference.NAMED
+                && row.type() != AllocType.PERMANENT
+                && pool.reservations().claimantOf(lease.unit()) == null
+                && matcher.mayBeOfSuccessor(row);
     }
 
     /** A new session under a new name is the renamed holder's, unless lost writes may have given the address to that name. */

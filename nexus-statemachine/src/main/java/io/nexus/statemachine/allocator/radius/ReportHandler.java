@@ -188,7 +188,7 @@ public final class ReportHandler {
             return;
         }
         UnitState after = transaction.unit(pool, unitState.unit());
-        ReportedUseRecorder recorder = new ReportedUseRecorder(transaction, after, input.command, input.hasStopped);
+        ReportedUseRecorder recorder = new ReportedUseRecorder(input, after);
         if (matches.size() == earlierMatches || !conflicts.found().isEmpty()) {
             recorder.record(null);
         } else if (before instanceof AllocationRow lease

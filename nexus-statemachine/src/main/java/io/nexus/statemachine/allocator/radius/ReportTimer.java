@@ -110,7 +110,12 @@ final class ReportTimer implements SessionTimer {
         long sentAt = nowMillis - timing.ageMillis();
         boolean statesBeginning = !timing.isUpdate() || beganAtMillis < sentAt - SessionTracker.CLOCK_SLACK_MILLIS;
         long otherUpAt = Math.max(other.loginAtMillis(), other.timing().measuredAtMillis() - TRANSIT_MILLIS_MAX);
+        long latestByLogin = session.loginAtMillis() + LineMatcher.START_MILLIS_MAX + (sentAt - beganAtMillis);
         return timing.latestMillis(nowMillis, session.timing().clockOffsetMillis()) < otherUpAt
+                || (rules.datesReplayByLogin()
+                        && statesBeginning
+                        && session.loginAtMillis() != 0
+                        && latestByLogin < otherUpAt)
                 || (statesBeginning
                         && beganAtMillis + SessionTracker.CLOCK_SLACK_MILLIS
                                 >= rules.lastKnownUpMillis(

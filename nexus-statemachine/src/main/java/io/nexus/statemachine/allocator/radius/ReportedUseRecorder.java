@@ -55,21 +55,18 @@ final class ReportedUseRecorder {
     private final ReportTiming timing;
     private final long leaseMillis;
     private final boolean isStop;
-    private final boolean hasIdStopped;
+    private final PoolReport input;
 
     /** The holder of a shared lease that the report has matched. Its name counts as the report's, which may be rewritten. */
     private @Nullable Identity sharedHolder;
 
     private record Period(long from, long to) {}
 
-    /**
-     * @param unit the reported unit, after the report has been applied
-     * @param hasIdStopped the pool remembers an earlier Stop with this session id
-     */
-    ReportedUseRecorder(
-            BatchTransaction transaction, UnitState unit, SessionCommand.Report command, boolean hasIdStopped) {
-        this.hasIdStopped = hasIdStopped;
-        this.transaction = transaction;
+    /** @param unit the reported unit, after the report has been applied */
+    ReportedUseRecorder(PoolReport input, UnitState unit) {
+        SessionCommand.Report command = input.command;
+        this.input = input;
+        this.transaction = input.transaction;
         this.unit = unit;
         this.report = command.report();
         this.timing = Objects.requireNonNull(report.timing());
@@ -134,8 +131,13 @@ final class ReportedUseRecorder {
         known.sort(Comparator.comparingLong(Period::from));
         Period use = uncovered(began, sent, known);
         boolean isReplayed =
-                (isStop && hasIdStopped) || (skew > 0 && uncovered(began - skew, sent - skew, known) == null);
-        if (use != null && (wasOpen || !isReplayed)) {
+                (isStop && input.hasStopped) || (skew > 0 && uncovered(began - skew, sent - skew, known) == null);
+        // The entry of a shared lease may name the other line by now.
+        boolean mayGoOnUnlisted = input.rules.warnsOfUnlistedUse()
+                && !isStop
+                && unit.isAllocated()
+                && unit.row().usage().hasDisplacedSession();
+        if (use != null && (wasOpen || !isReplayed || mayGoOnUnlisted)) {
             boolean continues = use.to < sent || (!isStop && any(known, period -> period.to > now));
             write(use, continues ? EndReason.MOVED : isStop ? EndReason.RELEASED : EndReason.EXPIRED, skew, holder);
         }
@@ -212,6 +214,8 @@ final class ReportedUseRecorder {
             to += leaseMillis;
             long silenceMillis = transaction.guard().silenceMillis();
             doubts.add(new Doubt(Doubt.Kind.SUSPECT, to, to + silenceMillis));
+        } else if (reason == EndReason.RELEASED && input.rules.mayBeSubSession() && input.mayBeForgotten(unit)) {
+            doubts.add(new Doubt(Doubt.Kind.SUSPECT, to, to + leaseMillis)); // the forgotten parent may still be up
         }
         if (use.from < to) {
             Identity user = holder == null ? Identity.of(AddressReclaimer.name(report)) : holder;

@@ -105,7 +105,7 @@ public class LoginRules {
         for (Lease lease : leases) {
             LineRule rule = matcher.match(lease.row, isNameShared, requested != null || lease.isFixed, lease.liveness);
             boolean isWanted = requested == null
-                    ? !isDisputed(lease.row, lease.liveness) && !isLostAtRedial(lease, rule)
+                    ? !mustEvade(lease.row, lease.liveness) && !isLostAtRedial(lease, rule)
                     : requested.equals(lease.address);
             (lease.row.holder().equals(holder) ? own : others).add(new Compared(lease, rule, isWanted));
             otherLines += isOtherLineOnline(lease.row, isNameShared, lease.liveness) ? 1 : 0;
@@ -147,8 +147,28 @@ public class LoginRules {
         return lease.isContested && !lease.isFixed && !reauthenticates(lease.row, rule);
     }
 
-    /** True if another line reports the address, so that a login for any address must get a different one. */
-    public static boolean isDisputed(AllocationRow lease, SessionLiveness liveness) {
+    /** True if a login for any address must get another one. A running session has the address already, so a change would only end it. */
+    public final boolean mustEvade(AllocationRow lease, SessionLiveness liveness) {
+        return isDisputed(lease, liveness) && (login.sessionId().isEmpty() || !mayBeRunning(lease, liveness));
+    }
+
+    /**
+     * True if the lease is the line's, and lists a session that has reported within its lease time and may be the login's own.
+     * A login without a session id may belong to any session at its BNG.
+     */
+    public boolean mayBeRunning(AllocationRow lease, SessionLiveness liveness) {
+        return any(
+                        lease.usage().sessions(),
+                        session -> session.state() == AccountingSession.State.OPEN
+                                && !session.isDisplaced()
+                                && !session.hasLapsed(liveness.nowMillis())
+                                && (login.sessionId().isEmpty() ? session.isAt(login.bng()) : hasOwnId(session)))
+                && hasSameDeviceOrCircuit(lease.usage().lines().get(0))
+                && matcher.match(lease, true, false, liveness).isSameLine();
+    }
+
+    /** True if another line reports the address. */
+    private static boolean isDisputed(AllocationRow lease, SessionLiveness liveness) {
         return lease.type() != AllocType.PERMANENT
                 && any(lease.usage().sessions(), session -> session.reportsFromOtherLine() && liveness.isLive(session));
     }
@@ -280,8 +300,14 @@ public class LoginRules {
         return rule == LineRule.NO_PROOF
                         || suspicion.cause() == Suspicion.Cause.STOP_WITHOUT_CLASS
                         || (isRelabelled && hasSameId)
+                        || (!isNameShared && mayBeLinkOf(lease))
                 ? SuspectClaim.POSSIBLY_OWN
                 : SuspectClaim.OTHER_LINE;
+    }
+
+    /** A lease is bound to the line of only one link of its bundle, and any link may be the first to return. */
+    protected boolean mayBeLinkOf(AllocationRow lease) {
+        return any(lease.usage().sessions(), session -> session.links() > 1 && session.isAt(login.bng()));
     }
 
     /** A restarted BNG numbers its sessions and NAS-Ports anew, so a session id alone proves no line on another NAS-Port-Id. */

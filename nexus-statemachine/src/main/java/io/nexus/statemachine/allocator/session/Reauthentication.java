@@ -22,6 +22,8 @@ import java.util.function.Predicate;
  */
 @Internal
 public enum Reauthentication {
+    /** The circuit id and all attributes but the remote id agree, and a live session has the id or names it as its parent. */
+    SAME_ACCESS(true),
     /** No live session at the login's BNG has its session id or, if it has none, its Request Authenticator. */
     NOT_LISTED(false),
     /** NAS-Port, the line label or the tunnel endpoint differs, and neither a MAC address nor a circuit id agrees. */
@@ -48,7 +50,9 @@ public enum Reauthentication {
      * A clone's report can list a session too, so the MAC address counts only for a session that has logged in.
      */
     REPORTED_SINCE(true),
-    /** The circuit id and the ports agree, and no later login has started a session. */
+    /** The MAC address agrees, and the session has named the address since the other login. Lost writes may have had its own login. */
+    REPORTS_ADDRESS(true),
+    /** Only at feature level 3: the circuit id and the ports agree, and no later login has started a session. */
     LATEST_TO_START(true),
     /** The lease belongs to a later login, so the BNG may have given the id to another line. */
     SUPERSEDED(false);
@@ -86,6 +90,8 @@ public enum Reauthentication {
         boolean isSameAccess = isSameCircuit && line.isSameButForRemoteId(other);
         for (Reauthentication result : ORDER) {
             boolean applies = switch (result) {
+                case SAME_ACCESS ->
+                    isSameAccess && (!listed.isEmpty() || any(users, session -> isChildOf(login, session)));
                 case NOT_LISTED -> listed.isEmpty();
                 case OTHER_ACCESS ->
                     !agree(line.mac(), other.mac())
@@ -111,6 +117,15 @@ public enum Reauthentication {
                                             || (session.loginAtMillis() != 0
                                                     && isSameDevice
                                                     && !line.isContradictedBy(other))));
+                case REPORTS_ADDRESS ->
+                    isSameDevice
+                            && !line.isContradictedBy(other)
+                            && any(
+                                    listed,
+                                    session -> session.loginAtMillis() == 0
+                                            && session.timing().namesAddress()
+                                            && session.timing().hasUpdated()
+                                            && hasReportedSinceAllLogins(session, users));
                 case LATEST_TO_START -> isSameAccess && any(listed, session -> isLatestToStart(session, users));
                 case SUPERSEDED -> false;
             };
@@ -119,6 +134,13 @@ public enum Reauthentication {
             }
         }
         return SUPERSEDED;
+    }
+
+    private static boolean isChildOf(LoginAttempt login, AccountingSession session) {
+        return session.isUser()
+                && session.isAt(login.bng())
+                && !login.sessionId().isEmpty()
+                && session.related().equals(login.sessionId());
     }
 
     private static boolean hasLoginUnderOtherId(String id, List<AccountingSession> users) {

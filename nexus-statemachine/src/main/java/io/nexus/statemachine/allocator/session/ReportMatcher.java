@@ -206,6 +206,18 @@ public class ReportMatcher {
                 && !any(own, session -> areRelated(sentName(session.timing().names(), holder), name));
     }
 
+    /** True if the report has the Class of a login that the lease does not list, and only the circuit or port suggests the holder. */
+    public final boolean mayBeOfSuccessor(AllocationRow lease) {
+        ReportRule rule = match(lease, Reference.NAMED);
+        return (rule == ReportRule.SAME_LINE || rule == ReportRule.SAME_NAME)
+                && report.login() != 0
+                && (report.subscriber().isEmpty() || !areRelated(lease.holder().subscriber(), report.subscriber()))
+                && !any(
+                        lease.usage().lines(),
+                        line -> line.hasSameDevice(report.line())
+                                || AccessLine.agree(line.imsi(), report.line().imsi()));
+    }
+
     /** True if the entry is a login, and the reporting session did not begin long after it. */
     private boolean mayFollow(AccountingSession login) {
         return login.isPending() && report.beganAtMillis() <= login.seenAtMillis() + LOGIN_TO_START_MILLIS_MAX;

@@ -150,7 +150,8 @@ public class ReportRules {
         return reference == Reference.NAMED && !report.is(Flag.SERVICE) && !mayBeSubSession();
     }
 
-    final boolean mayBeSubSession() {
+    /** True for a session with a parent, unless it is a link of a bundle of known size. */
+    public final boolean mayBeSubSession() {
         return !report.parentId().isEmpty() && !report.parentId().equals(report.sessionId()) && report.links() == 0;
     }
 
@@ -160,5 +161,20 @@ public class ReportRules {
      */
     protected boolean claimsUnderUnknownParent(Reference reference) {
         return reference.isNamed() || report.is(Flag.RESOLVED);
+    }
+
+    /** After lost writes, even a very late report shows a forgotten session, and an unknown Class a forgotten login. */
+    public boolean revealsLostWrites() {
+        return true;
+    }
+
+    /** A report that is replayed without Acct-Delay-Time is dated by its session's login and its Acct-Session-Time. */
+    public boolean datesReplayByLogin() {
+        return true;
+    }
+
+    /** The history warns if a report shows that a line without an entry may go on using the address. */
+    public boolean warnsOfUnlistedUse() {
+        return true;
     }
 }

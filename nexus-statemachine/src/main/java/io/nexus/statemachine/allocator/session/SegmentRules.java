@@ -65,4 +65,14 @@ public class SegmentRules {
                 ? untilDeadlineMillis
                 : Math.max(untilDeadlineMillis, lease.leaseMillis());
     }
+
+    /** A login that is rolled back starts no hold or quarantine of its own. */
+    public boolean forgetsRejectedLogins() {
+        return true;
+    }
+
+    /** An Accounting-On whose Event-Timestamp lies in the future spares the logins that may have overtaken it. */
+    public boolean sparesOvertakingLogins() {
+        return true;
+    }
 }

@@ -112,6 +112,19 @@ public final class HistoryUpdates {
         return last[0];
     }
 
+    /** False if the history reaches back to this time, and no confirmed allocation of the unit has ended since. */
+    public boolean mayShowUseSince(UnitState unit, long millis) {
+        Entry next = firstAfter(unit.pool(), unit.unit(), Math.max(0, millis));
+        for (int read = 0;
+                next != null
+                        && read < HistoryNotes.READ_MAX
+                        && HistoryRow.decode(next.value).reason() == EndReason.UNCONFIRMED;
+                read++) {
+            next = firstAfter(unit.pool(), unit.unit(), next.endedMillis());
+        }
+        return next != null || isBeyondRetention(unit.pool(), Math.max(0, millis));
+    }
+
     /* --------------- recovery and restore --------------- */
 
     /** Returns the unit's first allocation entry that ended after this time, including this batch's, or null. */

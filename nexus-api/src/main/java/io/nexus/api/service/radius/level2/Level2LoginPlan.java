@@ -1,11 +1,12 @@
 package io.nexus.api.service.radius.level2;
 
+import io.nexus.api.service.radius.level3.Level3LoginPlan;
 import io.nexus.api.service.radius.plan.LoginPlan;
 import io.nexus.api.service.radius.session.LeaseSource;
 import io.nexus.api.service.read.StoredUnit;
 
 /** What a node does differently with a login up to feature level 2. */
-public class Level2LoginPlan extends LoginPlan {
+public class Level2LoginPlan extends Level3LoginPlan {
     public Level2LoginPlan(LoginPlan.Request request) {
         super(request);
     }

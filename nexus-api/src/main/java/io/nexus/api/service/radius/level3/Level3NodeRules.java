@@ -2,6 +2,7 @@ package io.nexus.api.service.radius.level3;
 
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.radius.packet.RadiusPacket;
+import io.nexus.api.service.radius.plan.LoginPlan;
 import io.nexus.api.service.radius.plan.NodeRules;
 import io.nexus.api.service.radius.plan.ReportPlan;
 
@@ -24,5 +25,15 @@ public class Level3NodeRules extends NodeRules {
     @Override
     public String parentId(RadiusPacket packet) {
         return packet.parentSessionId();
+    }
+
+    @Override
+    public LoginPlan loginPlan(LoginPlan.Request request) {
+        return new Level3LoginPlan(request);
+    }
+
+    @Override
+    protected long withoutDelays(long shownSeconds) {
+        return shownSeconds;
     }
 }

@@ -21,6 +21,7 @@ import io.nexus.statemachine.allocator.session.LoginRules;
 import io.nexus.statemachine.allocator.session.RuleListener;
 import io.nexus.statemachine.allocator.session.SessionLiveness;
 import io.nexus.statemachine.allocator.session.SuspectClaim;
+import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.ExpiryLimits;
@@ -34,6 +35,7 @@ import io.nexus.statemachine.model.RadiusAttribute;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.ExpiryGuardRow;
 import io.nexus.statemachine.rows.FormerRow;
+import io.nexus.statemachine.rows.Suspicion;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -82,7 +84,7 @@ public class LoginPlan {
     }
 
     public LoginPlan(Request request) {
-        this(request, loginNumber(request));
+        this(request, loginNumber(request, filter(request.subscriber.units(), LoginPlan::mayBeInUse)));
     }
 
     protected LoginPlan(Request request, long login) {
@@ -93,9 +95,26 @@ public class LoginPlan {
         this.subscriber = request.subscriber;
         this.login = login;
         this.binding = new Binding(identity.line(), sources.size(), hasIpv4, request.policy.leaseSecondsMin(), 0);
-        this.rejectsSecondLine = request.policy.rejectsSecondLine();
+        this.rejectsSecondLine = request.policy.rejectsSecondLine() && !mayBeRunning();
         this.rules = RulesByLevel.of(newAttempt(1, false), identity.attachment());
         this.isNameShared = subscriber.isCrowded() || any(sources, this::hasSeveralLines);
+    }
+
+    /** The one-line policy keeps a new line out, but must not end a running session that authenticates again. */
+    private boolean mayBeRunning() {
+        LoginRules unlimited = RulesByLevel.of(newAttempt(1, false, false), identity.attachment());
+        return any(
+                subscriber.units(),
+                unit -> mayBeInUse(unit)
+                        && unlimited.mayBeRunning(Objects.requireNonNull(unit.lastLease()), liveness(unit)));
+    }
+
+    /** True for a lease, and for a suspect address whose sessions have sent no Stop. */
+    private static boolean mayBeInUse(StoredUnit unit) {
+        Suspicion suspicion = unit.row().suspicion();
+        return suspicion == null
+                ? unit.lineLease() != null
+                : !suspicion.cause().isStop() && !suspicion.cause().isProbable();
     }
 
     private boolean hasSeveralLines(LeaseSource source) {
@@ -111,10 +130,10 @@ public class LoginPlan {
      * A request that authenticates a session again with another remote id keeps that session's number, because the BNG may
      * go on with the Class of either answer.
      */
-    private static long loginNumber(Request request) {
+    protected static long loginNumber(Request request, List<StoredUnit> units) {
         PacketIdentity identity = request.identity;
-        for (StoredUnit unit : request.subscriber.leases()) {
-            LeaseUsage usage = Objects.requireNonNull(unit.lineLease()).usage();
+        for (StoredUnit unit : units) {
+            LeaseUsage usage = Objects.requireNonNull(unit.lastLease()).usage();
             if (usage.binding() != null && usage.binding().line().isSameButForRemoteId(identity.line())) {
                 for (AccountingSession session : usage.sessions()) {
                     if (session.isUser() && session.login() != 0 && identity.isSession(session)) {
@@ -200,7 +219,7 @@ public class LoginPlan {
     }
 
     protected boolean isDisputed(StoredUnit unit) {
-        return LoginRules.isDisputed(Objects.requireNonNull(unit.lineLease()), liveness(unit));
+        return rules.mustEvade(Objects.requireNonNull(unit.lineLease()), liveness(unit));
     }
 
     protected boolean reauthenticates(StoredUnit unit) {
@@ -210,12 +229,15 @@ public class LoginPlan {
     /** Returns the identities to try, the most likely first. The leader rejects one that does not fit. */
     public List<Identity> identities(LeaseSource source) {
         List<StoredUnit> units = in(source, subscriber.units());
+        List<Identity> lapsed = holdersOfLapsedLeases(source, units);
         // In a group, the plain identity leads the one-line policy to the other line's pool.
         Set<Identity> ordered = order().of(
                         source,
                         latestFirst(units),
-                        holdersOfLapsedLeases(source, units),
-                        rejectsSecondLine && source.poolIds().size() > 1);
+                        lapsed,
+                        rejectsSecondLine
+                                && source.poolIds().size() > 1
+                                && (lapsed.isEmpty() || mayHavePlainLease(units)));
         // Lines without a stable attribute all derive one IAID. A retransmission finds its lease by the login number.
         if (login != 0) {
             ordered.add(identityFrom(login));
@@ -238,6 +260,32 @@ public class LoginPlan {
             }
         }
         return new ArrayList<>(ordered);
+    }
+
+    /** Without such a lease, a line returns to its own lapsed one, because a full group has no other address for it. */
+    protected boolean mayHavePlainLease(List<StoredUnit> units) {
+        return any(
+                units, unit -> unit.lineLease() != null && unit.row().holder().equals(Identity.of(subscriber.id())));
+    }
+
+    /**
+     * Returns the pools whose replica must catch up before the plan is made again. They have a lease of the login's circuit with
+     * another remote id, and the replica may lack the redial whose session id proves the line.
+     */
+    public List<String> poolsToAwait() {
+        return filter(subscriber.leases(), this::hasOnlyOtherRemoteId).stream()
+                .map(unit -> unit.pool().spec().id())
+                .distinct()
+                .toList();
+    }
+
+    private boolean hasOnlyOtherRemoteId(StoredUnit unit) {
+        AccessLine own = identity.line();
+        return !identity.sessionId().isEmpty()
+                && any(
+                        Objects.requireNonNull(unit.lineLease()).usage().lines(),
+                        line -> AccessLine.agree(line.agentCircuit(), own.agentCircuit()))
+                && match(unit) == LineRule.OTHER_REMOTE_ID;
     }
 
     /**
@@ -368,6 +416,10 @@ public class LoginPlan {
     }
 
     private LoginAttempt newAttempt(long leaseSeconds, boolean takesOver) {
+        return newAttempt(leaseSeconds, takesOver, rejectsSecondLine);
+    }
+
+    private LoginAttempt newAttempt(long leaseSeconds, boolean takesOver, boolean rejectsSecondLine) {
         return new LoginAttempt(
                 binding,
                 identity.bng(),

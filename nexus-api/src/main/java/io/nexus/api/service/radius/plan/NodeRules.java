@@ -12,6 +12,7 @@ import io.nexus.api.service.radius.packet.RestartTime;
 import io.nexus.api.service.radius.packet.Subscriber;
 import io.nexus.api.service.radius.session.LeaseSource;
 import io.nexus.api.service.read.StoredUnit;
+import io.nexus.statemachine.allocator.session.ReportInterval;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.PoolEntry;
@@ -19,6 +20,7 @@ import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.ReportTiming;
 import io.nexus.statemachine.rows.AllocationRow;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,7 +53,13 @@ public class NodeRules {
                 }
             }
         }
-        return shortest;
+        return withoutDelays(shortest);
+    }
+
+    /** A retransmitted report shortens the gap to the next one, so a gap a little below the minimum of RFC 2869 counts as that minimum. */
+    protected long withoutDelays(long shownSeconds) {
+        long minimum = TimeUnit.MILLISECONDS.toSeconds(ReportInterval.STANDARD_MILLIS_MIN);
+        return shownSeconds > minimum * 2 / 3 ? Math.max(shownSeconds, minimum) : shownSeconds;
     }
 
     /** True if the login may have failed only because the replica lacks the latest move of its static address. */

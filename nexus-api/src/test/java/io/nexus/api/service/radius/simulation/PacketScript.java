@@ -1,8 +1,10 @@
 package io.nexus.api.service.radius.simulation;
 
+import io.nexus.statemachine.model.FeatureLevel;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each line is a step. Its result must equal the text after the arrow, if it has one. Times are in seconds and may have a
  * fraction. The lists below show each key with its default. {@code [POOL...]} means the segments of these pools, or else all.
+ * A result such as {@code => 10.0.0.2 (level 3: 10.0.0.3)} also states the one of that closed feature level.
  *
  * <h2>Configuration</h2>
  *
@@ -101,6 +104,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 final class PacketScript implements AutoCloseable {
+    private static final Pattern LEVEL_3_RESULT = Pattern.compile("=> (.*) \\(level 3: (.*)\\)$");
+
     private final int featureLevel;
     private final Map<String, Long> marks = new HashMap<>();
     private ScriptedCluster cluster;
@@ -120,7 +125,9 @@ final class PacketScript implements AutoCloseable {
                 number++;
                 String text = line.replaceFirst("#.*", "").strip();
                 if (!text.isEmpty()) {
-                    script.check(new ScriptStep(text));
+                    script.check(new ScriptStep(LEVEL_3_RESULT
+                            .matcher(text)
+                            .replaceFirst(featureLevel == FeatureLevel.LEVEL_3 ? "=> $2" : "=> $1")));
                 }
             }
             script.finish();
