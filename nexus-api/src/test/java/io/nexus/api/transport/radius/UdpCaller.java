@@ -1,6 +1,10 @@
 package io.nexus.api.transport.radius;
 
+import io.nexus.api.config.InterimInterval;
+import io.nexus.api.config.NetmaskMeaning;
 import io.nexus.api.config.RadiusClient;
+import io.nexus.api.config.Reauthenticates;
+import io.nexus.api.config.ReplyRules;
 import io.nexus.api.config.SharedSecret;
 import io.nexus.api.error.Problems;
 import io.nexus.api.transport.radius.codec.Attribute;
@@ -42,9 +46,15 @@ public record UdpCaller(ClusterDecisions decisions) {
      *
      * @param attributes those of an Access-Accept
      * @param refusal null if Nexus has accepted the request
+     * @param isDropped the node sends no response
      */
     public record Result(
-            Map<String, List<String>> attributes, @Nullable Reason refusal) {}
+            Map<String, List<String>> attributes, @Nullable Reason refusal, boolean isDropped) {
+
+        Result(Map<String, List<String>> attributes, @Nullable Reason refusal) {
+            this(attributes, refusal, false);
+        }
+    }
 
     public static RadiusClient client(List<String> pools, String space, String subscriberId, String credential) {
         return new RadiusClient(
@@ -62,6 +72,28 @@ public record UdpCaller(ClusterDecisions decisions) {
                 0);
     }
 
+    /** Returns an entry that has only this setting. */
+    public static RadiusClient client(Reauthenticates reauthenticates) {
+        return new RadiusClient(
+                "bngs",
+                List.of(),
+                new SharedSecret(new byte[] {1}),
+                RadiusClient.Mode.PROXY,
+                List.of(),
+                List.of(),
+                "",
+                "",
+                "",
+                false,
+                false,
+                0,
+                InterimInterval.AUTO,
+                false,
+                new ReplyRules(NetmaskMeaning.AUTO, List.of(), List.of(), false, reauthenticates),
+                RadiusClient.SecretOverrides.NONE,
+                RadiusClient.Forwarding.DEFAULT);
+    }
+
     /** Sends a report if the attributes have an Acct-Status-Type, and otherwise a login. */
     public CompletableFuture<Result> send(
             RadiusClient client, Map<String, List<String>> attributes, long receivedSeconds) {
@@ -76,7 +108,7 @@ public record UdpCaller(ClusterDecisions decisions) {
                                 refusal.map(problem -> problem.reason()).orElse(null)))
                 : decisions.login(request, accept(attributes)).thenApply(UdpCaller::result);
         return result.exceptionally(
-                thrown -> new Result(Map.of(), Problems.of(thrown).reason()));
+                thrown -> new Result(Map.of(), Problems.of(thrown).reason(), true));
     }
 
     private static Result result(RadiusMessage response) {

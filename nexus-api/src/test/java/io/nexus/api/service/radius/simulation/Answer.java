@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param attributes of an Access-Accept; empty otherwise
  * @param refusal why Nexus refused the packet, or null
+ * @param isFinal a UDP endpoint has sent this refusal to the BNG
  */
-record Answer(Map<String, String> attributes, @Nullable Reason refusal) {
+record Answer(Map<String, String> attributes, @Nullable Reason refusal, boolean isFinal) {
     static final String IPV4 = "Framed-IP-Address";
     static final String PREFIX = "Delegated-IPv6-Prefix";
 
@@ -27,12 +28,21 @@ record Answer(Map<String, String> attributes, @Nullable Reason refusal) {
     /** The report is acknowledged but not committed, as when FreeRADIUS has written it to a detail file. */
     static final Answer BUFFERED = new Answer(Map.of("Reply-Message", "buffered"), null);
 
+    Answer(Map<String, String> attributes, @Nullable Reason refusal) {
+        this(attributes, refusal, false);
+    }
+
     /** The attribute that carries an address or a prefix. */
     static String attributeOf(String address) {
         return address.contains(":") ? PREFIX : IPV4;
     }
 
-    /** True if FreeRADIUS asks the next node after this answer. */
+    /** True if the node has left the request to the next one. */
+    boolean isSilence() {
+        return isTransient() && !isFinal;
+    }
+
+    /** True if the refusal ends by itself. */
     boolean isTransient() {
         return refusal != null && TRANSIENT.contains(refusal);
     }

@@ -101,7 +101,7 @@ record BngProfile(
             return withUnnamedPrefix(run);
         }
         boolean isPoor = run.meets(random, Hazard.POOR_IDENTITIES, 0.75);
-        Vendor vendor = random.oneOf(isPoor ? Vendor.POOR : Vendor.WIRELINE);
+        Vendor vendor = isPoor ? random.oneOf(Vendor.POOR) : wirelineVendor(run);
         Sessions sessions = isPoor || run.meets(random, Hazard.REUSED_SESSION_IDS, 0.6)
                 ? Sessions.SINGLE
                 : random.oneOf(List.of(Sessions.values()));
@@ -130,7 +130,7 @@ record BngProfile(
     /** Only the user name leads the Start of this BNG's IPv6 session to its leases. */
     private static BngProfile withUnnamedPrefix(Run run) {
         RandomStream random = run.setupRandom();
-        Vendor vendor = random.oneOf(Vendor.WIRELINE);
+        Vendor vendor = wirelineVendor(run);
         return new BngProfile(
                 vendor,
                 Sessions.PER_FAMILY,
@@ -146,6 +146,11 @@ record BngProfile(
                 /* ownIntervalSeconds= */ 0,
                 /* reusesSessionIds= */ false,
                 vendor.restartsSessionIds);
+    }
+
+    private static Vendor wirelineVendor(Run run) {
+        RandomStream random = run.setupRandom();
+        return run.meets(random, Hazard.SR_OS_ACCOUNTING, 0.7) ? Vendor.SR_OS : random.oneOf(Vendor.WIRELINE);
     }
 
     private static NasPort nasPort(Run run, Vendor vendor) {

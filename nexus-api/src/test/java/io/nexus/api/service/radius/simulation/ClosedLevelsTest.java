@@ -55,8 +55,32 @@ class ClosedLevelsTest {
     }
 
     @Test
-    void levelThree_holdsInEachModel() {
-        assertHolds(Setup.COMBINATIONS, seed -> Setup.of(seed, FeatureLevel.LEVEL_3, Population.AMBIGUOUS));
+    void levelThree_holdsWithoutTheHazardsOfLevelFour() {
+        assertHolds(
+                Setup.COMBINATIONS,
+                seed -> Setup.withoutLevel4Hazards(seed, FeatureLevel.LEVEL_3, Population.AMBIGUOUS));
+    }
+
+    /** Each of these hazards defeats level 3 with well-configured BNGs and without a random fault. Level 4 passes the same run. */
+    @ParameterizedTest
+    @EnumSource(names = {"SR_OS_ACCOUNTING", "UNUSED_PREFIXES"})
+    void levelThree_distrustsOrdinaryStops(Hazard hazard) {
+        long seed = assertFinds(Kind.NEEDLESS_WARNING, identified(FeatureLevel.LEVEL_3, hazard));
+
+        assertThat(RadiusSimulation.run(identified(FeatureLevel.LEVEL_4, hazard).apply(seed))
+                        .failures())
+                .isEmpty();
+    }
+
+    private static LongFunction<Setup> identified(int level, Hazard hazard) {
+
+        return seed -> new Setup(
+                seed,
+                level,
+                Population.IDENTIFIED,
+                PoolSize.SMALL,
+                random -> Model.extended(hazard),
+                random -> Faults.NONE);
     }
 
     private static LongFunction<Setup> setups(
@@ -72,12 +96,12 @@ class ClosedLevelsTest {
         }
     }
 
-    /** Stops at the first run that has such a violation. */
-    private static void assertFinds(Kind kind, LongFunction<Setup> setups) {
-        assertThat(LongStream.rangeClosed(1, 50)
-                        .mapToObj(setups)
-                        .anyMatch(setup -> RadiusSimulation.run(setup).counts().containsKey(kind)))
-                .as("a run with %s", kind)
-                .isTrue();
+    /** Returns the seed of the first run that has such a violation. */
+    private static long assertFinds(Kind kind, LongFunction<Setup> setups) {
+        return LongStream.rangeClosed(1, 50)
+                .filter(seed ->
+                        RadiusSimulation.run(setups.apply(seed)).counts().containsKey(kind))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("No run has " + kind));
     }
 }

@@ -23,6 +23,9 @@ final class Connection {
     private final Login login;
     private final Answer accept;
     private final Map<String, String> addresses;
+    /** The addresses that the router has asked for, and that reports may name. */
+    private final Map<String, String> requested;
+
     private final List<AccountingSession> sessions = new ArrayList<>();
     private final Map<String, String> changedAttributes = new TreeMap<>();
     private final long sinceMillis;
@@ -45,6 +48,11 @@ final class Connection {
         this.login = login;
         this.accept = accept;
         this.addresses = accept.addresses();
+        this.requested = new TreeMap<>(addresses);
+        if (addresses.size() == 2 && run.meets(random, Hazard.UNUSED_PREFIXES, 0.7)) {
+            run.trace().reached(Scenario.PREFIX_NEVER_REQUESTED);
+            requested.remove(Answer.PREFIX);
+        }
         this.sinceMillis = loop.now();
         this.ownIntervalMillis =
                 run.model().isImpatient() && random.chance(0.2) ? random.oneOf(List.of(60_000, 140_000, 300_000)) : 0;
@@ -88,6 +96,15 @@ final class Connection {
         return acknowledgedMillis < millis;
     }
 
+    /** True if neither the login nor a report may have shown the parent session, and its services look like main sessions. */
+    private boolean mayShowOnlyUnmarkedServices() {
+        BngProfile profile = bng().profile;
+        return profile.sessions() == BngProfile.Sessions.SERVICES
+                && !profile.vendor().marksServices()
+                && !profile.sessionIdInLogin()
+                && !sessions.get(0).isAcknowledged();
+    }
+
     /** How many links the bundle has had; 0 without multilink. */
     int links() {
         return links;
@@ -111,10 +128,10 @@ final class Connection {
 
     void start() {
         switch (bng().profile.sessions()) {
-            case SINGLE, SERVICES -> open(login, accept, login.sessionId(), Map.of(), addresses);
+            case SINGLE, SERVICES -> open(login, accept, login.sessionId(), Map.of(), requested);
             case MULTILINK -> openLink(login, accept, login.sessionId());
             case PER_FAMILY -> {
-                String first = random.oneOf(List.copyOf(addresses.keySet()));
+                String first = random.oneOf(List.copyOf(requested.keySet()));
                 open(login, accept, login.sessionId(), Map.of(), Map.of(first, addresses.get(first)));
             }
         }
@@ -142,13 +159,10 @@ final class Connection {
         switch (bng().profile.sessions()) {
             case SINGLE -> {}
             case SERVICES -> {
-                boolean looksLikeBundle = sessions.size() > 1
-                        && !sessions.get(0).isAcknowledged()
-                        && !bng().profile.vendor().marksServices()
-                        && !bng().profile.sessionIdInLogin();
+                boolean looksLikeBundle = sessions.size() > 1 && mayShowOnlyUnmarkedServices();
                 if (starts && !looksLikeBundle) {
                     String id = bng().newSessionId();
-                    open(login, accept, id, bng().profile.vendor().service(login.sessionId(), id), addresses);
+                    open(login, accept, id, bng().profile.vendor().service(login.sessionId(), id), requested);
                 } else {
                     run.trace().reached(Scenario.SERVICE_SESSION_STOPPED);
                     stop(sessions.remove(random.between(1, sessions.size() - 1)));
@@ -203,7 +217,7 @@ final class Connection {
     }
 
     private void openOtherFamily() {
-        Map<String, String> other = new TreeMap<>(addresses);
+        Map<String, String> other = new TreeMap<>(requested);
         other.keySet().removeAll(sessions.get(0).addresses().keySet());
         if (!other.isEmpty()) {
             open(login, accept, bng().newSessionId(), Map.of(), other);
@@ -231,7 +245,7 @@ final class Connection {
 
     private void openLink(Login of, Answer accepted, String id) {
         links++;
-        open(of, accepted, id, Map.of("Acct-Multi-Session-Id", "M" + login.sessionId()), addresses);
+        open(of, accepted, id, Map.of("Acct-Multi-Session-Id", "M" + login.sessionId()), requested);
     }
 
     private void stopSibling(Scenario ifFirst) {
@@ -249,6 +263,10 @@ final class Connection {
         BngProfile profile = bng().profile;
         Map<String, String> attributes = new TreeMap<>(of.port());
         attributes.put("Acct-Session-Id", id);
+        if (profile.vendor() == Vendor.SR_OS) {
+            run.trace().reached(Scenario.REPORT_WITH_QUEUE_INSTANCE);
+            attributes.put("Acct-Multi-Session-Id", "Q" + login.sessionId());
+        }
         marks.forEach((name, value) -> attributes.merge(
                 name, value, (old, added) -> name.equals("Cisco-AVPair") ? old + Packet.NEXT_VALUE + added : added));
         switch (profile.userName()) {

@@ -43,18 +43,54 @@ final class DisasterLimits implements Limits {
             use.hasOutlivedLoss |= segments.contains(use.pool.segment());
             if (segments.contains(use.pool.segment()) && use.knownMillis >= sinceMillis) {
                 Bng bng = use.login.bng();
-                boolean isBngKnown = tables.current().stream()
-                        .anyMatch(other -> other.pool.equals(use.pool)
-                                && other.login.bng().equals(bng)
-                                && other.reportedMillis < sinceMillis);
+
                 use.knownMillis = AddressUse.NEVER;
                 use.forgottenMillis = use.forgottenMillis == 0 ? loop.now() : use.forgottenMillis;
-                use.protectedUntilMillis = Math.max(loop.now(), isBngKnown ? accountingFromMillis.applyAsLong(bng) : 0)
-                        + Math.min(bng.shortestIntervalMillis(), run.isp().shortestLeaseMillis() / 3) * 5 / 4;
+                use.protectedUntilMillis =
+                        Math.max(loop.now(), isBngKnown(use, sinceMillis) ? accountingFromMillis.applyAsLong(bng) : 0)
+                                + shortestIntervalMillis(bng) * 5 / 4;
             }
             if (segments.contains(use.pool.segment()) && use.reportedMillis >= sinceMillis) {
                 use.reportedMillis = AddressUse.NEVER;
             }
+        }
+    }
+
+    /** A pause is no progress for a pool that knows a running session of the BNG. */
+    void accountingPauses(Bng bng, long millis) {
+        for (AddressUse use : tables.current()) {
+            if (use.login.bng().equals(bng)
+                    && use.knownMillis == AddressUse.NEVER
+                    && use.protectedUntilMillis > loop.now()
+                    && isBngKnown(use, loop.now())) {
+                use.protectedUntilMillis =
+                        Math.max(use.protectedUntilMillis, loop.now() + millis + shortestIntervalMillis(bng));
+            }
+        }
+    }
+
+    private boolean isBngKnown(AddressUse use, long atMillis) {
+        return tables.current().stream()
+                .anyMatch(other -> other.pool.equals(use.pool)
+                        && other.login.bng().equals(use.login.bng())
+                        && other.reportedMillis < atMillis);
+    }
+
+    private long shortestIntervalMillis(Bng bng) {
+        return Math.min(bng.shortestIntervalMillis(), run.isp().shortestLeaseMillis() / 3);
+    }
+
+    /** Every node would refuse a new login to a learning pool, so silence only costs the reports that the pool awaits.
+     * A BNG that authenticates sessions again has to accept that. */
+    @Override
+    public void skipsServers(Packet request, Answer failure) {
+        if (request.isAccessRequest()
+                && !run.model().has(Hazard.REAUTHENTICATION)
+                && !request.line().hasHadFaultSince(receivedMillis.get(request) - Bng.DRAIN_MILLIS)
+                && failure.refusal() == Reason.SEGMENT_RECOVERING
+                && receivedMillis.get(request) > repairedMillis) {
+            run.finding(Violation.Kind.SLOW_LEARNING, request.line(), null)
+                    .report(request.bng().name() + " withholds its reports, because a new login got no answer");
         }
     }
 
@@ -145,6 +181,9 @@ final class DisasterLimits implements Limits {
 
     @Override
     public @Nullable Exemption ofReauthentication(Connection connection, Login login, Answer answer) {
+        if (answer.isFinal() && answer.refusal() == Reason.SEGMENT_RECOVERING) {
+            return null; // an Access-Reject ends the session
+        }
         boolean isRefusedOrPartial = answer.isTransient()
                 || (answer.refusal() == null
                         && connection

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>One or all segments lose up to four minutes of writes. A <em>repair</em> follows: a restore or a forced recovery
- *       ({@link Repairs}). The accounting of a BNG may return later than its logins.
+ *       ({@link Repairs}). The accounting of a BNG may return later than its logins, or pause.
  *   <li>The wall clock of all nodes is between 40 s and a year off, until a time service corrects it ({@link NodeClocks}).
  * </ul>
  *
@@ -111,7 +111,7 @@ final class DisasterSchedule implements FaultSchedule {
 
     @Override
     public boolean isOver() {
-        return loop.now() > rebootMillis && server.detailFile().isOver();
+        return loop.now() > rebootMillis && server.isOver();
     }
 
     @Override
@@ -210,6 +210,21 @@ final class DisasterSchedule implements FaultSchedule {
         }
         run.trace().log(null, () -> "repair ends");
         limits.outageEnded();
+        topology.bngs.forEach(this::maybePauseAccounting);
+    }
+
+    /** A pause of at most one interval may look like the gap between two reports of a BNG with few sessions. */
+    private void maybePauseAccounting(Bng bng) {
+        RandomStream pauses = run.random("pauses of " + bng.name());
+        if (run.meets(pauses, Hazard.PAUSES_WHILE_LEARNING, 0.7)) {
+            long millis = bng.longestIntervalMillis() * pauses.between(115, 145) / 100;
+            loop.after(bng.shortestIntervalMillis() * pauses.between(1, 60) / 100, () -> {
+                run.trace().reached(Scenario.PAUSE_WHILE_LEARNING);
+                accountingFromMillis.merge(bng, loop.now() + millis, Math::max);
+                run.trace().log(null, () -> "accounting of " + bng.name() + " pauses for " + millis + " ms");
+                limits.accountingPauses(bng, millis);
+            });
+        }
     }
 
     /** The segments have no leader for longer than an interval. */

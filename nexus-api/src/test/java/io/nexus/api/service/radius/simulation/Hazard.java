@@ -21,5 +21,18 @@ enum Hazard {
     /** See {@link DetailFile}. */
     DETAIL_FILES,
     /** See {@link BngClock}. */
-    WRONG_CLOCKS
+    WRONG_CLOCKS,
+    /** Most BNGs are {@link Vendor#SR_OS}. */
+    SR_OS_ACCOUNTING,
+    /** Most routers never ask for their delegated prefix, so no report names it. The BNG keeps it for them all the same. */
+    UNUSED_PREFIXES,
+    /** See {@link SkippedServers}. */
+    SKIPPED_SERVERS,
+    /** A BNG's accounting pauses for more than an interval soon after a restore or a forced recovery. */
+    PAUSES_WHILE_LEARNING;
+
+    /** True if the closed feature levels need not withstand the hazard. */
+    boolean needsLevel4() {
+        return compareTo(SR_OS_ACCOUNTING) >= 0;
+    }
 }

@@ -19,6 +19,9 @@ final class Lease {
     @Nullable
     AccessLine line;
 
+    /** A report has begun the lease under another user name than that of its line. */
+    boolean hasReportedName;
+
     /** Another line or device has reported the address. */
     boolean isDisputed;
 

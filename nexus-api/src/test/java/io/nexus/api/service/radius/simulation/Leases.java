@@ -88,6 +88,8 @@ final class Leases implements Observer {
         // An expiry or a Stop begins a lease only by passing the address to another session that has reported it.
         Lease lease = new Lease(address, cause == null || cause.isStop() ? null : cause.line(), loop.now());
         run.trace().logRow(lease.line, () -> "  lease of " + address + " begins for " + holder.subscriber());
+        lease.hasReportedName = (cause == null || !cause.isAccessRequest())
+                && (lease.line == null || !holder.subscriber().equalsIgnoreCase(lease.line.user() + "@" + Isp.REALM));
         all.add(lease);
         Lease before = latest.put(address, lease);
         if (before != null && !Objects.equals(before.line, lease.line)) {

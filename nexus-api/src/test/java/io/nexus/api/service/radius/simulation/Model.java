@@ -22,6 +22,9 @@ record Model(
         boolean hasFailovers) {
     static final Model BASIC = new Model(false, false, false, Set.of(), false, false);
 
+    private static final List<Hazard> LEVEL_3_HAZARDS =
+            Stream.of(Hazard.values()).filter(hazard -> !hazard.needsLevel4()).toList();
+
     static Model extended(Hazard... hazards) {
         return new Model(true, false, false, new TreeSet<>(List.of(hazards)), false, false);
     }
@@ -29,14 +32,13 @@ record Model(
     /** Runs differ in their hazards, because one hazard can hide the effect of another. */
     static Model random(RandomStream random) {
         double share = random.oneOf(List.of(0.25, 0.5, 0.8));
-        return extended(Stream.of(Hazard.values())
-                .filter(hazard -> random.chance(share))
-                .toArray(Hazard[]::new));
+        return extended(
+                LEVEL_3_HAZARDS.stream().filter(hazard -> random.chance(share)).toArray(Hazard[]::new));
     }
 
     /** A session stays with one server, so this model has no second proxy and no detail file. */
     static Model impatient(RandomStream random) {
-        Set<Hazard> hazards = new TreeSet<>(List.of(Hazard.values()));
+        Set<Hazard> hazards = new TreeSet<>(LEVEL_3_HAZARDS);
         hazards.removeIf(
                 hazard -> hazard == Hazard.SECOND_PROXY || hazard == Hazard.DETAIL_FILES || random.chance(0.7));
         return new Model(true, true, false, hazards, false, false);
@@ -44,7 +46,7 @@ record Model(
 
     /** The disasters of this model bring their own outages. */
     static Model withDisasters(RandomStream random) {
-        Set<Hazard> hazards = new TreeSet<>(List.of(Hazard.values()));
+        Set<Hazard> hazards = new TreeSet<>(LEVEL_3_HAZARDS);
         hazards.removeIf(hazard -> hazard == Hazard.OUTAGES || random.chance(0.8));
         return new Model(true, false, true, hazards, false, false);
     }
@@ -59,6 +61,18 @@ record Model(
             possible.remove(Hazard.REUSED_SESSION_IDS);
         }
         return new Model(isExtended, isImpatient, hasDisasters, possible, queuesRestarts, hasFailovers);
+    }
+
+    Model withLevel4Hazards(RandomStream random) {
+        return with(Stream.of(Hazard.values())
+                .filter(hazard -> hazard.needsLevel4() && random.chance(0.3))
+                .toArray(Hazard[]::new));
+    }
+
+    Model with(Hazard... added) {
+        Set<Hazard> all = new TreeSet<>(hazards);
+        all.addAll(List.of(added));
+        return new Model(isExtended, isImpatient, hasDisasters, all, queuesRestarts, hasFailovers);
     }
 
     Model withQueuedRestarts() {

@@ -11,6 +11,9 @@ record Observations(SessionTables tables, Leases leases, SpareAddresses spare, H
                 run.observe(new HeardBngs(run)));
         cluster.listenToRows(seen.spare::rowChanged);
         cluster.listenToRows(seen.leases::rowChanged);
+        if (run.model().has(Hazard.SR_OS_ACCOUNTING) || run.model().has(Hazard.UNUSED_PREFIXES)) {
+            run.observe(new StoppedAddresses(run, seen.spare));
+        }
         return seen;
     }
 }

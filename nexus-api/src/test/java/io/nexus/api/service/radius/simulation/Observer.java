@@ -23,6 +23,9 @@ interface Observer {
     /** The line's BNG has received the answer to a re-authentication. */
     default void reauthenticated(Connection connection, Login login, Answer answer) {}
 
+    /** No node has answered the request, so its BNG sends nothing for a while; see {@link SkippedServers}. */
+    default void skipsServers(Packet request, Answer failure) {}
+
     default void hungUp(Connection connection) {}
 
     /** The next login of the line comes from another device or through another BNG, so it may get other addresses. */

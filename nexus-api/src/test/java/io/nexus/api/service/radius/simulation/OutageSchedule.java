@@ -62,7 +62,7 @@ final class OutageSchedule implements FaultSchedule {
 
     @Override
     public boolean isOver() {
-        return server.detailFile().isOver();
+        return server.isOver();
     }
 
     private void reboot(Bng bng, Topology topology) {

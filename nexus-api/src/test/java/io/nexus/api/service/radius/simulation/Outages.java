@@ -1,6 +1,7 @@
 package io.nexus.api.service.radius.simulation;
 
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -18,7 +19,9 @@ final class Outages {
         RADIUS_SERVER(Scenario.RADIUS_SERVER_OUTAGE),
         /** FreeRADIUS passes on logins, but no reports. */
         ACCOUNTING(Scenario.ACCOUNTING_OUTAGE),
-        BNG_ACCOUNTING(Scenario.BNG_ACCOUNTING_OUTAGE);
+        BNG_ACCOUNTING(Scenario.BNG_ACCOUNTING_OUTAGE),
+        /** A BNG sends nothing; see {@link SkippedServers}. No run plans this outage. */
+        BNG_SERVERS(Scenario.ALL_SERVERS_SKIPPED);
 
         private final Scenario scenario;
 
@@ -27,14 +30,16 @@ final class Outages {
         }
     }
 
-    /** One outage. Only a segment's outage uses {@code segment}, and only that of a BNG's accounting uses {@code bng}. */
+    /** One outage. Only a segment's outage uses {@code segment}, and only a BNG's uses {@code bng}. */
     private record Outage(Component component, int segment, Bng bng, long fromMillis, long untilMillis) {
         boolean stops(int raftGroup) {
             return component == Component.CLUSTER || (component == Component.SEGMENT && segment == raftGroup);
         }
 
         boolean drops(Packet packet) {
-            return component == Component.RADIUS_SERVER || (!packet.isAccessRequest() && dropsReportsOf(packet.bng()));
+            return component == Component.RADIUS_SERVER
+                    || (component == Component.BNG_SERVERS && bng.equals(packet.bng()))
+                    || (!packet.isAccessRequest() && dropsReportsOf(packet.bng()));
         }
 
         boolean dropsReportsOf(Bng sender) {
@@ -46,7 +51,7 @@ final class Outages {
             return "outage of " + component
                     + switch (component) {
                         case SEGMENT -> " " + segment;
-                        case BNG_ACCOUNTING -> " " + bng.name();
+                        case BNG_ACCOUNTING, BNG_SERVERS -> " " + bng.name();
                         default -> "";
                     };
         }
@@ -68,7 +73,7 @@ final class Outages {
     void plan(List<Bng> bngs, List<Integer> segments) {
         long endMillis = loop.now() + run.model().trafficMillis();
         for (int series = random.between(1, 3); series > 0; series--) {
-            Component component = random.oneOf(List.of(Component.values()));
+            Component component = random.oneOf(List.copyOf(EnumSet.range(Component.CLUSTER, Component.BNG_ACCOUNTING)));
             int segment = random.chance(0.1) ? 0 : random.oneOf(segments);
             Bng bng = random.oneOf(bngs);
             boolean flaps = random.chance(0.35);
@@ -86,6 +91,10 @@ final class Outages {
     /** The segment has no leader from now on, for this long. */
     void failOver(int segment, long millis) {
         add(new Outage(Component.SEGMENT, segment, null, loop.now(), loop.now() + millis), false);
+    }
+
+    void skipServers(Bng bng, long millis) {
+        add(new Outage(Component.BNG_SERVERS, 0, bng, loop.now(), loop.now() + millis), false);
     }
 
     /** These segments have no leader until the next call. */

@@ -6,7 +6,7 @@ import io.nexus.api.service.radius.simulation.Violation.Category;
 enum Population {
     /**
      * Each line has its own user name and circuit id, and each BNG its own NAS-Identifier. A BNG never repeats a session id,
-     * and sends it in logins too. Reports have Class, Acct-Delay-Time and all addresses of their session.
+     * and sends it in logins too. Reports have Class, Acct-Delay-Time and all addresses that their router has asked for.
      */
     IDENTIFIED,
     /** Each line has its own user name and MAC address. Any other attribute may be missing, and session ids may repeat. */

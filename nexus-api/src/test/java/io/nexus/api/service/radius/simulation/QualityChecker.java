@@ -18,6 +18,7 @@ final class QualityChecker implements Observer {
     private final EventLoop loop;
     private final Leases leases;
     private final Refusals refusals;
+    private final NodeClocks clocks;
     private final long holdMillis;
 
     /** The leases of each line's latest connection. */
@@ -29,7 +30,8 @@ final class QualityChecker implements Observer {
     private final Set<Lease> leftovers = new HashSet<>();
     private int logins;
 
-    QualityChecker(Run run, Leases leases, Refusals refusals, PoolSettings settings) {
+    QualityChecker(Run run, Leases leases, Refusals refusals, PoolSettings settings, NodeClocks clocks) {
+        this.clocks = clocks;
         this.run = run;
         this.loop = run.loop();
         this.leases = leases;
@@ -136,6 +138,7 @@ final class QualityChecker implements Observer {
             if (leftovers.add(lease)) {
                 run.finding(Kind.LEFTOVER_LEASE, line, lease.address)
                         .unless(doubt)
+                        .unless(Exemption.WRONG_CLOCK, lease.beganMillis <= clocks.wrongUntilMillis())
                         .report(line + " is offline and still has " + lease.address);
             }
         }

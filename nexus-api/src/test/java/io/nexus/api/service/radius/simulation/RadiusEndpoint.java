@@ -1,5 +1,7 @@
 package io.nexus.api.service.radius.simulation;
 
+import io.nexus.api.config.RadiusClient;
+import io.nexus.api.config.Reauthenticates;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
 import io.nexus.api.metrics.Meters;
@@ -48,7 +50,10 @@ final class RadiusEndpoint {
     /** The options of a request without query parameters. */
     private static final LoginOptions DEFAULT_OPTIONS = new LoginOptions(List.of(), "", false, true, null, null);
 
+    private static final String SENT_REFUSAL = "refused over UDP";
+
     private final Isp isp;
+    private final RadiusClient client;
     private final String name;
     private final SimulatedNode node;
     private final RadiusAccess access;
@@ -57,6 +62,17 @@ final class RadiusEndpoint {
     private final @Nullable UdpCaller udp;
 
     RadiusEndpoint(EventLoop loop, SimulatedNode node, Isp isp, String name, boolean usesUdp) {
+        this(loop, node, isp, name, usesUdp, Reauthenticates.AUTO);
+    }
+
+    RadiusEndpoint(
+            EventLoop loop,
+            SimulatedNode node,
+            Isp isp,
+            String name,
+            boolean usesUdp,
+            Reauthenticates reauthenticates) {
+        this.client = UdpCaller.client(reauthenticates);
         this.name = name;
         this.isp = isp;
         InstantSource clock = node.clock;
@@ -102,7 +118,9 @@ final class RadiusEndpoint {
                 .thenCompose(sent -> call(sent, receivedMillis))
                 .handle((reply, thrown) -> {
                     if (thrown != null) {
-                        return new Answer(Map.of(), Problems.of(thrown).reason());
+                        Problem problem = Problems.of(thrown);
+                        return new Answer(
+                                Map.of(), problem.reason(), problem.message().equals(SENT_REFUSAL));
                     }
                     Map<String, String> attributes = new TreeMap<>();
                     String staticAddress = packet.attributes().get("reply:" + Answer.IPV4);
@@ -117,13 +135,13 @@ final class RadiusEndpoint {
     private CompletableFuture<Map<String, List<String>>> call(Packet packet, long receivedMillis) {
         Map<String, List<String>> attributes = attributesOf(packet);
         if (udp != null) {
-            return udp.send(UdpCaller.client(List.of(), "", "", ""), attributes, receivedMillis / 1_000)
-                    .thenApply(result -> {
-                        if (result.refusal() != null) {
-                            throw Problem.of(result.refusal(), "refused").exception();
-                        }
-                        return result.attributes();
-                    });
+            return udp.send(client, attributes, receivedMillis / 1_000).thenApply(result -> {
+                if (result.refusal() != null) {
+                    throw Problem.of(result.refusal(), result.isDropped() ? "dropped" : SENT_REFUSAL)
+                            .exception();
+                }
+                return result.attributes();
+            });
         }
         return overHttp(attributes, packet.isAccessRequest(), receivedMillis);
     }

@@ -1,5 +1,6 @@
 package io.nexus.api.service.radius.simulation;
 
+import io.nexus.api.config.Reauthenticates;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -17,10 +18,12 @@ final class RadiusServer {
     private final List<RadiusEndpoint> nodes;
     private final Outages outages;
     private final DetailFile detailFile;
+    private final SkippedServers skipped;
     private int nextNode;
 
     RadiusServer(Run run, SimulatedCluster cluster, Outages outages) {
         this.outages = outages;
+        this.skipped = new SkippedServers(run, outages);
         this.detailFile = new DetailFile(run, this::forward);
         this.run = run;
         this.loop = run.loop();
@@ -31,12 +34,17 @@ final class RadiusServer {
                         node,
                         run.isp(),
                         "n1",
-                        !run.isp().releasedConfiguration() && cluster.nodes().indexOf(node) % 2 == 0))
+                        !run.isp().releasedConfiguration() && cluster.nodes().indexOf(node) % 2 == 0,
+                        run.model().has(Hazard.REAUTHENTICATION) ? Reauthenticates.TRUE : Reauthenticates.AUTO))
                 .toList();
     }
 
     DetailFile detailFile() {
         return detailFile;
+    }
+
+    boolean isOver() {
+        return detailFile.isOver() && skipped.isOver();
     }
 
     void receive(Packet packet, Consumer<Answer> bng) {
@@ -46,7 +54,10 @@ final class RadiusServer {
         if (!packet.isAccessRequest() && detailFile.takes(packet)) {
             bng.accept(Answer.BUFFERED);
         } else {
-            forward(packet, bng);
+            forward(packet, answer -> {
+                skipped.answered(packet, answer);
+                bng.accept(answer);
+            });
         }
     }
 
@@ -64,13 +75,15 @@ final class RadiusServer {
     }
 
     private void ask(Packet packet, long receivedMillis, int node, int nodesLeft, Consumer<Answer> done) {
-        if (cluster.nodes().get(node % nodes.size()).isBehind()) {
+        // Only the even nodes use UDP.
+        int index = skipped.isSkipping(packet.bng()) ? node % 2 * 2 : node % nodes.size();
+        if (cluster.nodes().get(index).isBehind()) {
             run.trace().reached(Scenario.PACKET_AT_LAGGING_NODE);
         }
-        var unused = nodes.get(node % nodes.size())
+        var unused = nodes.get(index)
                 .ask(packet, receivedMillis)
                 .thenAccept(answer -> loop.after(0, packet, () -> {
-                    if (answer.isTransient() && nodesLeft > 1) {
+                    if (answer.isSilence() && nodesLeft > 1) {
                         ask(packet, receivedMillis, node + 1, nodesLeft - 1, done);
                     } else {
                         done.accept(answer);

@@ -95,7 +95,8 @@ final class RadiusSimulation {
             run.observe(schedule.limits());
             run.observe(new SafetyChecker(run, cluster, seen, schedule.limits()));
             run.observe(new AnswerChecker(run, cluster));
-            QualityChecker quality = run.observe(new QualityChecker(run, seen.leases(), refusals, settings));
+            QualityChecker quality =
+                    run.observe(new QualityChecker(run, seen.leases(), refusals, settings, cluster.clocks));
 
             schedule.run(topology);
             history.check();

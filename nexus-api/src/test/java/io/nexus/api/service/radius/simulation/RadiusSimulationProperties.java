@@ -24,20 +24,20 @@ import org.slf4j.LoggerFactory;
 class RadiusSimulationProperties {
     private static final int FIXED_SEEDS = 3 * Setup.COMBINATIONS;
 
-    /** The quality violations per 1,000 logins on the fixed seeds at the newest release's level. Other kinds have none. */
+    /** The quality violations per 1,000 logins on the fixed seeds at the newest release's level. Other kinds must have almost none. */
     private static final Map<Population, Map<Kind, Double>> RELEASED_RATES = Map.of(
             Population.IDENTIFIED, Map.of(),
-            Population.ORDINARY, Map.of(Kind.ADDRESS_CHANGED, 7.9, Kind.LOGIN_REFUSED, 68.1, Kind.LEFTOVER_LEASE, 1.2),
+            Population.ORDINARY, Map.of(Kind.ADDRESS_CHANGED, 2.9, Kind.LOGIN_REFUSED, 69.1, Kind.LEFTOVER_LEASE, 2.4),
             Population.AMBIGUOUS,
                     Map.of(
                             Kind.ADDRESS_CHANGED,
-                            30.8,
+                            30.9,
                             Kind.LOGIN_REFUSED,
-                            104.7,
+                            108.7,
                             Kind.SECOND_LINE_ADMITTED,
-                            5.0,
+                            8.0,
                             Kind.LEFTOVER_LEASE,
-                            1.5));
+                            3.6));
 
     private final Logger nodeLog = (Logger) LoggerFactory.getLogger("io.nexus");
     private final Level usualLevel = nodeLog.getLevel();

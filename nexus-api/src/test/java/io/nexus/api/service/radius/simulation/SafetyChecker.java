@@ -138,6 +138,10 @@ final class SafetyChecker implements Observer {
                 .unless(Exemption.NO_QUORUM, lacksALeader && line.hasHadFaultSince(login.sentMillis()))
                 .unless(limits.ofReauthentication(connection, login, answer))
                 .unless(
+                        Exemption.RELEARNT_NAME,
+                        login.bng().profile.userName() != BngProfile.UserName.AS_LOGIN
+                                && own.stream().anyMatch(lease -> lease.hasReportedName))
+                .unless(
                         Exemption.DISPLACED_LINE,
                         displaced.contains(connection) && !connection.wasAcknowledgedBefore(login.sentMillis()))
                 .unless(

@@ -26,6 +26,17 @@ record Setup(
     static final int COMBINATIONS = MODELS.size() * SIZES.size();
 
     static Setup of(long seed, int featureLevel, Population population) {
+        Setup narrow = withoutLevel4Hazards(seed, featureLevel, population);
+        return new Setup(
+                seed,
+                featureLevel,
+                population,
+                narrow.poolSize,
+                narrow.model.andThen(model -> model.withLevel4Hazards(RandomStream.of(seed, "hazards"))),
+                narrow.faults);
+    }
+
+    static Setup withoutLevel4Hazards(long seed, int featureLevel, Population population) {
         return new Setup(
                 seed,
                 featureLevel,

@@ -59,4 +59,9 @@ final class SpareAddresses {
     private static Stream<String> takenSince(Map<String, Long> fromMillis, long millis) {
         return fromMillis.keySet().stream().filter(address -> fromMillis.get(address) >= millis);
     }
+
+    /** The address counts as spare from this time at the latest, until its row changes. */
+    void spareFrom(String address, long millis) {
+        spareFromMillis.merge(address, millis, Math::min);
+    }
 }

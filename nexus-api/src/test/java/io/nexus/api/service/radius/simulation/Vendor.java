@@ -10,6 +10,11 @@ enum Vendor {
     /** Sends the MAC address in a vendor attribute and no Calling-Station-Id. */
     CISCO(PortId.PER_LINE, "", true),
     NOKIA(PortId.PER_LINE, "aa:bb", false),
+    /**
+     * Nokia's session or host accounting. Each report's Acct-Multi-Session-Id names a queue instance, which never reports, and the
+     * MAC address is in a vendor attribute.
+     */
+    SR_OS(PortId.PER_LINE, "", false),
     HUAWEI(PortId.PER_LINE, "aa-bb", false),
     MIKROTIK(PortId.SHARED, "AA:BB", true),
     ACCEL_PPP(PortId.PER_CONNECTION, "aa:bb", false),
@@ -54,7 +59,7 @@ enum Vendor {
     }
 
     boolean hasServiceSessions() {
-        return portId == PortId.PER_LINE;
+        return portId == PortId.PER_LINE && this != SR_OS;
     }
 
     /** False if a service session looks like a link of a bundle. */
@@ -62,9 +67,9 @@ enum Vendor {
         return this != HUAWEI;
     }
 
-    /** The released FreeRADIUS configuration does not pass on Cisco's attribute. */
+    /** The released FreeRADIUS configuration does not pass on the vendor attributes. */
     boolean showsMac(boolean releasedConfiguration) {
-        return this == CISCO ? !releasedConfiguration : !macStyle.isEmpty();
+        return (this == CISCO || this == SR_OS) ? !releasedConfiguration : !macStyle.isEmpty();
     }
 
     /** The attributes that name the device on a link of the line. */
@@ -73,6 +78,7 @@ enum Vendor {
         return switch (this) {
             case CISCO ->
                 Map.of("Cisco-AVPair", "client-mac-address=" + dotted(line.mac(link)), "Framed-Protocol", "PPP");
+            case SR_OS -> Map.of("Alc-Client-Hardware-Addr", line.mac(link), "Framed-Protocol", "PPP");
             case OCSERV -> Map.of("Calling-Station-Id", "198.18.0." + (1 + line.device() % 5));
             case PPPD_SSTP -> Map.of("Calling-Station-Id", "pptpd");
             case L2TP_LNS -> Map.of();

@@ -24,7 +24,7 @@ record VisibleLine(
         boolean isComplete = !releasedConfiguration;
         String device = vendor == Vendor.CISCO
                 ? request.get("Cisco-AVPair").replace("client-mac-address=", "")
-                : request.getOrDefault("Calling-Station-Id", "");
+                : request.getOrDefault(vendor == Vendor.SR_OS ? "Alc-Client-Hardware-Addr" : "Calling-Station-Id", "");
         return new VisibleLine(
                 bng,
                 request.get("User-Name").toLowerCase(Locale.ROOT),
