@@ -148,7 +148,7 @@ final class InferenceHttpTest {
     @Test
     void suspendedExpiry_isShownWhileItLasts() {
         for (boolean isSuspended : List.of(true, false)) {
-            http.cluster.router.expiryLimits(ExpiryLimits.DEFAULT.at(FeatureLevel.LEVEL_3, isSuspended));
+            http.cluster.router.expiryLimits(ExpiryLimits.DEFAULT.at(FeatureLevel.HIGHEST, isSuspended));
             http.cluster.passSeconds(1);
 
             assertThat(get("/api/v1/bngs").get("expiry_suspended").asBoolean()).isEqualTo(isSuspended);
