@@ -3,6 +3,7 @@ package io.nexus.statemachine.allocator.legacy;
 import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.SessionReport;
+import java.util.List;
 
 /** How feature level 3 differs in matching a report. */
 class Level3ReportMatcher extends ReportMatcher {
@@ -12,6 +13,11 @@ class Level3ReportMatcher extends ReportMatcher {
 
     @Override
     protected boolean hasChangedNasIdentifier(AccountingSession session) {
+        return false;
+    }
+
+    @Override
+    public boolean isLinkOf(List<AccountingSession> sessions) {
         return false;
     }
 }

@@ -102,7 +102,7 @@ public class ReportMatcher {
                             && (isNamed ? !isFromOtherDevice(line) : !isContradicted);
                 case OTHER_ADDRESS -> reference == Reference.REPLACED;
                 // The links of a bundle come over different lines.
-                case RELATED_SESSION -> any(own, this::isRelative) && (isNamed || !isContradicted);
+                case RELATED_SESSION -> (any(own, this::isRelative) && (isNamed || !isContradicted)) || isLinkOf(own);
                 case OTHER_CIRCUIT -> AccessLine.differ(line.agentCircuit(), other.agentCircuit());
                 case OTHER_LINE -> isContradicted;
                 case LINE_OF_OTHER_LEASE ->
@@ -315,6 +315,11 @@ public class ReportMatcher {
 
     private boolean goesOnWithClass(AccountingSession session) {
         return report.login() != 0 && session.login() == report.login() && !report.is(Flag.STOP);
+    }
+
+    /** True if the sessions include a link of the report's multilink bundle, whose addresses all links use, named or not. */
+    public boolean isLinkOf(List<AccountingSession> sessions) {
+        return report.links() > 0 && any(sessions, session -> session.links() > 0 && isSibling(session));
     }
 
     /** True if the entry is the parent of the reporting session. */

@@ -67,6 +67,9 @@ public final class ReplicaSearch {
                 if (report == null && plan.matcher().hasOnlyNewRemoteId(line, usage.sessions())) {
                     report = reportFor(original.line());
                 }
+                if (report == null && plan.matcher().isLinkOf(usage.sessions())) {
+                    report = original.withoutLoginClaim();
+                }
                 if (report != null) {
                     reports.putIfAbsent(unit.pool().spec().id(), report);
                     if (identifies(line, report)) {
