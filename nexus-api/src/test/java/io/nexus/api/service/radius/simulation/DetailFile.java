@@ -14,6 +14,7 @@ import java.util.function.Consumer;
  */
 final class DetailFile {
     private static final int RETRY_MILLIS = 5_000;
+    private static final int SLOW_REPLAY_MILLIS_MAX = 7_200_000;
 
     private enum Mode {
         /** New reports queue behind the old ones until the file is empty. */
@@ -103,7 +104,9 @@ final class DetailFile {
                     if (packet.line() != null) {
                         packet.line().reportsInFile(-1);
                     }
-                    loop.after(random.between(1, pauseMillisMax), null, () -> {
+                    // A reader that is slower than the new reports would never empty its queue.
+                    boolean catchesUp = loop.now() - untilMillis > SLOW_REPLAY_MILLIS_MAX;
+                    loop.after(catchesUp ? 1 : random.between(1, pauseMillisMax), null, () -> {
                         entries.remove();
                         replayNext();
                     });
