@@ -19,15 +19,6 @@ public record ReplyRules(
     /** The rules of an entry that sets none. */
     public static final ReplyRules DEFAULT = new ReplyRules(NetmaskMeaning.AUTO, List.of(), List.of());
 
-    /** Creates rules that recognise a re-authentication by its attributes. */
-    public ReplyRules(
-            NetmaskMeaning netmask,
-            List<LoginExemption> noAddress,
-            List<LoginExemption> ignored,
-            boolean alwaysSendsClass) {
-        this(netmask, noAddress, ignored, alwaysSendsClass, Reauthenticates.AUTO);
-    }
-
     public ReplyRules {
         noAddress = List.copyOf(noAddress);
         ignored = List.copyOf(ignored);
@@ -35,6 +26,6 @@ public record ReplyRules(
 
     /** Creates rules that add Nexus' Class only to a reply without one. */
     public ReplyRules(NetmaskMeaning netmask, List<LoginExemption> noAddress, List<LoginExemption> ignored) {
-        this(netmask, noAddress, ignored, false);
+        this(netmask, noAddress, ignored, false, Reauthenticates.AUTO);
     }
 }

@@ -84,7 +84,7 @@ class ReleasedDataTest {
                 assertThat(node.caller()
                                 .send("GET /api/v1/explain?ip=100.68.0.0")
                                 .body())
-                        .contains("PARTIAL_STOP");
+                        .contains("UNPROVEN_STOP");
             }
             assertThat(differences).isEmpty();
             node.caller().require("nexus verify");

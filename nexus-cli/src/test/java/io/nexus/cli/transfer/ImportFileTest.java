@@ -162,19 +162,19 @@ class ImportFileTest {
     /** As psql -c "\\copy radippool to radippool.csv csv header" writes it. */
     private static final String RADIPPOOL =
             "id,pool_name,framedipaddress,nasipaddress,pool_key,calledstationid,callingstationid,expiry_time,username\n"
-                    + "1,v4,10.0.0.2,192.0.2.1,17,\"\",02-00-00-00-00-02,2027-01-01 10:00:00,walter\n"
+                    + "1,v4,10.0.0.2,192.0.2.1,17,\"\",02-00-00-00-00-02,2032-01-01 10:00:00,walter\n"
                     + "2,v4,10.0.0.3,\"\",0,\"\",\"\",2025-06-01 09:59:59,\"\"\n"
                     + "3,v4,10.0.0.4,\"\",0,\"\",\"\",2025-06-01 09:59:59,\n"
                     + "4,v4,10.0.0.5,192.0.2.1,18,\"\",02-00-00-00-00-05,infinity,office\n"
-                    + "5,v4,10.0.0.6,192.0.2.1,19,\"\",02-00-00-00-00-06,2027-07-01 10:00:00.25,jane\n"
-                    + "6,v4,10.0.0.7,192.0.2.1,20,\"\",02-00-00-00-00-07,2027-10-31 02:30:00,night\n"
-                    + "7,v4,10.0.0.8,192.0.2.1,21,\"\",02-00-00-00-00-08,2027-01-01 10:00:00+00,zoned\n";
+                    + "5,v4,10.0.0.6,192.0.2.1,19,\"\",02-00-00-00-00-06,2032-07-01 10:00:00.25,jane\n"
+                    + "6,v4,10.0.0.7,192.0.2.1,20,\"\",02-00-00-00-00-07,2032-10-31 02:30:00,night\n"
+                    + "7,v4,10.0.0.8,192.0.2.1,21,\"\",02-00-00-00-00-08,2032-01-01 10:00:00+00,zoned\n";
 
     @ParameterizedTest
     @CsvSource({
-        "Europe/Berlin, 2027-01-01T09:00:00Z, 2027-07-01T08:00:01Z, 2027-10-31T01:30:00Z",
-        "UTC, 2027-01-01T10:00:00Z, 2027-07-01T10:00:01Z, 2027-10-31T02:30:00Z",
-        "-03:00, 2027-01-01T13:00:00Z, 2027-07-01T13:00:01Z, 2027-10-31T05:30:00Z"
+        "Europe/Berlin, 2032-01-01T09:00:00Z, 2032-07-01T08:00:01Z, 2032-10-31T01:30:00Z",
+        "UTC, 2032-01-01T10:00:00Z, 2032-07-01T10:00:01Z, 2032-10-31T02:30:00Z",
+        "-03:00, 2032-01-01T13:00:00Z, 2032-07-01T13:00:01Z, 2032-10-31T05:30:00Z"
     })
     void radippool_isReadInTheZoneThatIsNamed_andNoLeaseEndsEarly(
             ZoneId zone, Instant walter, Instant jane, Instant night) throws IOException {
@@ -192,7 +192,7 @@ class ImportFileTest {
                         tuple("office", 0L),
                         tuple("jane", jane.getEpochSecond()),
                         tuple("night", night.getEpochSecond()),
-                        tuple("zoned", Instant.parse("2027-01-01T10:00:00Z").getEpochSecond()));
+                        tuple("zoned", Instant.parse("2032-01-01T10:00:00Z").getEpochSecond()));
         assertThat(file.rows().get(1).allocation().getAllocType()).isEqualTo(AllocType.ALLOC_TYPE_PERMANENT);
     }
 
@@ -221,7 +221,7 @@ class ImportFileTest {
         ImportFile file = read(RADIPPOOL, Map.of("v4", V4));
 
         assertThat(file.problems()).extracting(ImportFile.Problem::line).containsExactly(2L, 6L, 7L);
-        assertThat(file.problems().get(0).toString()).contains("expires_at", "2027-01-01 10:00:00", "--zone");
+        assertThat(file.problems().get(0).toString()).contains("expires_at", "2032-01-01 10:00:00", "--zone");
     }
 
     @Test

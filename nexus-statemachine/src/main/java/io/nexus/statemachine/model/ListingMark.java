@@ -1,7 +1,5 @@
 package io.nexus.statemachine.model;
 
-import static io.nexus.statemachine.allocator.session.Loops.any;
-
 import io.nexus.crdt.Internal;
 
 /**
@@ -38,7 +36,7 @@ public final class ListingMark {
     }
 
     public static boolean mayBeOfOtherLine(LeaseUsage usage) {
-        return any(usage.sessions(), entry -> isMark(entry) && !isOfHolder(entry));
+        return usage.sessions().stream().anyMatch(entry -> isMark(entry) && !isOfHolder(entry));
     }
 
     /** Returns when the last mark lapses; 0 if there is none. */

@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
 /** Implements the subcommands of {@code nexus bng}, which show the state of each BNG's accounting or API calls. */
 @Command(
         name = "bng",
-        description = "Show the BNGs that have sessions, on RADIUS or the API, and compare their sessions with Nexus.",
+        description = "Show the BNGs that have sessions, on RADIUS or the API.",
         subcommands = {
             BngCommand.ListAll.class,
             BngCommand.Show.class,

@@ -43,7 +43,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "sync",
         description = {
-            "Compare a RADIUS BNG's own session listing with Nexus, and repair the differences.",
+            "Reconcile Nexus with a RADIUS BNG's session listing.",
             "The listing may be any text with the sessions' addresses. Without --apply, nothing changes. The exit code is 8 if differences remain. See docs/operations/bng-sync.md."
         },
         footerHeading = "%nExamples:%n",
