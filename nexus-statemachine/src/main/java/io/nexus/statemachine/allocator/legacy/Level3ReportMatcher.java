@@ -3,7 +3,6 @@ package io.nexus.statemachine.allocator.legacy;
 import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.SessionReport;
-import java.util.List;
 
 /** How feature level 3 differs in matching a report. */
 class Level3ReportMatcher extends ReportMatcher {
@@ -17,7 +16,7 @@ class Level3ReportMatcher extends ReportMatcher {
     }
 
     @Override
-    public boolean isLinkOf(List<AccountingSession> sessions) {
+    public boolean followsBundle() {
         return false;
     }
 }

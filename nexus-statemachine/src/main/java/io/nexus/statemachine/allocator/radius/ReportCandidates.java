@@ -77,6 +77,9 @@ final class ReportCandidates {
         boolean isReplaced = input.command.namesOthers() || !candidates.isEmpty();
         if (pool.isInside(input.command.taggedUnit())) {
             candidates.putIfAbsent(input.command.taggedUnit(), isReplaced ? Reference.REPLACED : Reference.TAGGED);
+            if (!isReplaced && matcher.followsBundle()) {
+                addLeasesOfBundle(candidates);
+            }
         }
         // A shared user name may have many rows. A report that extends what it names need not read them.
         if (!report.subscriber().isEmpty() && (!isReplaced || report.is(Flag.STOP))) {
@@ -100,6 +103,19 @@ final class ReportCandidates {
             candidates.keySet().forEach(unit -> bngReleases.applyCutoff(transaction.unit(pool, unit)));
         }
         return candidates;
+    }
+
+    /** A link's Class names the lease of its own login. That holder has the bundle's lease too, whatever name the link reports. */
+    private void addLeasesOfBundle(Map<Long, Reference> candidates) {
+        UnitRow tagged = transaction.unit(pool, input.command.taggedUnit()).currentRow();
+        if (tagged != null) {
+            for (UnitState unit :
+                    transaction.subscribers().rowsLike(pool, tagged.holder().subscriber(), () -> LineKeys.of(report))) {
+                if (isLineLease(unit) && matcher.isLinkOf(unit.row().usage().sessions())) {
+                    candidates.putIfAbsent(unit.unit(), Reference.UNNAMED);
+                }
+            }
+        }
     }
 
     static boolean isLineLease(UnitState unitState) {

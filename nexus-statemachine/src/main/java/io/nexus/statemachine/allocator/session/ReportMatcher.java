@@ -95,7 +95,7 @@ public class ReportMatcher {
         for (ReportRule rule : ORDER) {
             boolean applies = switch (rule) {
                 case SAME_CLASS -> report.login() != 0 && any(own, session -> session.login() == report.login());
-                case OTHER_NAME -> !isNamed && !isSameName;
+                case OTHER_NAME -> !isNamed && !isSameName && !isLinkOf(own);
                 case SAME_SESSION_ID ->
                     !report.sessionId().isEmpty()
                             && any(own, this::isSameSession)
@@ -317,9 +317,14 @@ public class ReportMatcher {
         return report.login() != 0 && session.login() == report.login() && !report.is(Flag.STOP);
     }
 
+    /** True for a link of a multilink bundle. */
+    public boolean followsBundle() {
+        return report.links() > 0;
+    }
+
     /** True if the sessions include a link of the report's multilink bundle, whose addresses all links use, named or not. */
     public boolean isLinkOf(List<AccountingSession> sessions) {
-        return report.links() > 0 && any(sessions, session -> session.links() > 0 && isSibling(session));
+        return followsBundle() && any(sessions, session -> session.links() > 0 && isSibling(session));
     }
 
     /** True if the entry is the parent of the reporting session. */

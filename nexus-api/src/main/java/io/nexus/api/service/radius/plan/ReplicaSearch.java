@@ -68,7 +68,7 @@ public final class ReplicaSearch {
                     report = reportFor(original.line());
                 }
                 if (report == null && plan.matcher().isLinkOf(usage.sessions())) {
-                    report = original.withoutLoginClaim();
+                    report = original.resolved(holder.id(), original.line(), 0, false);
                 }
                 if (report != null) {
                     reports.putIfAbsent(unit.pool().spec().id(), report);
