@@ -4398,7 +4398,7 @@ components:
         since_ms: {type: integer, description: 'Unix milliseconds; 0: unknown.'}
         until_ms: {type: integer, description: 'When the state expires; 0: it has no deadline.'}
         why: {type: string, description: One-sentence explanation.}
-        suspect_cause: {type: string, description: 'For the state SUSPECT: MISSING_REPORTS, SILENCE_LIMIT, NO_START, PARTIAL_STOP, RESTART, LOST_WRITES, RELEASED, CLAIM_REMAINS, NOT_RENEWED, UNPROVEN_RELEASE, GATEWAY_RELEASED, SILENT_BNG, UNLISTED, UNPROVEN_STOP or STOP_WITHOUT_CLASS.'}
+        suspect_cause: {type: string, description: 'For the state SUSPECT: MISSING_REPORTS, SILENCE_LIMIT, NO_START, PARTIAL_STOP, RESTART, LOST_WRITES, RELEASED, CLAIM_REMAINS, NOT_RENEWED, UNPROVEN_RELEASE, GATEWAY_RELEASED, SILENT_BNG, UNLISTED, UNPROVEN_STOP, STOP_AFTER_OUTAGE or STOP_WITHOUT_CLASS.'}
         suspect_bng: {type: string, description: The BNG whose session may still use a suspect address.}
         reserved_until_ms: {type: integer, description: 'Until then, even a full pool gives a suspect address to no other line. 0 if it is not reserved, and -1 until its BNG has answered.'}
 

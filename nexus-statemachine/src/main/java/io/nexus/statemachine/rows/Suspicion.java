@@ -63,19 +63,26 @@ public record Suspicion(
         /** Every known session has sent its Stop, but the last Stop was no proof. */
         UNPROVEN_STOP,
         /** The last Stop would have been proof with Nexus' Class. The user name keeps its hold. */
-        STOP_WITHOUT_CLASS;
+        STOP_WITHOUT_CLASS,
+        /** Like UNPROVEN_STOP, soon after an outage in which the lease may have missed another session's Start. */
+        STOP_AFTER_OUTAGE;
 
         private boolean isUnprovenStop() {
-            return this == UNPROVEN_STOP || this == STOP_WITHOUT_CLASS;
+            return this == UNPROVEN_STOP || this == STOP_WITHOUT_CLASS || this == STOP_AFTER_OUTAGE;
         }
 
-        /** True if the use has probably ended. Such an address goes before one whose end is only inferred, and its history has no warning. */
+        /** True if the use has probably ended. Such an address goes before one whose end is only inferred. */
         public boolean isProbable() {
             return this == CLAIM_REMAINS
                     || this == NOT_RENEWED
                     || this == UNPROVEN_RELEASE
                     || this == UNLISTED
                     || isUnprovenStop();
+        }
+
+        /** True if the history warns for as long as the address is suspect. */
+        public boolean warns() {
+            return !isProbable() || this == STOP_AFTER_OUTAGE;
         }
 
         /** True if a Stop has ended the lease. */

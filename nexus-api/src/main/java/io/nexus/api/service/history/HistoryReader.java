@@ -235,7 +235,7 @@ public final class HistoryReader {
             if (current != null
                     && UnitRow.decode(current) instanceof FormerRow former
                     && former.suspicion() != null
-                    && !former.suspicion().cause().isProbable()) {
+                    && former.suspicion().cause().warns()) {
                 long end = former.freeAtMillis() > rows.position().clockMillis() ? Doubt.OPEN : former.freeAtMillis();
                 doubts.add(new Doubt(Doubt.Kind.SUSPECT, former.endedAtMillis(), end));
             }

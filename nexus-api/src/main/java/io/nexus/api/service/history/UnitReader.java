@@ -355,7 +355,7 @@ public final class UnitReader {
             case SILENCE_LIMIT -> "no report came for silent_bng_max";
             case NO_START -> "no Start followed the login";
             case PARTIAL_STOP -> "a Stop came, but another session of the line may still be up";
-            case UNPROVEN_STOP ->
+            case UNPROVEN_STOP, STOP_AFTER_OUTAGE ->
                 "a Stop came that may have ended only another address family, link or service, or that had no Class during an outage";
             case STOP_WITHOUT_CLASS -> "a Stop came without Nexus' Class, so it is no proof";
             case LOST_WRITES -> "nobody confirmed it after a restore or recovery";

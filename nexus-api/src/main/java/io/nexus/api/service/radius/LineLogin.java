@@ -33,6 +33,7 @@ import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.LineKeys;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -60,19 +61,21 @@ record LineLogin(
             throw Problem.field("subscriber_id", "%s", problem).exception();
         }
         return fromReplica(leases, sessions, reauthenticating, packet, policy, context)
-                .thenCompose(login -> {
-                    List<String> poolIds = login.plan.poolsToAwait();
-                    return poolIds.isEmpty()
-                            ? CompletableFuture.completedFuture(login)
-                            : Futures.all(poolIds.stream()
-                                            .map(poolId -> leases.statics()
-                                                    .catchUp(poolId, context)
-                                                    .thenApply(done -> true))
-                                            .toList())
-                                    .thenCompose(done ->
-                                            fromReplica(leases, sessions, reauthenticating, packet, policy, context));
-                })
+                .thenCompose(login -> login.caughtUp(login.plan.poolsToAwait(), context))
                 .thenApply(LineLogin::checkOneLinePolicy);
+    }
+
+    /** Plans the login again once the replica has the acknowledged writes of these pools. */
+    private CompletableFuture<LineLogin> caughtUp(Collection<String> poolIds, CallContext context) {
+        return poolIds.isEmpty()
+                ? CompletableFuture.completedFuture(this)
+                : Futures.all(poolIds.stream()
+                                .map(poolId -> leases.statics()
+                                        .catchUp(poolId, context)
+                                        .thenApply(done -> true))
+                                .toList())
+                        .thenCompose(done -> fromReplica(
+                                leases, sessions, reauthenticating, request.packet(), request.policy(), context));
     }
 
     private LoginTransaction checkOneLinePolicy() {
@@ -219,7 +222,15 @@ record LineLogin(
     }
 
     private CompletableFuture<Granted> askSource(LeaseSource source, CallContext context) {
-        return leases.login(plan.ask(source, source.id()), plan.identities(source), context)
+        LineLeaseService.Request asked = plan.ask(source, source.id());
+        return Futures.either(
+                        leases.login(asked, plan.identities(source), context),
+                        CompletableFuture::completedFuture,
+                        problem -> plan.retriesAfterCatchUp(problem)
+                                ? caughtUp(source.poolIds(), context)
+                                        .thenCompose(
+                                                fresh -> leases.login(asked, fresh.plan.allIdentities(source), context))
+                                : CompletableFuture.failedFuture(problem.exception()))
                 .thenApply(granted -> {
                     plan.explainOtherPools(source, granted.view().allocation().poolId(), leases.ruleLog());
                     return granted;

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.legacy;
 
-import io.nexus.statemachine.allocator.session.SessionLiveness;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.rows.BngRow;
@@ -9,7 +8,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** At feature level 2, any report of a BNG counts against all its silent sessions. */
-final class Level2Liveness extends SessionLiveness {
+final class Level2Liveness extends Level3Liveness {
     Level2Liveness(long nowMillis, ExpiryGuardRow guard, Function<Bng, @Nullable BngRow> bngs) {
         super(nowMillis, guard, bngs);
     }

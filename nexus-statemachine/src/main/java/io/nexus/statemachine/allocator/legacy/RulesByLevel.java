@@ -63,8 +63,10 @@ public final class RulesByLevel {
         if (guard == null) {
             return new ClockLiveness(nowMillis);
         }
-        return guard.limits().featureLevel() == FeatureLevel.LEVEL_2
-                ? new Level2Liveness(nowMillis, guard, bngs)
-                : new SessionLiveness(nowMillis, guard, bngs);
+        return switch (guard.limits().featureLevel()) {
+            case FeatureLevel.LEVEL_2 -> new Level2Liveness(nowMillis, guard, bngs);
+            case FeatureLevel.LEVEL_3 -> new Level3Liveness(nowMillis, guard, bngs);
+            default -> new SessionLiveness(nowMillis, guard, bngs);
+        };
     }
 }

@@ -282,7 +282,12 @@ public final class BngRestartHandler {
     }
 
     private boolean isBeforeRestart(AccountingSession session, EndBngSessions command) {
-        return isBeforeRestart(session.seenAtMillis(), session.timing().clockOffsetMillis(), command)
+        // A session that a slow clock has dated may be newer than a restart that is replayed after the correction.
+        long skippedMillis = transaction.rules().sparesOvertakingLogins()
+                ? transaction.guard().clockSteps().skippedSince(session.seenAtMillis())
+                : 0;
+        return isBeforeRestart(
+                        session.seenAtMillis() + skippedMillis, session.timing().clockOffsetMillis(), command)
                 && !mayHaveOvertaken(session, command);
     }
 

@@ -45,6 +45,9 @@ final class PoolReport {
     /** The session began after that Stop, as far as its packet shows. */
     final boolean beganAfterStop;
 
+    /** A restore or recovery is still adding rows, which are as old as the pool's others. */
+    final boolean isRecovering;
+
     private final CommandDeduplicator deduplicator;
     private final long stopKey;
 
@@ -59,6 +62,7 @@ final class PoolReport {
         this.deduplicator = deduplicator;
         this.pool = pool;
         this.command = command;
+        this.isRecovering = lostUntilMillis >= transaction.clockMillis();
         this.rules = RulesByLevel.of(report);
         this.timer = rules.timer(timing -> new ReportTimer(transaction, pool, command, rules, timing, lostUntilMillis));
         this.named = rules.protectsUnavailableAddresses()
@@ -103,7 +107,6 @@ final class PoolReport {
     boolean mayBeForgotten(UnitState unit) {
         LostWrites lost = pool.lostWrites();
         return rules.revealsLostWrites()
-                && !unit.isAllocated()
                 && lost.isUnverified(unit.currentRow())
                 && command.report().beganAtMillis() < lost.endedMillis()
                 && timer.sentAtMillis() >= lost.row().loss().beganMillis();

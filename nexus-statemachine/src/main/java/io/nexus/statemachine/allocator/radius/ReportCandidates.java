@@ -140,7 +140,7 @@ final class ReportCandidates {
     private boolean isOfForgottenLogin(UnitState lease, Reference reference) {
         AllocationRow row = lease.row();
         return input.rules.revealsLostWrites()
-                && pool.lostWrites().isUnverified(row)
+                && (input.isRecovering || pool.lostWrites().isUnverified(row))
                 && reference == Reference.NAMED
                 && row.type() != AllocType.PERMANENT
                 && pool.reservations().claimantOf(lease.unit()) == null

@@ -28,7 +28,6 @@ import io.nexus.statemachine.command.Outcome.Rejected;
 import io.nexus.statemachine.command.QueuedRestart;
 import io.nexus.statemachine.command.SessionCommand.Report;
 import io.nexus.statemachine.model.AccountingSession;
-import io.nexus.statemachine.model.AccountingSession.State;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.EndReason;
@@ -421,9 +420,7 @@ public final class ReportHandler {
         long now = transaction.clockMillis();
         LeaseUsage usage = lease.row().usage();
         SessionList sessions = transaction.sessions(lease);
-        List<AccountingSession> earlier = sessions.take(session -> session.state() == State.FOREIGN
-                && session.id().equals(report.sessionId())
-                && session.isAt(report.bng()));
+        List<AccountingSession> earlier = sessions.take(input.rules.matcher()::isForeignEntry);
         if (!report.is(Flag.STOP)) {
             long deadline = now + input.leaseMillis();
             if (!report.sessionId().isEmpty()) { // without the mandatory id, no Stop could end the entry

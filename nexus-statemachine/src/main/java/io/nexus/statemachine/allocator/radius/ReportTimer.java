@@ -160,7 +160,9 @@ final class ReportTimer implements SessionTimer {
                 interval = keepsInterval ? interval : measured.millis();
             }
             isOnTime = measured.kind() == ReportInterval.Kind.ON_TIME;
-            record(measured, previous);
+            if (!(isOnTime && isRepeated(previous))) {
+                record(measured, previous);
+            }
             boolean isShort = observedMillis < ReportInterval.MILLIS_MIN;
             // A log that is ahead runs slowly. New sessions would be asked for ever shorter intervals if its gaps
             // counted.
@@ -218,6 +220,18 @@ final class ReportTimer implements SessionTimer {
                 && (mayBeSubSession || pool.lostWrites().isAvoiding());
         return timing.ageMillis() > ROUNDING_MILLIS
                 || (isGapShort && (hasOldTimestamp || hasOldSessionTime || lacksLogin));
+    }
+
+    /** True if an old report arrives again and again, as from a stuck detail file that holds up all others. */
+    private boolean isRepeated(AccountingSession previous) {
+        long hiddenDelayMillis = previous.loginAtMillis() != 0
+                        && beganAtMillis < sentAtMillis() - SessionTracker.CLOCK_SLACK_MILLIS
+                ? beganAtMillis - previous.loginAtMillis()
+                : sentAtMillis()
+                        - timing.latestMillis(nowMillis, previous.timing().clockOffsetMillis());
+        return rules.datesReplayByLogin()
+                && nowMillis - previous.seenAtMillis() < TRANSIT_MILLIS_MAX / 2
+                && hiddenDelayMillis > 2 * TRANSIT_MILLIS_MAX;
     }
 
     private void record(ReportInterval measured, AccountingSession previous) {

@@ -214,7 +214,10 @@ final class ReportedUseRecorder {
             to += leaseMillis;
             long silenceMillis = transaction.guard().silenceMillis();
             doubts.add(new Doubt(Doubt.Kind.SUSPECT, to, to + silenceMillis));
-        } else if (reason == EndReason.RELEASED && input.rules.mayBeSubSession() && input.mayBeForgotten(unit)) {
+        } else if (reason == EndReason.RELEASED
+                && input.rules.mayBeSubSession()
+                && !unit.isAllocated()
+                && input.mayBeForgotten(unit)) {
             doubts.add(new Doubt(Doubt.Kind.SUSPECT, to, to + leaseMillis)); // the forgotten parent may still be up
         }
         if (use.from < to) {

@@ -33,6 +33,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -410,15 +411,9 @@ public final class LearningHandler {
             BngProgress each = bngs.get(i);
             if (!each.awaitsTable()
                     && (identities.contains(each.bng()) || each.bng().mayBeSenderOf(bng))) {
-                BngProgress next = periods().afterReport(each, sentAtMillis, interval, isUnheard);
-                until = Math.max(
-                        until,
-                        periods()
-                                .earliestEnd(
-                                        each,
-                                        next,
-                                        sentAtMillis,
-                                        () -> pool.bngs().unitsOf(each.bng()).getLongCardinality()));
+                LongSupplier leases = () -> pool.bngs().unitsOf(each.bng()).getLongCardinality();
+                BngProgress next = periods().afterReport(each, sentAtMillis, interval, isUnheard, leases);
+                until = Math.max(until, periods().earliestEnd(each, next, sentAtMillis, leases));
                 bngs.set(i, next);
             }
         }

@@ -36,7 +36,8 @@ record ReportingPeriods(SegmentRules rules, long outageEndedMillis) {
      * @param measuredMillis the time since the session's previous report, if it was on time; otherwise 0
      * @param isUnheard the pool had not heard the session since the loss
      */
-    BngProgress afterReport(BngProgress before, long atMillis, long measuredMillis, boolean isUnheard) {
+    BngProgress afterReport(
+            BngProgress before, long atMillis, long measuredMillis, boolean isUnheard, LongSupplier leases) {
         long interval = ReportInterval.exceeds(measuredMillis, before.intervalMillis())
                 ? measuredMillis
                 : before.intervalMillis();
@@ -52,10 +53,10 @@ record ReportingPeriods(SegmentRules rules, long outageEndedMillis) {
             return new BngProgress(known.bng(), interval, firstForOneMore, Math.max(atMillis, known.lastMillis()));
         }
         BngProgress next = new BngProgress(known.bng(), interval, known.firstMillis(), atMillis);
-        return !known.isDone()
-                        && (next.isDone() || atMillis - known.lastMillis() >= Math.min(interval / 4, LAG_MILLIS_MAX))
-                ? next
-                : known;
+        // With few sessions, a stored end that lags would make the gap to the next report look like a pause.
+        long lagMillis = Math.min(
+                isStrict(known) && leases.getAsLong() <= BUSY_LEASES ? jitter / 4 : interval / 4, LAG_MILLIS_MAX);
+        return !known.isDone() && (next.isDone() || atMillis - known.lastMillis() >= lagMillis) ? next : known;
     }
 
     /**

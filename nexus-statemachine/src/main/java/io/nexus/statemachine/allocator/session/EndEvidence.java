@@ -30,9 +30,11 @@ public enum EndEvidence {
     STOP_WITHOUT_CLASS(Cause.STOP_WITHOUT_CLASS),
     /** The last known session has stopped, but a session that the lease does not list may use the address. */
     UNPROVEN_STOP(Cause.UNPROVEN_STOP),
+    /** A node that was out of touch may have acknowledged the Start of another session. */
+    STOP_AFTER_OUTAGE(Cause.STOP_AFTER_OUTAGE),
     /** Only up to feature level 3: the Stop may end only a part of the line's connection. */
     PARTIAL_STOP(Cause.PARTIAL_STOP),
-    /** Only up to feature level 3: a node that was out of touch may have acknowledged the Start of another session. */
+    /** Only up to feature level 3: like STOP_AFTER_OUTAGE, but no probable end. */
     START_MAY_BE_MISSED(Cause.PARTIAL_STOP),
     /** The Stop is no proof, and the lease has dropped another session without proof. */
     UNPROVEN_STOP_IN_DOUBT(Cause.PARTIAL_STOP),
@@ -107,7 +109,7 @@ public enum EndEvidence {
     public long suspectMillis(LeaseUsage after, SessionLiveness liveness, long leaseMillis) {
         return switch (this) {
             case EARLIER_DOUBT -> liveness.remainingDoubtMillis(after);
-            case STOP_WITHOUT_CLASS, UNPROVEN_STOP, UNPROVEN_STOP_IN_DOUBT, START_MAY_BE_MISSED ->
+            case STOP_WITHOUT_CLASS, STOP_AFTER_OUTAGE, UNPROVEN_STOP, UNPROVEN_STOP_IN_DOUBT, START_MAY_BE_MISSED ->
                 Math.max(liveness.remainingDoubtMillis(after), Math.min(leaseMillis, liveness.silenceMillis()));
             default -> liveness.silenceMillis();
         };

@@ -208,7 +208,8 @@ public class LineMatcher {
             // Without a session id or Request Authenticator, a retransmission looks like any equal request.
             return isEqualToWaitingLogins(use) && all(use.users, this::isAtLoginBng);
         }
-        return Reauthentication.of(login, use.line, use.users, this::considers).isSameSession();
+        return Reauthentication.of(login, use.lease.usage(), use.users, this::considers)
+                .isSameSession();
     }
 
     protected boolean considers(Reauthentication result) {

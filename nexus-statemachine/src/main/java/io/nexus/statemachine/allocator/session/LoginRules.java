@@ -153,16 +153,17 @@ public class LoginRules {
     }
 
     /**
-     * True if the lease is the line's, and lists a session that has reported within its lease time and may be the login's own.
-     * A login without a session id may belong to any session at its BNG.
+     * True if the lease is the line's, and lists a reporting session that may be the login's own. A login without a session
+     * id may belong to any session at its BNG that is within its lease time.
      */
     public boolean mayBeRunning(AllocationRow lease, SessionLiveness liveness) {
         return any(
                         lease.usage().sessions(),
                         session -> session.state() == AccountingSession.State.OPEN
                                 && !session.isDisplaced()
-                                && !session.hasLapsed(liveness.nowMillis())
-                                && (login.sessionId().isEmpty() ? session.isAt(login.bng()) : hasOwnId(session)))
+                                && (login.sessionId().isEmpty()
+                                        ? session.isAt(login.bng()) && !session.hasLapsed(liveness.nowMillis())
+                                        : hasOwnId(session)))
                 && hasSameDeviceOrCircuit(lease.usage().lines().get(0))
                 && matcher.match(lease, true, false, liveness).isSameLine();
     }

@@ -9,6 +9,7 @@ import static io.nexus.statemachine.model.AccessLine.differ;
 import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.LoginAttempt;
 import java.util.List;
 import java.util.function.Predicate;
@@ -22,7 +23,10 @@ import java.util.function.Predicate;
  */
 @Internal
 public enum Reauthentication {
-    /** The circuit id and all attributes but the remote id agree, and a live session has the id or names it as its parent. */
+    /**
+     * The request shows the device or circuit of a session that has the id or names it as its parent, even of a lapsed
+     * one. It equals that session's login, or has its circuit id and, as far as the lease knows, its ports.
+     */
     SAME_ACCESS(true),
     /** No live session at the login's BNG has its session id or, if it has none, its Request Authenticator. */
     NOT_LISTED(false),
@@ -72,18 +76,13 @@ public enum Reauthentication {
     /** Compares a login with the line of a lease and that line's live sessions. */
     static Reauthentication of(
             LoginAttempt login,
-            AccessLine line,
+            LeaseUsage usage,
             List<AccountingSession> users,
             Predicate<Reauthentication> isConsidered) {
+        AccessLine line = usage.lines().get(0);
         AccessLine other = login.line();
         String id = login.sessionId();
-        List<AccountingSession> listed = filter(
-                users,
-                session -> session.isUser()
-                        && session.isAt(login.bng())
-                        && (id.isEmpty()
-                                ? session.login() == login.login()
-                                : session.id().equals(id)));
+        List<AccountingSession> listed = filter(users, session -> isOf(login, session));
         boolean isSameCircuit = agree(line.agentCircuit(), other.agentCircuit());
         boolean isSameDevice = line.hasSameDevice(other);
         boolean isOtherPort = differ(line.portId(), other.portId());
@@ -91,7 +90,15 @@ public enum Reauthentication {
         for (Reauthentication result : ORDER) {
             boolean applies = switch (result) {
                 case SAME_ACCESS ->
-                    isSameAccess && (!listed.isEmpty() || any(users, session -> isChildOf(login, session)));
+                    any(
+                            usage.sessions(),
+                            session -> !session.isDisplaced()
+                                    && (isOf(login, session) || isChildOf(login, session))
+                                    && (isSameAccess
+                                            || ((isSameCircuit || isSameDevice)
+                                                    && login.login() != 0
+                                                    && session.login() == login.login())
+                                            || (isSameCircuit && hasLostBinding(session, users))));
                 case NOT_LISTED -> listed.isEmpty();
                 case OTHER_ACCESS ->
                     !agree(line.mac(), other.mac())
@@ -134,6 +141,23 @@ public enum Reauthentication {
             }
         }
         return SUPERSEDED;
+    }
+
+    private static boolean isOf(LoginAttempt login, AccountingSession session) {
+        return session.isUser()
+                && session.isAt(login.bng())
+                && (login.sessionId().isEmpty()
+                        ? session.login() == login.login()
+                        : session.id().equals(login.sessionId()));
+    }
+
+    /** True if the lease has the ports of an unstarted login, such as a late duplicate of the line's previous one. */
+    private static boolean hasLostBinding(AccountingSession session, List<AccountingSession> users) {
+        return any(
+                users,
+                other -> other.isPending()
+                        && other.loginAtMillis() > session.loginAtMillis()
+                        && !(other.isAt(session.bng()) && other.id().equals(session.id())));
     }
 
     private static boolean isChildOf(LoginAttempt login, AccountingSession session) {

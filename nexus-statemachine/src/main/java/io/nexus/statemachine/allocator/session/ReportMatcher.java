@@ -317,6 +317,13 @@ public class ReportMatcher {
         return report.login() != 0 && session.login() == report.login() && !report.is(Flag.STOP);
     }
 
+    /** True if the entry lists the reporting session as another line's. */
+    public boolean isForeignEntry(AccountingSession session) {
+        return session.state() == State.FOREIGN
+                && session.id().equals(report.sessionId())
+                && session.isAt(report.bng());
+    }
+
     /** True for a link of a multilink bundle. */
     public boolean followsBundle() {
         return report.links() > 0;

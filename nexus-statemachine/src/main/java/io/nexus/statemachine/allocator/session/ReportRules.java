@@ -139,10 +139,10 @@ public class ReportRules {
             return isProof ? EndEvidence.EARLIER_DOUBT : EndEvidence.UNPROVEN_STOP_IN_DOUBT;
         } else if (isProof) {
             return EndEvidence.PROOF;
+        } else if (!report.is(Flag.HAS_TAGGED_LEASE) && liveness.mayHaveMissedStart(before, leaseMillis)) {
+            return EndEvidence.STOP_AFTER_OUTAGE;
         }
-        return endsConnection(reference) && !liveness.mayHaveMissedStart(before, leaseMillis)
-                ? EndEvidence.STOP_WITHOUT_CLASS
-                : EndEvidence.UNPROVEN_STOP;
+        return endsConnection(reference) ? EndEvidence.STOP_WITHOUT_CLASS : EndEvidence.UNPROVEN_STOP;
     }
 
     /** False if the Stop may end only another address family, a service, or a link of a bundle whose size is unknown. */

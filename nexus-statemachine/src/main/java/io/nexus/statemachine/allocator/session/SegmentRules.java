@@ -71,7 +71,7 @@ public class SegmentRules {
         return true;
     }
 
-    /** An Accounting-On whose Event-Timestamp lies in the future spares the logins that may have overtaken it. */
+    /** An Accounting-On spares the logins that only a slow lease clock may have dated before it. */
     public boolean sparesOvertakingLogins() {
         return true;
     }

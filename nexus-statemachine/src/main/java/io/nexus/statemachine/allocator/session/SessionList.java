@@ -105,7 +105,8 @@ public final class SessionList {
     /** Like {@link #take}, for sessions that may still be up. The Stop of another one then proves no end of the lease. */
     public List<AccountingSession> takeByInference(Predicate<AccountingSession> test) {
         List<AccountingSession> taken = take(test);
-        for (AccountingSession dropped : filter(taken, liveness::leavesDoubt)) {
+        for (AccountingSession dropped :
+                filter(taken, each -> liveness.leavesDoubt(each) && !liveness.isRepeatedLogin(each, sessions))) {
             doubtSinceMillis = liveness.nowMillis();
             if (!has(later -> DisplacedSessions.hasReplaced(later, dropped))) {
                 sessions.replaceAll(session -> DisplacedSessions.afterInferredEnd(session, dropped));

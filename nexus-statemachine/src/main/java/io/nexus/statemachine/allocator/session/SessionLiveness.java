@@ -83,6 +83,18 @@ public class SessionLiveness {
                 || (session.isReporting() && session.timing().path() != SessionTiming.SUPERSEDED);
     }
 
+    /** True if the entry is a repeated login of a session that stays listed, so that its lapse leaves no doubt. */
+    protected boolean isRepeatedLogin(AccountingSession login, List<AccountingSession> remaining) {
+        return login.isPending()
+                && !login.id().isEmpty()
+                && any(
+                        remaining,
+                        session -> session.isUser()
+                                && session.id().equals(login.id())
+                                && session.isAt(login.bng())
+                                && session.login() == login.login());
+    }
+
     /** True if the lease has dropped such a session, within the time for which an address stays suspect. */
     public boolean isInDoubt(LeaseUsage usage) {
         return remainingDoubtMillis(usage) > 0;
@@ -163,7 +175,8 @@ public class SessionLiveness {
         BngRow.Heard heard = bng.heard();
         // A service extends its parent's deadline without a report of the parent.
         boolean isHeardUpToDeadline = heard.untilMillis() >= session.expiresAtMillis() - bng.expectedMillis() / 2;
-        long heardMillis = heard.untilMillis() - Math.max(heard.sinceMillis(), session.seenAtMillis());
+        long heardMillis = heard.untilMillis()
+                - Math.max(heard.sinceMillis(), Math.max(session.seenAtMillis(), guard.evidenceSinceMillis()));
         long needed = evidenceMillis(Math.max(bng.expectedMillis(), leaseMillis / REPORTS_PER_LEASE));
         return isHeardUpToDeadline && heardMillis >= needed && wasPathHeard(session, bng, needed);
     }

@@ -93,6 +93,9 @@ public final class SessionTracker {
 
     /** Lists the session as open, and extends it. */
     public Result open(boolean mayClaim) {
+        if (matcher.followsBundle()) { // the link may have reported before the lease knew its bundle
+            sessions.take(matcher::isForeignEntry);
+        }
         List<AccountingSession> replaced = new ArrayList<>(sessions.take(matcher::isSameSession));
         if (replaced.isEmpty() && report.sessionId().isEmpty()) {
             takeOnlySession(replaced);

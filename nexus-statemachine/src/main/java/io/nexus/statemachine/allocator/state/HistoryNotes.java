@@ -70,7 +70,7 @@ public final class HistoryNotes {
 
     /** Records the time for which an address was suspect, when the row that shows it goes away. */
     public void suspicionEnded(PoolState pool, long unit, FormerRow suspect) {
-        if (!Objects.requireNonNull(suspect.suspicion()).cause().isProbable()) {
+        if (Objects.requireNonNull(suspect.suspicion()).cause().warns()) {
             addSuspect(pool, unit, suspect.endedAtMillis(), Math.min(nowMillis, suspect.freeAtMillis()));
         }
         marksEnded(pool, unit, suspect);

@@ -1,5 +1,6 @@
 package io.nexus.api.service.radius.level3;
 
+import io.nexus.api.error.Problem;
 import io.nexus.api.service.radius.plan.LoginPlan;
 import io.nexus.api.service.read.StoredUnit;
 import java.util.List;
@@ -22,5 +23,10 @@ public class Level3LoginPlan extends LoginPlan {
     @Override
     protected boolean mayHavePlainLease(List<StoredUnit> units) {
         return true;
+    }
+
+    @Override
+    public boolean retriesAfterCatchUp(Problem failure) {
+        return false;
     }
 }

@@ -38,6 +38,7 @@ import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.Suspicion;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -260,6 +261,18 @@ public class LoginPlan {
             }
         }
         return new ArrayList<>(ordered);
+    }
+
+    /** True if the leader knows a lease of the line under an identity that this plan lacks. */
+    public boolean retriesAfterCatchUp(Problem failure) {
+        return failure.equals(LineLeaseService.REPLICA_BEHIND);
+    }
+
+    /** Adds the name's other holders, because a leader sees fewer of its leases and may take one for the line's. */
+    public List<Identity> allIdentities(LeaseSource source) {
+        Set<Identity> all = new LinkedHashSet<>(identities(source));
+        in(source, subscriber.leases()).forEach(unit -> all.add(unit.row().holder()));
+        return List.copyOf(all);
     }
 
     /** Without such a lease, a line returns to its own lapsed one, because a full group has no other address for it. */

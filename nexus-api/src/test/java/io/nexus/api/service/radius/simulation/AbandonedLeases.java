@@ -83,7 +83,10 @@ final class AbandonedLeases implements Observer {
             lease.bngs.add(packet.bng());
             lease.lines.add(packet.line());
             if (!packet.isAccessRequest()) {
-                lease.intervals.reported(packet, loop.now(), isCommitted && !isOlderThanItsLogin(packet));
+                lease.intervals.reported(
+                        packet,
+                        loop.now(),
+                        isCommitted && !isOlderThanItsLogin(packet) && !packet.understatesDelay(loop.now()));
             }
         }
     }
@@ -124,7 +127,8 @@ final class AbandonedLeases implements Observer {
         if (!packet.isInterimUpdate()) {
             firstUpdateMillisBySession.remove(packet.session());
         } else if (loop.now() - firstUpdateMillisBySession.computeIfAbsent(packet.session(), first -> loop.now())
-                > Bng.DRAIN_MILLIS) {
+                        > Bng.DRAIN_MILLIS
+                && reachesAPool(packet)) {
             heard.answered(packet, answer);
         }
         if (packet.isStop()) {
@@ -134,7 +138,7 @@ final class AbandonedLeases implements Observer {
         }
     }
 
-    /** A report that has no Class and names no address of a family may mean any such lease of its user name. */
+    /** A report that names no address of a family may mean any such lease of its user name, unless its Class names one. A link's Class does not name its bundle's. */
     private void useReportedLeases(Packet report, boolean isCommitted) {
         Set<String> tagged = addressesByClass.get(report.attributes().getOrDefault("Class", ""));
         if (tagged != null) {
@@ -145,6 +149,7 @@ final class AbandonedLeases implements Observer {
             if (named != null) {
                 use(named, report, isCommitted);
             } else if (tagged == null
+                    || report.attributes().containsKey("Acct-Link-Count")
                     || tagged.stream()
                             .noneMatch(address -> Answer.attributeOf(address).equals(attribute))) {
                 useLeasesOfName(
@@ -153,6 +158,11 @@ final class AbandonedLeases implements Observer {
                         address -> Answer.attributeOf(address).equals(attribute));
             }
         }
+    }
+
+    private boolean reachesAPool(Packet report) {
+        return report.addresses().isEmpty()
+                || report.addresses().values().stream().anyMatch(leases::containsKey);
     }
 
     private void useLeasesOfName(Packet packet, boolean isCommitted, Predicate<String> addresses) {

@@ -12,6 +12,7 @@ final class AccountingSession {
     private final long startMillis;
     private boolean open = true;
     private boolean acknowledged;
+    private boolean hasStopArrived;
     private boolean previousWasReliable;
     private boolean previousWasAnswered;
 
@@ -38,6 +39,10 @@ final class AccountingSession {
     /** True once Nexus has answered a report of this session. */
     boolean isAcknowledged() {
         return acknowledged;
+    }
+
+    boolean hasStopArrived() {
+        return hasStopArrived;
     }
 
     void start() {
@@ -77,7 +82,12 @@ final class AccountingSession {
         open = false;
         connection
                 .line()
-                .request(connection.bng(), report("Stop"), Packet.Delivery.UNRELIABLE, holdMillis, answer -> {});
+                .request(
+                        connection.bng(),
+                        report("Stop"),
+                        Packet.Delivery.UNRELIABLE,
+                        holdMillis,
+                        answer -> hasStopArrived = answer != null && !answer.equals(Answer.BUFFERED));
     }
 
     /** Ends the session without a Stop. */

@@ -48,6 +48,10 @@ final class BngClock {
         return DATE.format(Instant.ofEpochMilli(loop.now() + offsetMillis));
     }
 
+    static long parse(String timestamp) {
+        return DATE.parse(timestamp, Instant::from).toEpochMilli();
+    }
+
     boolean isAlwaysRight() {
         return !startsWrong && !resetsAtBoot;
     }

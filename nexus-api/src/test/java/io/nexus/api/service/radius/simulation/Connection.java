@@ -27,6 +27,7 @@ final class Connection {
     private final Map<String, String> requested;
 
     private final List<AccountingSession> sessions = new ArrayList<>();
+    private final List<AccountingSession> opened = new ArrayList<>();
     private final Map<String, String> changedAttributes = new TreeMap<>();
     private final long sinceMillis;
     /** The interval from the subscriber's profile, which overrides any other; 0 for none. */
@@ -36,7 +37,6 @@ final class Connection {
 
     private boolean up = true;
 
-    private int sessionsOpened;
     private int links;
     private int keepAlivesInFlight;
 
@@ -159,11 +159,12 @@ final class Connection {
         switch (bng().profile.sessions()) {
             case SINGLE -> {}
             case SERVICES -> {
-                boolean looksLikeBundle = sessions.size() > 1 && mayShowOnlyUnmarkedServices();
+                boolean looksLikeBundle = opened.stream().skip(1).anyMatch(service -> !service.hasStopArrived())
+                        && mayShowOnlyUnmarkedServices();
                 if (starts && !looksLikeBundle) {
                     String id = bng().newSessionId();
                     open(login, accept, id, bng().profile.vendor().service(login.sessionId(), id), requested);
-                } else {
+                } else if (sessions.size() > 1) {
                     run.trace().reached(Scenario.SERVICE_SESSION_STOPPED);
                     stop(sessions.remove(random.between(1, sessions.size() - 1)));
                 }
@@ -199,6 +200,10 @@ final class Connection {
         Map<String, String> port = new TreeMap<>(login.port());
         changedAttributes.forEach(port::replace);
         Login again = login.repeatedAt(loop.now(), port);
+        if (!changedAttributes.isEmpty()
+                && loop.now() - sinceMillis <= run.faults().lagMillisMax()) {
+            line.doubt(Exemption.REPLICA_LAG); // a node that lacks the login answers with another Class
+        }
         keepAliveSent();
         line.request(bng(), again.accessRequest(), Packet.Delivery.UNRELIABLE, 0, answer -> {
             keepAliveFinished();
@@ -280,7 +285,7 @@ final class Connection {
         }
         AccountingSession session = new AccountingSession(run, this, attributes, accounted);
         sessions.add(session);
-        sessionsOpened++;
+        opened.add(session);
         session.start();
     }
 
@@ -322,7 +327,7 @@ final class Connection {
     private boolean drainIfAmbiguous(AccountingSession session) {
         BngProfile profile = bng().profile;
         boolean ambiguous = !session.isAcknowledged()
-                && sessionsOpened > 1
+                && opened.size() > 1
                 && !(profile.sessions() == BngProfile.Sessions.SERVICES
                         && profile.vendor().marksServices())
                 && !(profile.echoesClass() && !run.isp().releasedConfiguration())

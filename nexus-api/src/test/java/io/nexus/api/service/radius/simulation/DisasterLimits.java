@@ -16,10 +16,12 @@ final class DisasterLimits implements Limits {
     private final Run run;
     private final EventLoop loop;
     private final SessionTables tables;
+    private final NodeClocks clocks;
     private final IdentityHashMap<Packet, Long> receivedMillis = new IdentityHashMap<>();
     private long repairedMillis;
 
-    DisasterLimits(Run run, SessionTables tables) {
+    DisasterLimits(Run run, SessionTables tables, NodeClocks clocks) {
+        this.clocks = clocks;
         this.run = run;
         this.loop = run.loop();
         this.tables = tables;
@@ -115,6 +117,15 @@ final class DisasterLimits implements Limits {
         }
     }
 
+    /** A Stop can end the lease before the node has answered the report that began it. */
+    @Override
+    public void leaseBegan(Lease lease) {
+        Packet cause = loop.cause();
+        if (cause != null && !cause.isAccessRequest() && !cause.isStop()) {
+            reported(tables.useOf(lease.address), cause);
+        }
+    }
+
     private void granted(@Nullable AddressUse use, Packet login) {
         if (use != null
                 && !use.line.equals(login.line())
@@ -134,6 +145,12 @@ final class DisasterLimits implements Limits {
     @Override
     public @Nullable Exemption ofLeaseEnd(AddressUse use, @Nullable UnitRow row) {
         Packet cause = loop.cause();
+        if (cause != null
+                && cause.line() == null
+                && use.hasOutlivedLoss
+                && use.fromMillis <= clocks.wrongUntilMillis()) {
+            use.loseProtection(Exemption.FORGOTTEN_CLOCK_STEP, loop.now());
+        }
         boolean isStopOfSibling = cause != null
                 && cause.isStop()
                 && use.line.equals(cause.line())

@@ -59,7 +59,7 @@ final class DisasterSchedule implements FaultSchedule {
         deadline = run.observe(new LearningDeadline(run, cluster));
         this.history = history;
         random = run.scheduleRandom();
-        limits = new DisasterLimits(run, seen.tables());
+        limits = new DisasterLimits(run, seen.tables(), cluster.clocks);
         server = new RadiusServer(run, cluster, outages);
     }
 
@@ -116,6 +116,9 @@ final class DisasterSchedule implements FaultSchedule {
 
     @Override
     public void resumeStalledPools() {
+        if (cluster.clocks.leaseTime().toEpochMilli() < loop.now() - Bng.DRAIN_MILLIS) {
+            cluster.clocks.confirm();
+        }
         List<PoolEntry> learning = cluster.learningPools();
         if (!learning.isEmpty() && learning.stream().allMatch(deadline::awaitsSilentBng)) {
             learning.forEach(pool -> run.finding(Kind.POOL_DID_NOT_RESUME, null, null)

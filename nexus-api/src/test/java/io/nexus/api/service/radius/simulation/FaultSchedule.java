@@ -17,6 +17,6 @@ interface FaultSchedule {
         return true;
     }
 
-    /** The operator ends the wait of each learning pool that cannot resume by itself. */
+    /** The operator corrects a slow lease clock, and ends the wait of each learning pool that cannot resume by itself. */
     default void resumeStalledPools() {}
 }

@@ -220,4 +220,12 @@ final class ImpatientLimits implements Limits {
                 .findFirst()
                 .orElse(null);
     }
+
+    /** True if a lease of the line has ended in use, and a further link or a rewritten user name may have got it back. */
+    boolean mayBeKnownAsAnotherLine(AccessLine line) {
+        return seen.tables()
+                .usesOf(line.connection())
+                .anyMatch(use -> use.whyLeaseEnded != null
+                        && (use.connection.links() > 1 || seen.leases().latest(use.address).hasReportedName));
+    }
 }

@@ -116,11 +116,16 @@ final class ImpatientSchedule implements FaultSchedule {
         Bng bng = random.oneOf(topology.lines).bng();
         List<AccessLine> online =
                 topology.linesAt(bng).stream().filter(limits::ownsAllAddresses).toList();
-        restart(bng, () -> online.forEach(line -> loop.after(random.between(3_000, 6_000), () -> checkReturn(line))));
+        List<AccessLine> relearnt =
+                online.stream().filter(limits::mayBeKnownAsAnotherLine).toList();
+        restart(
+                bng,
+                () -> online.forEach(line ->
+                        loop.after(random.between(3_000, 6_000), () -> checkReturn(line, relearnt.contains(line)))));
         cluster.run(100_000);
     }
 
-    private void checkReturn(AccessLine line) {
+    private void checkReturn(AccessLine line, boolean isRelearnt) {
         if (!seen.spare().hasSpareSince(Answer.IPV4, loop.now(), cluster.reservations())) {
             run.trace().reached(Scenario.RETURN_TO_FULL_POOL);
         }
@@ -133,7 +138,7 @@ final class ImpatientSchedule implements FaultSchedule {
                         .active()
                         .anyMatch(lease -> lease.address.equals(line.staticAddress()) && lease.line == null);
                 run.finding(Kind.REFUSED_AFTER_RESTART, line, line.staticAddress())
-                        .unless(Exemption.LINE_AWAITS_EVIDENCE, isPassedOn)
+                        .unless(Exemption.LINE_AWAITS_EVIDENCE, isPassedOn || isRelearnt)
                         .report(line + " is not back");
             }
         });

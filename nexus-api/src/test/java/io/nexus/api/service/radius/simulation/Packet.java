@@ -82,6 +82,13 @@ record Packet(
         return 1_000 * Long.parseLong(attributes.getOrDefault("Acct-Delay-Time", "0"));
     }
 
+    /** True if a correct Event-Timestamp shows a replay that Acct-Delay-Time omits. */
+    boolean understatesDelay(long nowMillis) {
+        return bng.datesReportsCorrectly()
+                && nowMillis - delayMillis() - BngClock.parse(attributes.get("Event-Timestamp"))
+                        > 2 * Faults.TRANSIT_MILLIS_MAX;
+    }
+
     boolean isOfRunningSession() {
         Connection connection = line == null || isStop() ? null : line.connection();
         return connection != null && connection.bng().equals(bng) && connection.hasSession(sessionId());

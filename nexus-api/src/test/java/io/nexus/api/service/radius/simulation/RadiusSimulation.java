@@ -34,7 +34,7 @@ import java.util.stream.Stream;
  *       {@link ImpatientSchedule} has unlimited loss.
  *   <li>A per-family or per-link session stops before the server has received any report of a sibling that goes on. That
  *       Stop looks like the Stop of the only session. A service session names its parent, so it may stop at any time.
- *   <li>Two service sessions that only Acct-Multi-Session-Id relates run at once before their parent has reported, and
+ *   <li>Two service sessions that only Acct-Multi-Session-Id relates overlap, as the server sees them, before their parent has reported, and
  *       the login had no session id. They look like the links of a bundle.
  *   <li>A connection had several sessions, the first report of one arrives after the line's next login, and no session
  *       id, Class or service attribute ties it to its own login. It looks like the first report of the new login.

@@ -70,7 +70,7 @@ final class Recovery implements Observer {
         long began = run.loop().now();
         while (isUnfinished()
                 && run.loop().now() - began
-                        < (mayAwaitEvidence && areAllExcused() ? EXCUSED_WAIT_MILLIS : WAIT_MILLIS)) {
+                        < (mayAwaitEvidence && areAllExcused() ? EXCUSED_WAIT_MILLIS : waitMillis(began))) {
             schedule.resumeStalledPools();
             for (AccessLine line : lines) {
                 if (isWaiting(line) && line.mayLogIn()) {
@@ -90,6 +90,11 @@ final class Recovery implements Observer {
                     .unless(mayAwaitEvidence && refusal != null ? refusal.exemption : null)
                     .report(line + " gets " + (refusal == null ? "no answer" : refusal.answer));
         }
+    }
+
+    /** A lease clock that is ahead runs at a tenth of its speed, and so do all waits. */
+    private long waitMillis(long beganMillis) {
+        return cluster.clocks.wrongUntilMillis() >= beganMillis ? 10 * WAIT_MILLIS : WAIT_MILLIS;
     }
 
     private boolean isUnfinished() {

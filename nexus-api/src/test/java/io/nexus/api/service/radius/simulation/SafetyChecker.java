@@ -149,6 +149,11 @@ final class SafetyChecker implements Observer {
                         login.visible().sessionId().isEmpty()
                                 && own.stream().anyMatch(lease -> lease.seemsAtAnotherBng(line, login)))
                 .unless(
+                        Exemption.UNREPLICATED_LOGIN,
+                        login.sentMillis() - connection.sinceMillis()
+                                        <= run.faults().lagMillisMax()
+                                && leases.active().anyMatch(lease -> line.equals(lease.line) && !own.contains(lease)))
+                .unless(
                         Exemption.APPARENT_CONFLICT,
                         answer.refusal() != Reason.SEGMENT_RECOVERING
                                 && (login.bng().profile.looksLikeTwins()

@@ -4,7 +4,6 @@ import io.nexus.api.service.history.HistoryEntry;
 import io.nexus.api.service.history.HistoryReader;
 import io.nexus.api.service.radius.simulation.Violation.Kind;
 import io.nexus.statemachine.model.PoolEntry;
-import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.Doubt;
 import io.nexus.statemachine.rows.LearningRow;
 import java.util.HashMap;
@@ -60,11 +59,14 @@ final class TrueHistory implements Observer {
         }
     }
 
-    /** A link of a bundle that reports before the first link looks like a second line. */
+    /** A link of a bundle that reports before the first link looks like a second line. A session whose lease has gone to another line is one. */
     @Override
     public void answered(Packet packet, Answer answer) {
-        if (answer.refusal() == Reason.ADDRESS_TAKEN
-                && packet.bng().profile.sessions() == BngProfile.Sessions.MULTILINK) {
+        if (answer.refusesAddress()
+                && (packet.bng().profile.sessions() == BngProfile.Sessions.MULTILINK
+                        || packet.addresses().values().stream()
+                                .map(tables::useOf)
+                                .anyMatch(use -> use != null && use.whyLeaseEnded != null))) {
             disputed.addAll(packet.addresses().values());
         }
     }

@@ -1,0 +1,23 @@
+package io.nexus.statemachine.allocator.legacy;
+
+import io.nexus.statemachine.allocator.session.SessionLiveness;
+import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.rows.BngRow;
+import io.nexus.statemachine.rows.ExpiryGuardRow;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** At feature level 3, every lapsed login puts its lease in doubt. */
+class Level3Liveness extends SessionLiveness {
+
+    Level3Liveness(long nowMillis, ExpiryGuardRow guard, Function<Bng, @Nullable BngRow> bngs) {
+        super(nowMillis, guard, bngs);
+    }
+
+    @Override
+    protected boolean isRepeatedLogin(AccountingSession login, List<AccountingSession> remaining) {
+        return false;
+    }
+}
