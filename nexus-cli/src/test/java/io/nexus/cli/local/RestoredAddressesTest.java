@@ -64,6 +64,7 @@ final class RestoredAddressesTest {
         keep("leaver", 2, 0);
         keep("mover", 3, 3_600);
         keep("returner", 4, 3_600);
+        run(0, "session list"); // This commits the session records, which a report writes up to 100 ms later.
         run(0, "backup " + dir.resolve("backup"));
         for (String subscriber : List.copyOf(KEPT.keySet())) {
             gateway.release(ReleaseRequest.newBuilder()
