@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -52,11 +53,14 @@ final class Radclient {
         this.accountingPort = accountingPort;
         this.secret = secret;
         this.commonAttributes = commonAttributes;
+        // Clients share a directory, and another one's radclient may be reading the file.
+        Path draft = Files.createTempFile(Files.createDirectories(dir.resolve("dictionaries")), "draft", "");
         Files.write(
-                Files.createDirectories(dir.resolve("dictionaries")).resolve("dictionary"),
+                draft,
                 DICTIONARIES.stream()
                         .map(name -> "$INCLUDE /usr/share/freeradius/dictionary." + name)
                         .toList());
+        Files.move(draft, draft.resolveSibling("dictionary"), StandardCopyOption.ATOMIC_MOVE);
     }
 
     /** Makes {@link #access} and {@link #accounting} retransmit, as a BNG does. */
