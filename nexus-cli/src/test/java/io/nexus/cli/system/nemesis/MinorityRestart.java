@@ -100,6 +100,7 @@ final class MinorityRestart {
                         "30",
                         "-s",
                         survivor.grpcAddress());
+        scene.load().recoveryEnds();
         scene.say("  " + survivor.name() + " has recovered the segments");
         checkStillServed(alone);
         others.forEach(scene.lab()::letGo);

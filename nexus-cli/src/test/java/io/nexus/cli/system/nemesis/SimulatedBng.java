@@ -86,13 +86,14 @@ final class SimulatedBng {
                 Attribute.text(Attribute.NAS_PORT_ID, "ae0:" + line),
                 Attribute.text(Attribute.CALLING_STATION_ID, "02:00:00:00:0" + number + ":0" + line)));
         long start = System.nanoTime();
+        long endedRecoveries = load.endedRecoveries();
         RadiusMessage response = radius.exchange(RadiusMessage.ACCESS_REQUEST, attributes);
         if (response == null) {
             return;
         }
         Attribute address = response.first(Attribute.FRAMED_IP_ADDRESS);
         if (response.code() != RadiusMessage.ACCESS_ACCEPT) {
-            rejected(id, user, response);
+            rejected(id, user, response, load.recoveries() > endedRecoveries);
         } else if (address == null || user.equals(MockAaaServer.UNKNOWN_USER)) {
             proxy.violation(id + " of " + user + " was accepted without an address or the AAA server's consent");
         } else {
@@ -110,14 +111,16 @@ final class SimulatedBng {
         return (octets[0] & 0xff) + "." + (octets[1] & 0xff) + "." + (octets[2] & 0xff) + "." + (octets[3] & 0xff);
     }
 
-    /** A temporary failure must leave the BNG without a response, so only a full pool explains the node's own reject. */
-    private void rejected(String id, String user, RadiusMessage reject) {
+    /** A node may reject a new login only if every node would: the pool is full, or it learns after a recovery. */
+    private void rejected(String id, String user, RadiusMessage reject, boolean overlapsRecovery) {
         Attribute message = reject.first(Attribute.REPLY_MESSAGE);
         String reason = message == null ? "" : new String(message.value(), StandardCharsets.UTF_8);
         if (user.equals(MockAaaServer.UNKNOWN_USER)) {
             proxy.count("logins that the AAA server rejected");
         } else if (reason.contains("POOL_EXHAUSTED")) {
             proxy.count("logins rejected by the full pool");
+        } else if (overlapsRecovery && reason.contains("SEGMENT_RECOVERING")) {
+            proxy.count("logins rejected by the learning pool");
         } else {
             proxy.violation(id + " was rejected: " + reason);
         }

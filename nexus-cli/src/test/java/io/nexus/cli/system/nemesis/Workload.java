@@ -40,6 +40,7 @@ final class Workload implements AutoCloseable {
     private final long pauseNanos;
     private final AtomicLong unanswered = new AtomicLong();
     private final AtomicLong recoveries = new AtomicLong();
+    private final AtomicLong endedRecoveries = new AtomicLong();
     private final ReadWriteLock suspension = new ReentrantReadWriteLock(true);
     private volatile boolean stopped;
 
@@ -88,6 +89,15 @@ final class Workload implements AutoCloseable {
     /** Called before `nexus segment recover`, which may invalidate the tokens that were issued until then. */
     void recoveryBegins() {
         recoveries.incrementAndGet();
+    }
+
+    /** Called after `nexus pool resume`, when no pool learns any more. */
+    void recoveryEnds() {
+        endedRecoveries.incrementAndGet();
+    }
+
+    long endedRecoveries() {
+        return endedRecoveries.get();
     }
 
     long recoveries() {
