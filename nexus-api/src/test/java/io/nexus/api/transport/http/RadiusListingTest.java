@@ -101,12 +101,19 @@ class RadiusListingTest extends RadiusSessionTestBase {
     @Test
     void listedAddress_isSettledOnlyByALaterStopOfItsBng() {
         new Listing("192.0.2.1").apply("PROTECT", FREE);
-        atSecondBng(unknown(FREE)).report("Stop");
+        atSecondBng(unknown(FREE)).report("Stop", "Event-Timestamp", inSeconds(0));
+        unknown(FREE).report("Stop", ID, "undated");
+        unknown(FREE).report("Stop", ID, "replayed", "Event-Timestamp", inSeconds(-60));
+        unknown(FREE).report("Stop", ID, "fast clock", "Event-Timestamp", inSeconds(3_600));
         unknown(FREE).report("Stop", ID, "earlier", "Acct-Delay-Time", "60");
         assertThat(fill()).doesNotContain(FREE);
 
-        unknown(FREE).report("Stop");
+        unknown(FREE).report("Stop", "Event-Timestamp", inSeconds(0));
         assertThat(fill()).containsExactly(FREE);
+    }
+
+    private String inSeconds(long seconds) {
+        return Long.toString(http.cluster.clockMillis.get() / 1_000 + seconds);
     }
 
     @Test
@@ -155,6 +162,7 @@ class RadiusListingTest extends RadiusSessionTestBase {
         pass(1, 1_200, ann, witness);
         pass(lostBeforeListing, 1_200, witness);
         assertThat(new Listing("bng-1").apply("PROTECT", address)).containsExactly("AGREED");
+        unknown(address).report("Stop"); // a replay from the address's previous user
         pass(8, 1_200, witness);
 
         assertThat(fill()).doesNotContain(address);
@@ -216,6 +224,34 @@ class RadiusListingTest extends RadiusSessionTestBase {
 
         assertThat(listing.apply("END_REPLACED", ann.ip())).containsExactly("ENDED");
         assertThat(RadiusLine.holder(http, ann.ip())).isEqualTo("bob");
+    }
+
+    @Test
+    void sessionBeforeARedial_endsAtOnce_andItsAddressGoesLast() {
+        RadiusLine ann = line("ann", 1).up();
+        Listing beforeCrash = new Listing("bng-1");
+        String address = ann.with(ID, "redial").up().ip();
+        assertThat(beforeCrash.apply("END_REPLACED", address)).containsExactly("RECENT");
+
+        Listing listing = new Listing("bng-1");
+        listing.apply("PROTECT", address);
+        assertThat(listing.apply("END_REPLACED", address)).containsExactly("ENDED");
+        assertThat(ann.leased()).containsExactly(true);
+
+        assertThat(ann.report("Stop").leased()).containsExactly(false);
+        assertThat(http.get("/api/v1/explain?ip=" + address).body()).contains("possibly still used");
+        assertThat(fill()).hasSize(5).endsWith(address);
+    }
+
+    @Test
+    void sessionThatReportsAfterARedial_isNotReplaced() {
+        RadiusLine first = line("ann", 1).up();
+        http.cluster.passSeconds(60);
+        assertThat(line("ann", 1).with(ID, "second").up().ip()).isEqualTo(first.ip());
+        http.cluster.passSeconds(60);
+        first.accounting(UPDATE);
+
+        assertThat(new Listing("bng-1").apply("END_REPLACED", first.ip())).containsExactly("RECENT");
     }
 
     @Test

@@ -39,7 +39,7 @@ public final class ListingComparison {
     private final Set<RadiusAttribute> kinds = EnumSet.noneOf(RadiusAttribute.class);
     private final Set<Use> uses = new HashSet<>();
     private final Set<Session> listedSessions = new HashSet<>();
-    private boolean endsAtPager;
+    private List<String> doubtsOfText = List.of();
     private boolean isEmpty;
 
     private record Line(String subscriber, long key) {
@@ -63,7 +63,7 @@ public final class ListingComparison {
     }
 
     public void compare(SessionListing listing) {
-        endsAtPager = listing.endsAtPager();
+        doubtsOfText = listing.doubts();
         Map<PoolListing, List<ListingFinding>> missing = new HashMap<>();
         pools.forEach(pool -> missing.put(pool, compare(pool, listing)));
         isEmpty = kinds.isEmpty();
@@ -155,9 +155,7 @@ public final class ListingComparison {
         if (isEmpty) {
             doubts.add("The listing has no address of the pools.");
         }
-        if (endsAtPager) {
-            doubts.add("The listing ends at the prompt of a pager.");
-        }
+        doubts.addAll(doubtsOfText);
         if (since > 0) {
             doubts.add("The listing lacks " + Plurals.count(since, "session") + " that reported afterwards.");
         }

@@ -43,27 +43,43 @@ public final class SessionListing {
     private static final Pattern PAGER = Pattern.compile(
             "(?i)<?-{2,4} ?\\(?more(?: \\d++%)?\\)? ?-{2,4}>?|Press any key to continue \\(Q to quit\\)|Press Q to quit[^\\r\\n.]{0,120}\\.|-- \\[Q quit[^]\\r\\n]{0,80}]");
 
+    /** The total of Junos, "Total subscribers", does not match, because it includes VLANs without an address. */
+    private static final Pattern TOTAL = Pattern.compile(
+            "(?im)^\\h*+(?:total (?:users|sessions)|number of (?:active )?(?:subscribers|sessions))\\h*+:\\h*+(\\d{1,9})\\b");
+
+    /** A total may include this many sessions that have no address yet. */
+    private static final int UNADDRESSED_PERCENT_MAX = 2;
+
+    /** The last characters of command prompts, XML and JSON, which need no line end. */
+    private static final String CLOSING_CHARACTERS = "#>$%]}";
+
     /** The shortest prefix length that the text gives each address. */
     private final NavigableMap<Prefix, Integer> lengths = new TreeMap<>();
 
     private final Map<Prefix, String> names = new HashMap<>();
-    private final boolean endsAtPager;
+    private final List<String> doubts = new ArrayList<>();
 
     /** Reads a listing in any encoding that an import detects. */
     public SessionListing(InputStream bytes) throws IOException {
         String text = LineReader.withoutColours(decode(bytes));
         text = CONTROL.matcher(text).replaceAll(" ");
         String[] pages = PAGER.split(text, -1);
-        endsAtPager = pages.length > 1
-                && pages[pages.length - 1]
-                                .lines()
-                                .filter(line -> !line.isBlank())
-                                .count()
-                        <= 1
-                && addressesIn(pages[pages.length - 1]).isEmpty();
+        if (pages.length > 1 && addressesIn(pages[pages.length - 1]).isEmpty()) {
+            doubts.add("The listing ends at the prompt of a pager.");
+        } else if (endsMidLine(text)) {
+            doubts.add("The listing ends in the middle of a line.");
+        }
         text = String.join(" ", pages);
         new AddressScanner((address, length, line) -> lengths.merge(address, length, Math::min))
                 .scan(INVISIBLE.matcher(text).replaceAll(""));
+        long total = TOTAL.matcher(text)
+                .results()
+                .mapToLong(match -> Long.parseLong(match.group(1)))
+                .max()
+                .orElse(0);
+        if (total - lengths.size() > total * UNADDRESSED_PERCENT_MAX / 100) {
+            doubts.add("The listing states a total of " + total + ", but its addresses number " + lengths.size() + ".");
+        }
         try (SourceFile file = SourceFile.of(
                 new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)), StandardCharsets.UTF_8)) {
             ImportFormat.detect(file.head()).newReader().read(file, ReadOptions.DEFAULTS, new NameCollector());
@@ -97,9 +113,15 @@ public final class SessionListing {
         return found;
     }
 
-    /** True if at most a command prompt follows the last prompt of a pager. */
-    public boolean endsAtPager() {
-        return endsAtPager;
+    private static boolean endsMidLine(String text) {
+        String rest = text.substring(Math.max(text.lastIndexOf('\n'), text.lastIndexOf('\r')) + 1)
+                .strip();
+        return !rest.isEmpty() && CLOSING_CHARACTERS.indexOf(rest.charAt(rest.length() - 1)) < 0;
+    }
+
+    /** Returns the signs in the text itself that it is cut short, as sentences. */
+    public List<String> doubts() {
+        return List.copyOf(doubts);
     }
 
     /** Returns the pool's listed addresses or prefixes, each with its user name or an empty one. */

@@ -62,14 +62,19 @@ class SessionListingTest {
         }
         List<String> forms = new ArrayList<>(List.of(
                 text,
+                text.strip(),
                 text.replace("\n", "\r\n"),
                 text.replace("\n", "\r\r\n"),
                 text.replace("100.64", "\033[1;31m100.64\033[m\033[K")));
+        assertThat(read(text.substring(0, text.indexOf("100.64.0.23") + 10)).doubts())
+                .containsExactly("The listing ends in the middle of a line.");
         int pageEnd = text.lastIndexOf('\n', text.indexOf("100.64.0.23")) + 1;
         for (String pager : PAGERS) {
             String firstPage = text.substring(0, pageEnd) + pager;
             forms.add(firstPage + text.substring(pageEnd));
-            assertThat(read(firstPage + "\nbng-1# ").endsAtPager()).as(pager).isTrue();
+            assertThat(read(firstPage + "\n{master}\nbng-1# ").doubts())
+                    .as(pager)
+                    .containsExactly("The listing ends at the prompt of a pager.");
         }
 
         assertThat(units(read(text))).containsEntry("100.64.0.2", name);
@@ -78,7 +83,7 @@ class SessionListingTest {
             SessionListing listing = read(form);
             assertThat(units(listing)).as(form).containsOnlyKeys("100.64.0.2", "100.64.0.23", "2001:db8:0:100::");
             assertThat(units(listing).get("100.64.0.23")).as(form).isIn("", "bob");
-            assertThat(listing.endsAtPager()).as(form).isFalse();
+            assertThat(listing.doubts()).as(form).isEmpty();
         }
     }
 
@@ -93,5 +98,17 @@ class SessionListingTest {
     })
     void prefix_standsForTheUnitsThatASessionCanHave(String text, String expected) throws IOException {
         assertThat(String.join(" ", units(read(text)).keySet())).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Total users : 2, 0",
+        "Total users : 3, 1",
+        "Number of active subscribers : 40, 1",
+        "Total subscribers: 4, 0"
+    })
+    void totalAboveTheNumberOfAddresses_isADoubt(String footer, int doubts) throws IOException {
+        assertThat(read("100.64.0.2\r\n198.51.100.7\r\n  " + footer + "\r\n").doubts())
+                .hasSize(doubts);
     }
 }

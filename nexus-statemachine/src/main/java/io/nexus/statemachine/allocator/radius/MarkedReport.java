@@ -1,12 +1,14 @@
 package io.nexus.statemachine.allocator.radius;
 
 import static io.nexus.statemachine.allocator.session.Loops.any;
+import static io.nexus.statemachine.allocator.session.Loops.filter;
 
 import io.nexus.statemachine.allocator.session.SessionTracker;
 import io.nexus.statemachine.allocator.state.ListingMarks;
 import io.nexus.statemachine.allocator.state.UnitState;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.ListingMark;
+import io.nexus.statemachine.model.ReportTiming;
 import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.rows.AllocationRow;
 import java.util.List;
@@ -30,10 +32,17 @@ final class MarkedReport {
         boolean isKnownSession = any(
                 before.usage().sessions(),
                 session -> session.isReporting() && input.rules.matcher().isSameSession(session));
+        List<AccountingSession> own = filter(
+                before.usage().sessions(),
+                session -> hasMatched
+                        && session.isUser()
+                        && !ListingMark.isMark(session)
+                        && (session.isPending() || input.rules.matcher().isSameSession(session)));
         for (AccountingSession mark : taken) {
             UnitState after = input.transaction.unit(input.pool, unit);
             boolean isOfAddress = isNamed || (hasMatched && (isKnownSession || ListingMark.isOfHolder(mark)));
-            if (!(isOfAddress && settles(input, mark, after)) && !mark.hasLapsed(input.transaction.clockMillis())) {
+            if (!(isOfAddress && settles(input, mark, after, own))
+                    && !mark.hasLapsed(input.transaction.clockMillis())) {
                 AllocationRow lease = ListingMarks.leaseOf(after);
                 boolean isOfHolder =
                         ListingMark.isOfHolder(mark) && lease != null && lease.generation() == before.generation();
@@ -44,7 +53,8 @@ final class MarkedReport {
     }
 
     /** While the pool learns, a Stop may come from the lost period without saying so. */
-    private static boolean settles(PoolReport input, AccountingSession mark, UnitState after) {
+    private static boolean settles(
+            PoolReport input, AccountingSession mark, UnitState after, List<AccountingSession> own) {
         SessionReport report = input.command.report();
         boolean isFromBng = mark.bng().mayBe(report.bng())
                 || ListingMark.isCalled(
@@ -59,7 +69,29 @@ final class MarkedReport {
         boolean isPart = report.is(SessionReport.Flag.SERVICE)
                 || !(report.parentId().isEmpty() || report.parentId().equals(report.sessionId()));
         return input.timer.sentAtMillis() >= mark.seenAtMillis()
+                && followsListing(input, mark, own)
                 && (ListingMark.isOfHolder(mark)
                         || !(isPart || input.pool.lostWrites().isLearning()));
+    }
+
+    /**
+     * True if the Stop ends the holder's listed session, or if its Event-Timestamp lies between the mark and now. Any other Stop
+     * may be a replay from an earlier session on the address, because a missing Acct-Delay-Time reads as 0.
+     *
+     * @param own the lease's sessions and logins that the Stop may end
+     */
+    private static boolean followsListing(PoolReport input, AccountingSession mark, List<AccountingSession> own) {
+        ReportTiming timing = input.command.report().timing();
+        long now = input.transaction.clockMillis();
+        if (timing == null) {
+            return false;
+        }
+        if (ListingMark.isOfHolder(mark) && !own.isEmpty()) {
+            return any(
+                    own,
+                    session -> timing.latestMillis(now, session.timing().clockOffsetMillis()) >= mark.seenAtMillis());
+        }
+        return timing.eventMillis() >= mark.seenAtMillis()
+                && timing.eventMillis() <= now + SessionTracker.CLOCK_SLACK_MILLIS;
     }
 }

@@ -21,6 +21,7 @@ import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.EndReason;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.ListingMark;
+import io.nexus.statemachine.model.SessionTiming;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.HistoryRow;
 import io.nexus.statemachine.rows.Suspicion;
@@ -186,7 +187,10 @@ final class ListedAddress {
         return atMillis - session.seenAtMillis() > (session.expiresAtMillis() - session.seenAtMillis()) / 2;
     }
 
-    /** A BNG has one line on an address, so an overdue session has ended if an unrelated one reports that address there. */
+    /**
+     * A BNG has one line on an address. A session has thus probably ended if an unrelated one reports that address there, and it
+     * is overdue or its line has redialled.
+     */
     private List<AccountingSession> replaced() {
         List<AccountingSession> naming = filter(
                 own,
@@ -197,8 +201,21 @@ final class ListedAddress {
         return filter(
                 naming,
                 session -> session.isUser()
-                        && isOverdue(session, asOfMillis)
-                        && any(naming, later -> isOnTime(later) && isOverdue(session, later.seenAtMillis())));
+                        && any(
+                                naming,
+                                later -> isOnTime(later)
+                                        && (isOverdue(session, Math.min(asOfMillis, later.seenAtMillis()))
+                                                || isRedial(later, session))));
+    }
+
+    /** True if the later session logged in between the earlier one's last report and the listing, and nothing shows a second device. */
+    private boolean isRedial(AccountingSession later, AccountingSession earlier) {
+        return earlier.timing().path() == SessionTiming.SUPERSEDED
+                && !earlier.timing().hasTwin()
+                && !earlier.isDisplaced()
+                && !pool.lostWrites().isUnverified(unit.row())
+                && earlier.seenAtMillis() < later.loginAtMillis()
+                && later.loginAtMillis() < asOfMillis;
     }
 
     Verdict endReplaced() {
@@ -206,8 +223,20 @@ final class ListedAddress {
         if (replaced.isEmpty()) {
             return Verdict.RECENT;
         }
+        if (any(replaced, session -> !isOverdue(session, asOfMillis))) {
+            doubtForOneLeaseTime();
+        }
         endSessions(replaced);
         return Verdict.ENDED;
+    }
+
+    /** Makes the lease's last Stop leave the address suspect. A doubt lasts for the silence limit, so this one is backdated. */
+    private void doubtForOneLeaseTime() {
+        LeaseUsage usage = unit.row().usage();
+        long since = transaction.clockMillis()
+                - Math.max(0, transaction.guard().silenceMillis() - ListingMarks.leaseMillis(pool));
+        LeaseUsage inDoubt = usage.inDoubtSince(Math.max(since, usage.doubtSinceMillis()));
+        transaction.replace(unit, unit.row().withUsage(inDoubt, transaction.incarnation(), transaction.seq()));
     }
 
     /* --------------- an address that the listing lacks --------------- */
