@@ -11,6 +11,7 @@ for line in 1 2 3 4 5; do
 done
 dial_refused jane@acme.example S6 6
 list_sessions user1 100.64.0.2 user2 100.64.0.3 user3 100.64.0.4 user4 100.64.0.5 user5 100.64.0.6
+eventually sh -c 'nexus alerts | grep "bng sync"' # a node surveys its BNGs every five seconds
 follow alerts usage compare grow shrink
 
 follow group switch

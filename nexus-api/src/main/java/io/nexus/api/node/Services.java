@@ -302,7 +302,7 @@ final class Services implements AutoCloseable {
                 new QuorumAlerts(gate.cluster(), readiness::warnings),
                 new CollisionAlerts(base.store(), base.pools(), base.meters(), System::nanoTime),
                 reservedRoom,
-                new OverdueLeases(base.store(), base.pools(), gate.cluster(), clock, System::nanoTime),
+                new OverdueLeases(base.store(), base.pools(), System::nanoTime),
                 () -> gate.whenOpen(running -> conflicts.survey()),
                 upstreams,
                 bngMonitor,

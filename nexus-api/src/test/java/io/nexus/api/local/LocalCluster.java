@@ -218,7 +218,7 @@ public final class LocalCluster implements AutoCloseable {
                         new QuorumAlerts(new SteadyCluster(NODE, plan()), List::of),
                         new CollisionAlerts(store, directory, meters, () -> 0),
                         new ReservedRoom(store, directory, leaseClock, () -> 0),
-                        new OverdueLeases(store, directory, new SteadyCluster(NODE, plan()), leaseClock, () -> 0),
+                        new OverdueLeases(store, directory, () -> 0),
                         new CurrentConflicts(
                                 new CounterCollector(radiusCounters, NODE, () -> plan().nodes(), id -> null, threads),
                                 store,

@@ -1,6 +1,6 @@
 package io.nexus.api.service.alert;
 
-import io.nexus.api.cluster.ClusterView;
+import io.nexus.api.service.alert.AlertKind.Severity;
 import io.nexus.api.service.bng.BngStatus;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.v1.Alert;
@@ -12,7 +12,7 @@ import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.rows.UnitRow;
 import io.nexus.statemachine.storage.NodeStore;
-import java.time.InstantSource;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,26 +21,21 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /**
- * Finds the <em>overdue leases</em> of a pool that is short of room: those whose RADIUS sessions have all been silent for one and a
- * half intervals. Their Stops may be lost, so that the pool needs no more addresses. Thread-safe; blocks on disk.
+ * Finds the <em>overdue leases</em> of a pool that is short of room: those whose RADIUS sessions have all missed two reports while
+ * others of their BNG arrived. Their Stops may be lost, so that the pool needs no more addresses. Thread-safe; blocks on disk.
  */
 public final class OverdueLeases {
     private static final int NAMED_BNGS_MAX = 3;
 
     private final NodeStore store;
     private final PoolDirectory directory;
-    private final ClusterView cluster;
-    private final InstantSource clock;
     private final LongSupplier nanos;
     private final Map<Integer, ThrottledScan<Map<Bng, Long>>> byInstance = new ConcurrentHashMap<>();
 
-    /** Takes the directory of all pools and the lease clock. */
-    public OverdueLeases(
-            NodeStore store, PoolDirectory directory, ClusterView cluster, InstantSource clock, LongSupplier nanos) {
+    /** Takes the directory of all pools. */
+    public OverdueLeases(NodeStore store, PoolDirectory directory, LongSupplier nanos) {
         this.store = store;
         this.directory = directory;
-        this.cluster = cluster;
-        this.clock = clock;
         this.nanos = nanos;
     }
 
@@ -52,7 +47,7 @@ public final class OverdueLeases {
     Alert addRemedy(Alert alert, List<PoolEntry> pools, List<BngStatus> bngs) {
         Map<String, Long> byCommand = countByCommand(pools, bngs);
         if (byCommand.isEmpty()) {
-            return alert;
+            return alert.getSeverity().equals(Severity.CRITICAL.name()) ? addCrashRemedy(alert, pools, bngs) : alert;
         }
         long total = byCommand.values().stream().mapToLong(Long::longValue).sum();
         return alert.toBuilder()
@@ -66,6 +61,31 @@ public final class OverdueLeases {
                         .map(Map.Entry::getKey)
                         .toList())
                 .addAllCommands(alert.getCommandsList())
+                .build();
+    }
+
+    /** No lease is overdue just after a crash or an outage, so a full pool suggests its RADIUS BNGs, the silent ones first. */
+    private static Alert addCrashRemedy(Alert alert, List<PoolEntry> pools, List<BngStatus> bngs) {
+        List<BngStatus> users = bngs.stream()
+                .filter(bng -> !bng.isOnApi()
+                        && bng.pools().stream()
+                                .anyMatch(part -> pools.stream()
+                                        .anyMatch(pool ->
+                                                pool.instance() == part.pool().instance())))
+                .sorted(Comparator.comparing(BngStatus::state))
+                .limit(NAMED_BNGS_MAX)
+                .toList();
+        if (users.isEmpty()) {
+            return alert;
+        }
+        BngLabels labels = new BngLabels(bngs);
+        return alert.toBuilder()
+                .setAdvice(
+                        alert.getAdvice() + " After an outage or a crash of any BNG, some leases may have no session. "
+                                + BngLabels.SYNC_ADVICE)
+                .addAllCommands(users.stream()
+                        .map(bng -> labels.syncCommand(bng, pools.get(0).spec().space()))
+                        .toList())
                 .build();
     }
 
@@ -117,14 +137,14 @@ public final class OverdueLeases {
         return counts;
     }
 
-    /** Returns, by BNG, the time since which a live session has reported. Time for which the replica is stale does not count. */
+    /** Returns, by BNG, the time since which a live session has reported. Only the time since the BNG's last outage counts. */
     private Map<Bng, Long> cutoffs(PoolEntry pool) {
-        long staleness = cluster.stalenessMillis(pool.segment());
         Map<Bng, Long> cutoffs = new HashMap<>();
         for (BngRow row : directory.bngsIn(pool.instance())) {
-            if (staleness >= 0 && !row.bng().isOnApi()) {
-                long interval = Math.max(row.requestedMillis(), row.observedMillis());
-                cutoffs.put(row.bng(), clock.millis() - staleness - interval * 3 / 2);
+            long interval = Math.max(row.expectedMillis(), row.observedMillis());
+            long cutoff = row.heard().untilMillis() - 2 * interval - BngRow.PRECISION_MILLIS;
+            if (!row.bng().isOnApi()) {
+                cutoffs.put(row.bng(), cutoff < row.heard().sinceMillis() ? 0 : cutoff);
             }
         }
         return cutoffs;

@@ -91,13 +91,21 @@ final class AlertHttpTest {
     void fullPool_pointsToTheBngWhoseLeasesHaveStoppedReporting() {
         http.pool("homes", "10.0.0.0/31", ALL_ADDRESSES, "\"ttl\":180");
         account("ann", "edge", "Start", "10.0.0.0");
-        account("bob", "core", "Start", "10.0.0.1");
-        http.cluster.passSeconds(60);
-        account("bob", "core", "Interim-Update", "10.0.0.1");
+        account("bob", "edge", "Start", "10.0.0.1");
         http.cluster.bngMonitor.check();
-        assertThat(commands(alerts())).containsExactly("nexus pool update homes --cidr=WIDER_CIDR");
+        assertThat(commands(alerts()))
+                .containsExactly(
+                        "nexus pool update homes --cidr=WIDER_CIDR",
+                        "nexus bng sync edge --space=default -- LIST_COMMAND");
 
-        http.cluster.passSeconds(40);
+        http.cluster.passSeconds(60);
+        account("bob", "edge", "Interim-Update", "10.0.0.1");
+        http.cluster.passSeconds(60); // an outage, after which ann has time to report
+        for (int report = 0; report < 5; report++) {
+            assertThat(alerts().toString()).doesNotContain("stopped reporting, and");
+            http.cluster.passSeconds(60);
+            account("bob", "edge", "Interim-Update", "10.0.0.1");
+        }
         assertThat(alerts().toString()).contains("1 lease has stopped reporting");
         assertThat(commands(alerts()))
                 .containsExactly(
