@@ -107,11 +107,13 @@ public record LearningRow(Loss loss, Phase phase, long untilMillis, List<BngProg
                 .toList();
     }
 
-    /** Returns the end of LEARNING if all BNGs report from now on. */
+    /** Returns the end of LEARNING if all BNGs report from now on. A silent RADIUS BNG needs two intervals, or at most that at level 3. */
     public long expectedEndMillis(long nowMillis) {
         long end = Math.max(nowMillis, untilMillis);
         for (BngProgress each : decidingBngs(nowMillis)) {
-            end = Math.max(end, (each.isSilent(nowMillis) ? nowMillis : each.firstMillis) + each.neededMillis());
+            long wholeWait = each.bng.isOnApi() ? each.neededMillis() : 2 * each.intervalMillis;
+            end = Math.max(
+                    end, each.isSilent(nowMillis) ? nowMillis + wholeWait : each.firstMillis + each.neededMillis());
         }
         return end;
     }

@@ -40,7 +40,7 @@ class PoolRepairHttpTest extends RadiusHttpTestBase {
         RadiusLine ann = line("ann", 1).query("pool_id=v4").up();
         repair("v4", "learn", 0);
         assertThat(Instant.parse(learning().get("expected_end").asText()).getEpochSecond())
-                .isEqualTo(http.cluster.clockMillis.get() / 1_000 + 90);
+                .isEqualTo(http.cluster.clockMillis.get() / 1_000 + 120);
         assertThat(http.get("/api/v1/alerts").body()).contains("POOL_LEARNING", "1 of 1: bng-1 (192.0.2.1) is silent");
         String key = http.cluster.access.key("tenant", Role.READER, new Limits(List.of("v4"), List.of(), List.of()));
         assertThat(learning("Accept", "*/*", "Authorization", "Bearer " + key).toString())
