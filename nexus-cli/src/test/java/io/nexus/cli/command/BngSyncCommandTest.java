@@ -166,4 +166,14 @@ final class BngSyncCommandTest {
                 .contains("4 only_nexus")
                 .doesNotContain("still learns");
     }
+
+    @Test
+    void radiusReport_warnsOfNoCutOverIfEveryBngReportsDirectly() throws Exception {
+        assertThat(nexus.ok("radius report")).contains("Not safe to cut over");
+        connect(2, false);
+
+        assertThat(nexus.ok("radius report"))
+                .contains("Findings:", "Not every session had to report")
+                .doesNotContain("Not safe");
+    }
 }

@@ -221,7 +221,10 @@ public final class RadiusCommand {
                 server.print("Safe to cut over: Nexus knew every session that reported in the last "
                         + report.getSinceSeconds() + " s. Check that every BNG is listed above, and follow its step.");
             } else {
-                server.print("Not safe to cut over:");
+                boolean hasNoTrial = report.getStepsCount() > 0
+                        && report.getStepsList().stream()
+                                .allMatch(bng -> bng.getStep().equals("MOVED"));
+                server.print(hasNoTrial ? "No listed BNG is in shadow mode. Findings:" : "Not safe to cut over:");
                 report.getObstaclesList().forEach(obstacle -> {
                     server.print("  - " + TerminalText.escape(obstacle.getMessage()));
                     printCommands("      ", obstacle.getCommandsList());
