@@ -88,7 +88,11 @@ public record Failure(
         Kind kind = reason.equals(RATE_LIMITED)
                 ? Kind.NOT_DONE
                 : kind(closedByPeer ? Status.Code.UNAVAILABLE : status.getCode(), reportedByNode, sent);
-        return new Failure(status.getCode(), kind, reason, field, message(status), retryAfter, reportedByNode, cause);
+        // gRPC describes a timeout with its internal state, which stays in the cause.
+        String message = status.getCode() == Status.Code.DEADLINE_EXCEEDED && !reportedByNode
+                ? "The node did not respond in time."
+                : message(status);
+        return new Failure(status.getCode(), kind, reason, field, message, retryAfter, reportedByNode, cause);
     }
 
     /** Returns true for the reasons with which a node refuses the credentials without looking at the request. */

@@ -25,4 +25,14 @@ final class FailureTest {
                 .asRuntimeException();
         assertThat(Failure.of(large, true).kind()).isEqualTo(Kind.REJECTED);
     }
+
+    @Test
+    void timeout_hasAPlainMessage() {
+        Throwable timeout = Status.DEADLINE_EXCEEDED
+                .withDescription("CallOptions deadline exceeded after 9.9s. [closed=[], open=[]]")
+                .asRuntimeException();
+
+        assertThat(Failure.of(timeout, true).message()).isEqualTo("The node did not respond in time.");
+        assertThat(Failure.of(timeout, true).kind()).isEqualTo(Kind.UNKNOWN);
+    }
 }
