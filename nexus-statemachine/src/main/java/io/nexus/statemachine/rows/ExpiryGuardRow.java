@@ -100,12 +100,4 @@ public record ExpiryGuardRow(
         in.end();
         return row;
     }
-
-    /**
-     * Returns the time before which a report is no evidence against another session. A corrected clock looks like an
-     * outage, and a report that was buffered across the step may be older than a login that seems to precede it.
-     */
-    public long evidenceSinceMillis() {
-        return limits.featureLevel() < FeatureLevel.LEVEL_4 ? 0 : outageEndedMillis;
-    }
 }

@@ -117,7 +117,7 @@ class RadiusLeftoverLeaseHttpTest extends RadiusSessionTestBase {
     void reauthentication_getsTheLaterOfTwoLeasesWithItsSessionId() {
         RadiusLine line =
                 line("jane", 1).with("Packet-Src-IP-Address", "203.0.113.1").up();
-        http.cluster.passSeconds(10);
+        http.cluster.passSeconds(40);
         String leftover = line.login(ID, "S2").ip();
         http.cluster.passSeconds(10);
         String ip = line.login("Packet-Src-IP-Address", "203.0.113.2").ip();

@@ -160,7 +160,7 @@ final class ReportTimer implements SessionTimer {
                 interval = keepsInterval ? interval : measured.millis();
             }
             isOnTime = measured.kind() == ReportInterval.Kind.ON_TIME;
-            if (!(isOnTime && isRepeated(previous))) {
+            if (!(isOnTime && isNoEvidence(previous))) {
                 record(measured, previous);
             }
             boolean isShort = observedMillis < ReportInterval.MILLIS_MIN;
@@ -222,16 +222,19 @@ final class ReportTimer implements SessionTimer {
                 || (isGapShort && (hasOldTimestamp || hasOldSessionTime || lacksLogin));
     }
 
-    /** True if an old report arrives again and again, as from a stuck detail file that holds up all others. */
-    private boolean isRepeated(AccountingSession previous) {
+    /**
+     * True if the report does not show that other sessions could report. Either it arrives again and again, as from a stuck
+     * detail file that holds up all others, or it is older than a clock step, and thus than logins that seem to precede it.
+     */
+    private boolean isNoEvidence(AccountingSession previous) {
         long hiddenDelayMillis = previous.loginAtMillis() != 0
                         && beganAtMillis < sentAtMillis() - SessionTracker.CLOCK_SLACK_MILLIS
                 ? beganAtMillis - previous.loginAtMillis()
                 : sentAtMillis()
                         - timing.latestMillis(nowMillis, previous.timing().clockOffsetMillis());
-        return rules.datesReplayByLogin()
-                && nowMillis - previous.seenAtMillis() < TRANSIT_MILLIS_MAX / 2
+        boolean isRepeated = nowMillis - previous.seenAtMillis() < TRANSIT_MILLIS_MAX / 2
                 && hiddenDelayMillis > 2 * TRANSIT_MILLIS_MAX;
+        return rules.datesReplayByLogin() && (isRepeated || guard.clockSteps().hasSteppedSince(sentAtMillis()));
     }
 
     private void record(ReportInterval measured, AccountingSession previous) {

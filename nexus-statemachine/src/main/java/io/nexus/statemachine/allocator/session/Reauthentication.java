@@ -24,8 +24,9 @@ import java.util.function.Predicate;
 @Internal
 public enum Reauthentication {
     /**
-     * The request shows the device or circuit of a session that has the id or names it as its parent, even of a lapsed
-     * one. It equals that session's login, or has its circuit id and, as far as the lease knows, its ports.
+     * A session, even a lapsed one, has the id or names it as its parent, and the circuit id and all attributes but the
+     * remote id agree. If only late duplicates may have followed its login, the circuit id will do, or an equal request
+     * with a MAC address.
      */
     SAME_ACCESS(true),
     /** No live session at the login's BNG has its session id or, if it has none, its Request Authenticator. */
@@ -95,10 +96,11 @@ public enum Reauthentication {
                             session -> !session.isDisplaced()
                                     && (isOf(login, session) || isChildOf(login, session))
                                     && (isSameAccess
-                                            || ((isSameCircuit || isSameDevice)
-                                                    && login.login() != 0
-                                                    && session.login() == login.login())
-                                            || (isSameCircuit && hasLostBinding(session, users))));
+                                            || ((isSameCircuit
+                                                            || (isSameDevice
+                                                                    && login.login() != 0
+                                                                    && session.login() == login.login()))
+                                                    && mayBeLatest(session, users))));
                 case NOT_LISTED -> listed.isEmpty();
                 case OTHER_ACCESS ->
                     !agree(line.mac(), other.mac())
@@ -151,13 +153,10 @@ public enum Reauthentication {
                         : session.id().equals(login.sessionId()));
     }
 
-    /** True if the lease has the ports of an unstarted login, such as a late duplicate of the line's previous one. */
-    private static boolean hasLostBinding(AccountingSession session, List<AccountingSession> users) {
-        return any(
-                users,
-                other -> other.isPending()
-                        && other.loginAtMillis() > session.loginAtMillis()
-                        && !(other.isAt(session.bng()) && other.id().equals(session.id())));
+    /** True if each later login has followed the session's so soon that it may be a late duplicate of an earlier one. */
+    private static boolean mayBeLatest(AccountingSession session, List<AccountingSession> users) {
+        return session.loginAtMillis() != 0
+                && all(users, other -> other.loginAtMillis() < session.loginAtMillis() + LineMatcher.START_MILLIS_MAX);
     }
 
     private static boolean isChildOf(LoginAttempt login, AccountingSession session) {

@@ -175,8 +175,7 @@ public class SessionLiveness {
         BngRow.Heard heard = bng.heard();
         // A service extends its parent's deadline without a report of the parent.
         boolean isHeardUpToDeadline = heard.untilMillis() >= session.expiresAtMillis() - bng.expectedMillis() / 2;
-        long heardMillis = heard.untilMillis()
-                - Math.max(heard.sinceMillis(), Math.max(session.seenAtMillis(), guard.evidenceSinceMillis()));
+        long heardMillis = heard.untilMillis() - Math.max(heard.sinceMillis(), session.seenAtMillis());
         long needed = evidenceMillis(Math.max(bng.expectedMillis(), leaseMillis / REPORTS_PER_LEASE));
         return isHeardUpToDeadline && heardMillis >= needed && wasPathHeard(session, bng, needed);
     }

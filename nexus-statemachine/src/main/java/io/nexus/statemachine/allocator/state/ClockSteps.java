@@ -75,6 +75,11 @@ public final class ClockSteps {
         return skipped;
     }
 
+    /** True if the log's time has made a step since this time, or across it. */
+    public boolean hasSteppedSince(long millis) {
+        return row.steps().stream().anyMatch(step -> millis < step.fromMillis() + step.millis());
+    }
+
     void write(List<RowUpdate> updates) {
         if (isChanged) {
             byte[] value = row.encode();

@@ -37,7 +37,7 @@ enum Exemption {
     RESTORED_SESSION_ID(Category.SAFETY, Population.ORDINARY),
     /** A learning pool cannot find a session that authenticates again by its user name, session id and BNG. */
     UNKNOWN_WHILE_LEARNING(Category.SAFETY),
-    /** A pool has learnt a session under the other user name of its reports, so a re-authentication does not find the lease. */
+    /** A pool has learnt a session under the other user name of its reports, so a re-authentication does not find the lease, and reports without Class do not find one that they omit. */
     RELEARNT_NAME(Category.SAFETY),
     /** Another line of the user name was granted the static address before the session's first report. */
     DISPLACED_LINE(Category.SAFETY, Population.AMBIGUOUS),

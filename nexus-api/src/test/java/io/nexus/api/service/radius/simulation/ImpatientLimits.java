@@ -91,10 +91,13 @@ final class ImpatientLimits implements Limits {
         return ended == null && mayBeUnlisted.contains(connection) ? Exemption.MISSED_START : ended;
     }
 
-    /** A session cannot get back an address that another login has had to take. */
+    /** A session cannot get back an address that another login has had to take. One that Nexus has taken for ended looks like another line's if it has a new remote id. */
     @Override
     public @Nullable Exemption ofReauthentication(Connection connection, Login login, Answer answer) {
-        return whyUnprotected(connection);
+        Exemption taken = whyUnprotected(connection);
+        return taken == null && connection.changedAttributes().containsKey(Bng.REMOTE_ID)
+                ? whyItSeemsEnded(connection)
+                : taken;
     }
 
     private @Nullable Exemption whyItMayLoseALease(Connection connection) {

@@ -87,11 +87,12 @@ final class SafetyChecker implements Observer {
         Exemption excuse = run.finding(Kind.LEASE_ENDED_IN_USE, use.line, use.address)
                 .unless(Exemption.LEASE_PASSED_ON, isPassedOn && run.featureLevel() >= FeatureLevel.LEVEL_2)
                 .unless(limits.ofLeaseEnd(use, row))
+                .unless(Exemption.RELEARNT_NAME, cause == null && isCutOffFromReports(use))
                 .report(use.line + " uses " + use.address);
         if (excuse != Exemption.LEASE_PASSED_ON) {
             use.whyLeaseEnded = excuse;
         }
-        if (excuse == Exemption.FORGOTTEN_SIBLING) {
+        if (excuse == Exemption.FORGOTTEN_SIBLING || excuse == Exemption.RELEARNT_NAME) {
             use.loseProtection(excuse, run.loop().now());
         } else if (excuse == Exemption.REGULAR_OUTAGES) {
             use.line.hangUp(false); // the packets are those of a lost Stop
@@ -159,5 +160,13 @@ final class SafetyChecker implements Observer {
                                 && (login.bng().profile.looksLikeTwins()
                                         || own.stream().anyMatch(lease -> lease.isDisputed)))
                 .report(line + " uses " + connection.addresses().values() + " and got " + answer);
+    }
+
+    /** True if only the holder of the connection's other lease led its reports to this one, and that name is lost. */
+    private boolean isCutOffFromReports(AddressUse use) {
+        BngProfile profile = use.login.bng().profile;
+        return !profile.echoesClass()
+                && profile.userName() != BngProfile.UserName.AS_LOGIN
+                && tables.usesOf(use.connection).anyMatch(other -> !other.equals(use) && other.forgottenMillis != 0);
     }
 }
