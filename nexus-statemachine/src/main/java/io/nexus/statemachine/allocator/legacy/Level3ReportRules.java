@@ -50,4 +50,9 @@ class Level3ReportRules extends ReportRules {
     public boolean warnsOfUnlistedUse() {
         return false;
     }
+
+    @Override
+    public boolean claimsInOneLease() {
+        return false;
+    }
 }

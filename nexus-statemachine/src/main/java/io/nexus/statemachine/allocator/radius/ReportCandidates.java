@@ -12,6 +12,7 @@ import io.nexus.statemachine.allocator.session.UnboundLeases;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.PoolState;
 import io.nexus.statemachine.allocator.state.UnitState;
+import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AccountingSession.State;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.LeaseUsage.Binding;
@@ -48,6 +49,9 @@ final class ReportCandidates {
     /** A lease of the pool lists the session as open. */
     final boolean isSessionOpen;
 
+    /** Without an address or Class, the packet fits the waiting logins of more than one lease. */
+    final boolean fitsSeveralLogins;
+
     ReportCandidates(PoolReport input, BngReleaseHandler bngReleases) {
         this.input = input;
         this.transaction = input.transaction;
@@ -61,11 +65,23 @@ final class ReportCandidates {
         });
         isKnown =
                 any(references.entrySet(), each -> isOfSession(transaction.unit(pool, each.getKey()), each.getValue()));
-        int fitting = 0;
-        for (Map.Entry<Long, Reference> each : references.entrySet()) {
-            fitting += each.getValue() == Reference.UNNAMED && fitsWithoutAddress(each.getKey()) ? 1 : 0;
-        }
-        isPortShared = fitting > 1;
+        List<Long> fitting = filter(
+                List.copyOf(references.keySet()),
+                unit -> references.get(unit) == Reference.UNNAMED && fitsWithoutAddress(unit));
+        isPortShared = fitting.size() > 1;
+        fitsSeveralLogins = report.login() == 0
+                && input.rules.claimsInOneLease()
+                && filter(
+                                        fitting,
+                                        unit -> any(
+                                                transaction
+                                                        .unit(pool, unit)
+                                                        .row()
+                                                        .usage()
+                                                        .sessions(),
+                                                AccountingSession::isPending))
+                                .size()
+                        > 1;
         isSessionOpen = references.containsValue(Reference.UNNAMED) && any(references.keySet(), this::listsSession);
     }
 

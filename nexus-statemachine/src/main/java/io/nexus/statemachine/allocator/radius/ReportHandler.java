@@ -260,7 +260,9 @@ public final class ReportHandler {
             return;
         }
         mayBeLate |= input.rules.mayBeLateElsewhere(isStoppedId);
-        boolean hasOtherLease = candidates.isSessionOpen && reference == Reference.UNNAMED && !tracker.isListed();
+        boolean hasOtherLease = (candidates.isSessionOpen || candidates.fitsSeveralLogins)
+                && reference == Reference.UNNAMED
+                && !tracker.isListed();
         SessionTracker.Result result = tracker.open(!isStoppedId
                 && input.rules.mayClaim(binding.line(), reference, candidates.isPortShared, hasOtherLease));
         String subscriber = row.holder().subscriber();

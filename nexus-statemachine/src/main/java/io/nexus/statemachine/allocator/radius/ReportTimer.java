@@ -158,6 +158,8 @@ final class ReportTimer implements SessionTimer {
             if (measured.kind() != ReportInterval.Kind.TOO_SHORT) {
                 measuredAt = sentAt;
                 interval = keepsInterval ? interval : measured.millis();
+            } else if (measuredAt > nowMillis && rules.revealsLostWrites()) {
+                measuredAt = sentAt; // the backup comes from a log that was ahead
             }
             isOnTime = measured.kind() == ReportInterval.Kind.ON_TIME;
             if (!(isOnTime && isNoEvidence(previous))) {

@@ -82,12 +82,15 @@ public enum EndEvidence {
         };
     }
 
-    /** Judges an expiry by its RADIUS sessions. It is proof for a lease without any, and for a new offer that no BNG was given. */
+    /** Judges an expiry by its RADIUS sessions. It is proof for a lease that has dropped none and lists none, and for a new offer that no BNG was given. */
     public static EndEvidence ofExpiry(AllocationRow lease, SessionLiveness liveness) {
         if (lease.usage().hasImportedSession()) {
             return NO_START;
         }
         List<AccountingSession> own = liveness.withoutInference().ownSessions(lease);
+        if (own.isEmpty() && liveness.hasDroppedSession(lease.usage())) {
+            return MISSING_REPORTS;
+        }
         if (own.isEmpty()
                 || (lease.stage().isOffer() && own.get(0).state() == AccountingSession.State.PENDING_CREATOR)) {
             return PROOF;

@@ -153,19 +153,25 @@ public class LoginRules {
     }
 
     /**
-     * True if the lease is the line's, and lists a reporting session that may be the login's own. A login without a session
-     * id may belong to any session at its BNG that is within its lease time.
+     * True if the lease is the line's, and lists a running session that may be the login's own.
      */
     public boolean mayBeRunning(AllocationRow lease, SessionLiveness liveness) {
         return any(
                         lease.usage().sessions(),
-                        session -> session.state() == AccountingSession.State.OPEN
-                                && !session.isDisplaced()
-                                && (login.sessionId().isEmpty()
-                                        ? session.isAt(login.bng()) && !session.hasLapsed(liveness.nowMillis())
-                                        : hasOwnId(session)))
+                        session -> !session.isDisplaced() && mayContinue(session, liveness.nowMillis()))
                 && hasSameDeviceOrCircuit(lease.usage().lines().get(0))
                 && matcher.match(lease, true, false, liveness).isSameLine();
+    }
+
+    /**
+     * A login without a session id may belong to any session at its BNG that is within its lease time. One with the id of a
+     * waiting login continues it once the time for retransmissions is over.
+     */
+    private boolean mayContinue(AccountingSession session, long nowMillis) {
+        boolean isOpen = session.state() == AccountingSession.State.OPEN;
+        return login.sessionId().isEmpty()
+                ? isOpen && session.isAt(login.bng()) && !session.hasLapsed(nowMillis)
+                : hasOwnId(session) && (isOpen || nowMillis - session.seenAtMillis() >= LineMatcher.START_MILLIS_MAX);
     }
 
     /** True if another line reports the address. */

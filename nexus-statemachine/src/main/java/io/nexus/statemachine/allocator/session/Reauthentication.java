@@ -24,7 +24,7 @@ import java.util.function.Predicate;
 @Internal
 public enum Reauthentication {
     /**
-     * A session, even a lapsed one, has the id or names it as its parent, and the circuit id and all attributes but the
+     * A session, even a lapsed one, has the id or belongs to its connection, and the circuit id and all attributes but the
      * remote id agree. If only late duplicates may have followed its login, the circuit id will do, or an equal request
      * with a MAC address.
      */
@@ -94,7 +94,7 @@ public enum Reauthentication {
                     any(
                             usage.sessions(),
                             session -> !session.isDisplaced()
-                                    && (isOf(login, session) || isChildOf(login, session))
+                                    && (isOf(login, session) || isPartOf(login, session))
                                     && (isSameAccess
                                             || ((isSameCircuit
                                                             || (isSameDevice
@@ -159,11 +159,13 @@ public enum Reauthentication {
                 && all(users, other -> other.loginAtMillis() < session.loginAtMillis() + LineMatcher.START_MILLIS_MAX);
     }
 
-    private static boolean isChildOf(LoginAttempt login, AccountingSession session) {
+    /** True for another session of the login's connection, which names it as its parent or has its Class. */
+    private static boolean isPartOf(LoginAttempt login, AccountingSession session) {
         return session.isUser()
                 && session.isAt(login.bng())
                 && !login.sessionId().isEmpty()
-                && session.related().equals(login.sessionId());
+                && (session.related().equals(login.sessionId())
+                        || (login.login() != 0 && session.login() == login.login()));
     }
 
     private static boolean hasLoginUnderOtherId(String id, List<AccountingSession> users) {

@@ -51,6 +51,11 @@ public class ReportRules {
         return !hasOtherLease && matcher.singlesOut(line, reference, isPortShared);
     }
 
+    /** A first report that fits the waiting logins of two leases claims neither, because one is the line's next. */
+    public boolean claimsInOneLease() {
+        return true;
+    }
+
     /**
      * True for a Stop that only a lease in another pool ties to this one. The session's login may have got no lease here,
      * so a waiting login may be the line's next one.

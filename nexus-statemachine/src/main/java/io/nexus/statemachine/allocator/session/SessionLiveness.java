@@ -100,6 +100,11 @@ public class SessionLiveness {
         return remainingDoubtMillis(usage) > 0;
     }
 
+    /** True if a command has dropped a lapsed session just before its lease was due to expire. */
+    protected boolean hasDroppedSession(LeaseUsage usage) {
+        return usage.binding() != null && isInDoubt(usage);
+    }
+
     long remainingDoubtMillis(LeaseUsage usage) {
         long since = usage.doubtSinceMillis();
         return since == 0 ? 0 : Math.max(0, silenceMillis() - (nowMillis - since));

@@ -146,16 +146,18 @@ final class DisasterLimits implements Limits {
     public @Nullable Exemption ofLeaseEnd(AddressUse use, @Nullable UnitRow row) {
         Packet cause = loop.cause();
         if (cause != null
-                && cause.line() == null
+                && (cause.line() == null || cause.delayMillis() > Bng.DRAIN_MILLIS)
                 && use.hasOutlivedLoss
                 && use.fromMillis <= clocks.wrongUntilMillis()) {
-            use.loseProtection(Exemption.FORGOTTEN_CLOCK_STEP, loop.now());
+            use.loseProtection(Exemption.MISDATED_REPLAY, loop.now());
         }
         boolean isStopOfSibling = cause != null
                 && cause.isStop()
                 && use.line.equals(cause.line())
                 && use.login.bng().profile.sessions() != BngProfile.Sessions.SINGLE;
-        return use.hasOutlivedLoss && isStopOfSibling ? Exemption.FORGOTTEN_SIBLING : use.whyUnprotected;
+        return use.hasOutlivedLoss && (isStopOfSibling || hasKnownOnlyServices(use, row))
+                ? Exemption.FORGOTTEN_SIBLING
+                : use.whyUnprotected;
     }
 
     @Override
@@ -225,5 +227,16 @@ final class DisasterLimits implements Limits {
                 && !connection.line().hasTakenSecondProxySince(connection.sinceMillis())
                 && connection.addresses().size() == run.isp().families();
         return answer.refusal() == Reason.SEGMENT_RECOVERING && !isKnown ? Exemption.UNKNOWN_WHILE_LEARNING : null;
+    }
+
+    /** True if the lease has expired as suspect after the Stops of the services from which the pool had learnt it. */
+    private boolean hasKnownOnlyServices(AddressUse use, @Nullable UnitRow row) {
+        return loop.cause() == null
+                && use.forgottenMillis != 0
+                && use.login.bng().profile.sessions() != BngProfile.Sessions.SINGLE
+                && row != null
+                && row.suspicion() != null
+                && row.suspicion().lease().usage().sessions().stream()
+                        .noneMatch(session -> use.connection.hasSession(session.id()));
     }
 }

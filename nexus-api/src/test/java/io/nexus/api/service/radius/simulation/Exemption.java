@@ -31,8 +31,8 @@ enum Exemption {
     FORGOTTEN_ADDRESS(Category.SAFETY),
     /** The Stop of one link, family or service ends a restored lease whose other sessions may be forgotten. */
     FORGOTTEN_SIBLING(Category.SAFETY),
-    /** A slow clock has dated a restored session before an Accounting-On that is replayed, and its correction is lost. */
-    FORGOTTEN_CLOCK_STEP(Category.SAFETY),
+    /** The nodes' clocks were wrong around lost writes, so a replayed packet seems newer than a restored session. */
+    MISDATED_REPLAY(Category.SAFETY),
     /** A BNG has given the id of a restored session to a new login that looks the same. */
     RESTORED_SESSION_ID(Category.SAFETY, Population.ORDINARY),
     /** A learning pool cannot find a session that authenticates again by its user name, session id and BNG. */
@@ -46,7 +46,7 @@ enum Exemption {
     /** A re-authentication has only a MAC address, and its lease has seen packets from a second BNG or proxy. */
     APPARENT_MOVE(Category.SAFETY, Population.ORDINARY),
     /** A re-authentication reaches a replica that lacks the session's login, and shows an earlier lease of its line. */
-    UNREPLICATED_LOGIN(Category.SAFETY, Population.ORDINARY),
+    UNREPLICATED_LOGIN(Category.SAFETY),
     /** The history has the user name of the reports, or for an unreported static address the MAC address of the name's previous login. */
     REPORTED_IDENTITY(Category.SAFETY),
     /** A request that its BNG has given up was under way for so long that it seems newer than the session at another BNG. */

@@ -22,6 +22,9 @@ final class Lease {
     /** A report has begun the lease under another user name than that of its line. */
     boolean hasReportedName;
 
+    /** A report has begun the lease, which may therefore list the sessions of the previous one. */
+    boolean continuesEarlier;
+
     /** Another line or device has reported the address. */
     boolean isDisputed;
 

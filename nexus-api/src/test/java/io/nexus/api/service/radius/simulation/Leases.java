@@ -90,6 +90,7 @@ final class Leases implements Observer {
         run.trace().logRow(lease.line, () -> "  lease of " + address + " begins for " + holder.subscriber());
         lease.hasReportedName = (cause == null || !cause.isAccessRequest())
                 && (lease.line == null || !holder.subscriber().equalsIgnoreCase(lease.line.user() + "@" + Isp.REALM));
+        lease.continuesEarlier = cause != null && !cause.isAccessRequest();
         all.add(lease);
         Lease before = latest.put(address, lease);
         if (before != null && !Objects.equals(before.line, lease.line)) {
@@ -147,6 +148,11 @@ final class Leases implements Observer {
 
     @Override
     public void answered(Packet packet, Answer answer) {
+        if (answer.refusesAddress() && !packet.isAccessRequest() && !packet.isOfRunningSession()) {
+            packet.addresses().values().stream()
+                    .filter(this::isLeased)
+                    .forEach(address -> latest.get(address).isDisputed = true);
+        }
         for (String address : answer.addresses().values()) {
             if (isLeased(address)) {
                 latest.get(address).logins.add(visible(packet));

@@ -148,7 +148,7 @@ final class QualityChecker implements Observer {
     private @Nullable Exemption doubtAbout(AccessLine line) {
         long since = leases.latest()
                 .filter(lease -> line.equals(lease.line))
-                .mapToLong(lease -> lease.beganMillis)
+                .mapToLong(lease -> lease.continuesEarlier ? EventLoop.START_MILLIS : lease.beganMillis)
                 .reduce(loop.now() - 2 * run.isp().longestLeaseMillis(), Math::min);
         return line.doubtSince(since - Bng.DRAIN_MILLIS);
     }

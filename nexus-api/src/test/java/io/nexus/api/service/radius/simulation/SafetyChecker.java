@@ -6,8 +6,10 @@ import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.UnitRow;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,9 @@ final class SafetyChecker implements Observer {
 
     /** The connections whose static address another line of their user name was granted. */
     private final Set<Connection> displaced = new HashSet<>();
+
+    /** Why a re-authentication has got other addresses, which the connection's later ones may get again. */
+    private final Map<Connection, Exemption> readdressed = new HashMap<>();
 
     SafetyChecker(Run run, SimulatedCluster cluster, Observations seen, Limits limits) {
         this.run = run;
@@ -135,7 +140,8 @@ final class SafetyChecker implements Observer {
         // If a connection lacks one family, the refusal may give that family's reason.
         lacksALeader |= answer.refusal() == Reason.POOL_EXHAUSTED
                 && connection.addresses().size() < run.isp().families();
-        run.finding(Kind.REAUTHENTICATION_FAILED, line, lost.get(0))
+        Exemption excuse = run.finding(Kind.REAUTHENTICATION_FAILED, line, lost.get(0))
+                .unless(readdressed.get(connection))
                 .unless(Exemption.NO_QUORUM, lacksALeader && line.hasHadFaultSince(login.sentMillis()))
                 .unless(limits.ofReauthentication(connection, login, answer))
                 .unless(
@@ -153,13 +159,20 @@ final class SafetyChecker implements Observer {
                         Exemption.UNREPLICATED_LOGIN,
                         login.sentMillis() - connection.sinceMillis()
                                         <= run.faults().lagMillisMax()
-                                && leases.active().anyMatch(lease -> line.equals(lease.line) && !own.contains(lease)))
+                                && leases.activeSince(connection.login().sentMillis()
+                                                - run.faults().lagMillisMax())
+                                        .anyMatch(lease -> line.equals(lease.line)
+                                                && lease.beganMillis < connection.sinceMillis()
+                                                && !own.contains(lease)))
                 .unless(
                         Exemption.APPARENT_CONFLICT,
                         answer.refusal() != Reason.SEGMENT_RECOVERING
                                 && (login.bng().profile.looksLikeTwins()
                                         || own.stream().anyMatch(lease -> lease.isDisputed)))
                 .report(line + " uses " + connection.addresses().values() + " and got " + answer);
+        if (!connection.addresses().values().containsAll(answer.addresses().values())) {
+            readdressed.put(connection, excuse);
+        }
     }
 
     /** True if only the holder of the connection's other lease led its reports to this one, and that name is lost. */
