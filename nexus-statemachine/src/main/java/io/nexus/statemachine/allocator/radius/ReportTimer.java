@@ -193,7 +193,7 @@ final class ReportTimer implements SessionTimer {
                 .lastingUntil(nowMillis + SessionLiveness.REPORTS_PER_LEASE * ownMillis)
                 .withTiming(new SessionTiming(
                         loginAt,
-                        showsClock ? timing.eventMillis() - sentAt : before.clockOffsetMillis(),
+                        showsClock ? clockOffsetMillis(loginAt) : before.clockOffsetMillis(),
                         measuredAt,
                         interval,
                         namesAddress || before.namesAddress(),
@@ -204,6 +204,13 @@ final class ReportTimer implements SessionTimer {
                         isMeasured ? SessionTiming.pathId(timing.path()) : SessionTiming.UNMEASURED,
                         timing.names().or(before.names()),
                         null));
+    }
+
+    /** A Start that is dated between its login and its arrival shows a retransmission, and no slow clock. */
+    private long clockOffsetMillis(long loginAtMillis) {
+        long offset = timing.eventMillis() - sentAtMillis();
+        boolean fitsLogin = loginAtMillis != 0 && timing.eventMillis() + ROUNDING_MILLIS / 2 >= loginAtMillis;
+        return rules.datesReplayByLogin() && fitsLogin ? Math.max(0, offset) : offset;
     }
 
     /**

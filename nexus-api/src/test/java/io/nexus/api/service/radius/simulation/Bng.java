@@ -101,7 +101,9 @@ final class Bng {
     }
 
     String sessionIdForLogin(AccessLine line) {
-        return profile.reusesSessionIds() && line.random.chance(0.8) ? sessionIds.reusedOrFresh() : sessionIds.fresh();
+        return profile.reusesSessionIds() && line.random.chance(0.8)
+                ? sessionIds.reusedOrFresh(profile.delayTime())
+                : sessionIds.fresh();
     }
 
     boolean hasReusedSessionIds() {

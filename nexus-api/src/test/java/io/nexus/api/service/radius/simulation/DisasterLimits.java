@@ -2,6 +2,7 @@ package io.nexus.api.service.radius.simulation;
 
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.UnitRow;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Set;
 import java.util.function.ToLongFunction;
@@ -18,6 +19,10 @@ final class DisasterLimits implements Limits {
     private final SessionTables tables;
     private final NodeClocks clocks;
     private final IdentityHashMap<Packet, Long> receivedMillis = new IdentityHashMap<>();
+
+    /** The lines whose latest report has conflicted with a restored lease. */
+    private final Set<AccessLine> inConflict = new HashSet<>();
+
     private long repairedMillis;
 
     DisasterLimits(Run run, SessionTables tables, NodeClocks clocks) {
@@ -113,6 +118,10 @@ final class DisasterLimits implements Limits {
         if (packet.isAccessRequest()) {
             answer.addresses().values().forEach(address -> granted(tables.useOf(address), packet));
         } else if (!answer.isTransient() && !packet.isStop()) {
+            inConflict.remove(packet.line());
+            if (answer.refusesAddress()) {
+                inConflict.add(packet.line());
+            }
             packet.addresses().values().forEach(address -> reported(tables.useOf(address), packet));
         }
     }
@@ -217,7 +226,9 @@ final class DisasterLimits implements Limits {
                 return use.whyUnprotected;
             }
             if (use.forgottenMillis != 0
-                    && use.knownMillis >= login.sentMillis() - run.faults().lagMillisMax()) {
+                    && (inConflict.contains(use.line)
+                            || use.knownMillis
+                                    >= login.sentMillis() - run.faults().lagMillisMax())) {
                 return Exemption.FORGOTTEN_ADDRESS;
             }
         }

@@ -43,7 +43,7 @@ import java.util.stream.Stream;
  *   <li>Two BNGs agree in all the identifying attributes that one of them sends.
  *   <li>A login overtakes an Accounting-On that does not tell when the BNG restarted. Acct-Delay-Time omits the time in
  *       the network, so the network delays an Accounting-On only if it has an Event-Timestamp from a correct clock.
- *   <li>A session id is reused within 12 s, across a jump of the BNG's clock, or by a BNG whose Stop cannot be dated.
+ *   <li>A session id is reused within 12 s (40 s if only a wrong clock dates it), across a jump of the BNG's clock, or by a BNG whose Stop cannot be dated.
  *   <li>A report is replayed without Acct-Delay-Time, and neither a correct Event-Timestamp nor a unique session id from
  *       its login places it.
  *   <li>Two lines have the same static address outside all pools.

@@ -88,7 +88,7 @@ final class SafetyChecker implements Observer {
                 && (cause == null
                         || cause.line() == null
                         || cause.isStop()
-                        || (use.hasOutlivedLoss && !cause.isAccessRequest() && use.line.equals(cause.line())));
+                        || (run.model().hasDisasters() && !cause.isAccessRequest() && use.line.equals(cause.line())));
         Exemption excuse = run.finding(Kind.LEASE_ENDED_IN_USE, use.line, use.address)
                 .unless(Exemption.LEASE_PASSED_ON, isPassedOn && run.featureLevel() >= FeatureLevel.LEVEL_2)
                 .unless(limits.ofLeaseEnd(use, row))

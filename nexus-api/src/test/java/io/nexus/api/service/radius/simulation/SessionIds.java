@@ -26,10 +26,12 @@ final class SessionIds {
     }
 
     /** The id that was freed last and may be reused by now, or else a fresh one. */
-    String reusedOrFresh() {
+    String reusedOrFresh(boolean sendsDelayTime) {
+        // A retransmitted Start would mislead the server about a wrong clock.
+        int waitMillis = sendsDelayTime || clock.isAlwaysRight() ? REUSE_AFTER_MILLIS : Bng.DRAIN_MILLIS;
         freed.removeIf(session -> clock.hasJumpedSince(session.beganMillis()));
         for (int i = freed.size() - 1; i >= 0; i--) {
-            if (run.loop().now() - freed.get(i).endedMillis() >= REUSE_AFTER_MILLIS) {
+            if (run.loop().now() - freed.get(i).endedMillis() >= waitMillis) {
                 run.trace().reached(Scenario.SESSION_ID_REUSED);
                 return freed.remove(i).id();
             }
