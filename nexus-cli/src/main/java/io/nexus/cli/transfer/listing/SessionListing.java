@@ -14,6 +14,7 @@ import io.nexus.cli.transfer.source.SourceRow;
 import io.nexus.cli.transfer.source.Vacancy;
 import io.nexus.cli.transfer.validation.KnownPool;
 import io.nexus.statemachine.model.AddressRange;
+import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.Prefix;
 import java.io.ByteArrayInputStream;
@@ -21,6 +22,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -64,22 +66,10 @@ public final class SessionListing {
         String text = LineReader.withoutColours(decode(bytes));
         text = CONTROL.matcher(text).replaceAll(" ");
         String[] pages = PAGER.split(text, -1);
-        if (pages.length > 1 && addressesIn(pages[pages.length - 1]).isEmpty()) {
-            doubts.add("The listing ends at the prompt of a pager.");
-        } else if (endsMidLine(text)) {
-            doubts.add("The listing ends in the middle of a line.");
-        }
         text = String.join(" ", pages);
         new AddressScanner((address, length, line) -> lengths.merge(address, length, Math::min))
                 .scan(INVISIBLE.matcher(text).replaceAll(""));
-        long total = TOTAL.matcher(text)
-                .results()
-                .mapToLong(match -> Long.parseLong(match.group(1)))
-                .max()
-                .orElse(0);
-        if (total - lengths.size() > total * UNADDRESSED_PERCENT_MAX / 100) {
-            doubts.add("The listing states a total of " + total + ", but its addresses number " + lengths.size() + ".");
-        }
+        findDoubts(text, pages);
         try (SourceFile file = SourceFile.of(
                 new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)), StandardCharsets.UTF_8)) {
             ImportFormat.detect(file.head()).newReader().read(file, ReadOptions.DEFAULTS, new NameCollector());
@@ -111,6 +101,46 @@ public final class SessionListing {
         List<Prefix> found = new ArrayList<>();
         new AddressScanner((address, length, line) -> found.add(address)).scan(text);
         return found;
+    }
+
+    private void findDoubts(String text, String[] pages) {
+        long sessions = sessionsShown();
+        long total = TOTAL.matcher(text)
+                .results()
+                .mapToLong(match -> Long.parseLong(match.group(1)))
+                .max()
+                .orElse(0);
+        String lastPage = pages[pages.length - 1];
+        boolean endsWithItsTotal = total == sessions && TOTAL.matcher(lastPage).find();
+        if (pages.length > 1 && !endsWithItsTotal && addressesIn(lastPage).isEmpty()) {
+            doubts.add("The listing ends at the prompt of a pager.");
+        } else if (endsMidLine(text)) {
+            doubts.add(
+                    "The listing ends in the middle of a line. If that line is complete, add a line break after it.");
+        }
+        if (total - sessions > total * UNADDRESSED_PERCENT_MAX / 100) {
+            doubts.add("The listing states a total of " + total + ", but has addresses for only " + sessions + ".");
+        }
+    }
+
+    /** Counts the most frequent kind of address, because a dual-stack session has one of each kind. */
+    private long sessionsShown() {
+        Map<AddressKind, Long> counts = new EnumMap<>(AddressKind.class);
+        lengths.forEach((address, length) -> counts.merge(AddressKind.of(address, length), 1L, Long::sum));
+        return counts.values().stream().max(Long::compare).orElse(0L);
+    }
+
+    private enum AddressKind {
+        IPV4,
+        IPV6_LINK,
+        DELEGATED_PREFIX;
+
+        static AddressKind of(Prefix address, int length) {
+            if (address.family() == Family.IPV4) {
+                return IPV4;
+            }
+            return length < 64 ? DELEGATED_PREFIX : IPV6_LINK;
+        }
     }
 
     private static boolean endsMidLine(String text) {

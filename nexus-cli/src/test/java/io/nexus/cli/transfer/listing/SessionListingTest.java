@@ -67,7 +67,8 @@ class SessionListingTest {
                 text.replace("\n", "\r\r\n"),
                 text.replace("100.64", "\033[1;31m100.64\033[m\033[K")));
         assertThat(read(text.substring(0, text.indexOf("100.64.0.23") + 10)).doubts())
-                .containsExactly("The listing ends in the middle of a line.");
+                .containsExactly(
+                        "The listing ends in the middle of a line. If that line is complete, add a line break after it.");
         int pageEnd = text.lastIndexOf('\n', text.indexOf("100.64.0.23")) + 1;
         for (String pager : PAGERS) {
             String firstPage = text.substring(0, pageEnd) + pager;
@@ -109,6 +110,22 @@ class SessionListingTest {
     })
     void totalAboveTheNumberOfAddresses_isADoubt(String footer, int doubts) throws IOException {
         assertThat(read("100.64.0.2\r\n198.51.100.7\r\n  " + footer + "\r\n").doubts())
+                .hasSize(doubts);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 0", "2, 1"})
+    void dualStackSession_countsOnceTowardsTheTotal(int total, int doubts) throws IOException {
+        assertThat(read("100.64.0.2 2001:db8:1::2\n  2001:db8:0:100::/56\nTotal users : " + total + "\n")
+                        .doubts())
+                .hasSize(doubts);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 0", "2, 2"})
+    void lastPageWithOnlyTheTotal_isNoDoubtIfThatMatches(int total, int doubts) throws IOException {
+        assertThat(read("100.64.0.2\r\n  ---- More ----\r\n Total users : " + total + "\r\n<bng-1>")
+                        .doubts())
                 .hasSize(doubts);
     }
 }
