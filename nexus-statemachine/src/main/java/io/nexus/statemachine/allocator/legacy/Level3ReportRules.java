@@ -42,7 +42,7 @@ class Level3ReportRules extends ReportRules {
     }
 
     @Override
-    public boolean datesReplayByLogin() {
+    public boolean detectsHiddenDelays() {
         return false;
     }
 

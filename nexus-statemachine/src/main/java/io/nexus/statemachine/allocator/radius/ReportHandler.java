@@ -1,5 +1,7 @@
 package io.nexus.statemachine.allocator.radius;
 
+import static io.nexus.statemachine.allocator.session.Loops.any;
+
 import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.index.WidePrefixIndex;
 import io.nexus.statemachine.allocator.lease.BngReleaseHandler;
@@ -369,13 +371,20 @@ public final class ReportHandler {
         return pool.lostWrites().isUnverified(row)
                 && ReportCandidates.isLineLease(lease)
                 && row.type() != AllocType.PERMANENT
-                && row.usage().foreignUseUntilMillis() == 0
+                && !any(row.usage().sessions(), this::isOfThirdLine)
+                && !input.command.isOutdated()
                 && !pool.reservations().isConfigured(lease.unit())
                 && input.named.contains(pool.plan().prefix(lease.unit()))
                 && !report.is(Flag.STOP)
                 && input.showsUse(lease)
                 && input.timer.sentAtMillis()
                         >= Math.min(row.renewedAtMillis(), pool.lostWrites().endedMillis());
+    }
+
+    /** The reporting session may have a foreign entry from a report that was too old to replace the lease. */
+    private boolean isOfThirdLine(AccountingSession session) {
+        return session.reportsFromOtherLine()
+                && !(input.rules.revealsLostWrites() && input.rules.matcher().isForeignEntry(session));
     }
 
     private void supersede(long commandId, UnitState lease) {
@@ -416,7 +425,7 @@ public final class ReportHandler {
 
     /** Lists the other line's session, so that the address is given to no third line when its lease ends. */
     private void trackForeign(UnitState lease) {
-        if (input.isLate() || (input.command.isOutdated() && !report.is(Flag.STOP))) {
+        if (input.isLate() || (input.command.isOutdated() && !report.is(Flag.STOP) && !input.mayBeForgotten(lease))) {
             return;
         }
         long now = transaction.clockMillis();

@@ -112,7 +112,7 @@ final class ReportTimer implements SessionTimer {
         long otherUpAt = Math.max(other.loginAtMillis(), other.timing().measuredAtMillis() - TRANSIT_MILLIS_MAX);
         long latestByLogin = session.loginAtMillis() + LineMatcher.START_MILLIS_MAX + (sentAt - beganAtMillis);
         return timing.latestMillis(nowMillis, session.timing().clockOffsetMillis()) < otherUpAt
-                || (rules.datesReplayByLogin()
+                || (rules.detectsHiddenDelays()
                         && statesBeginning
                         && session.loginAtMillis() != 0
                         && latestByLogin < otherUpAt)
@@ -162,7 +162,7 @@ final class ReportTimer implements SessionTimer {
                 measuredAt = sentAt; // the backup comes from a log that was ahead
             }
             isOnTime = measured.kind() == ReportInterval.Kind.ON_TIME;
-            if (!(isOnTime && isNoEvidence(previous))) {
+            if (!(isOnTime && isNoEvidence(previous, row.expectedMillis()))) {
                 record(measured, previous);
             }
             boolean isShort = observedMillis < ReportInterval.MILLIS_MIN;
@@ -210,7 +210,7 @@ final class ReportTimer implements SessionTimer {
     private long clockOffsetMillis(long loginAtMillis) {
         long offset = timing.eventMillis() - sentAtMillis();
         boolean fitsLogin = loginAtMillis != 0 && timing.eventMillis() + ROUNDING_MILLIS / 2 >= loginAtMillis;
-        return rules.datesReplayByLogin() && fitsLogin ? Math.max(0, offset) : offset;
+        return rules.detectsHiddenDelays() && fitsLogin ? Math.max(0, offset) : offset;
     }
 
     /**
@@ -235,15 +235,15 @@ final class ReportTimer implements SessionTimer {
      * True if the report does not show that other sessions could report. Either it arrives again and again, as from a stuck
      * detail file that holds up all others, or it is older than a clock step, and thus than logins that seem to precede it.
      */
-    private boolean isNoEvidence(AccountingSession previous) {
+    private boolean isNoEvidence(AccountingSession previous, long expectedMillis) {
         long hiddenDelayMillis = previous.loginAtMillis() != 0
                         && beganAtMillis < sentAtMillis() - SessionTracker.CLOCK_SLACK_MILLIS
                 ? beganAtMillis - previous.loginAtMillis()
                 : sentAtMillis()
                         - timing.latestMillis(nowMillis, previous.timing().clockOffsetMillis());
-        boolean isRepeated = nowMillis - previous.seenAtMillis() < TRANSIT_MILLIS_MAX / 2
+        boolean isRepeated = ReportInterval.exceeds(expectedMillis, nowMillis - previous.seenAtMillis())
                 && hiddenDelayMillis > 2 * TRANSIT_MILLIS_MAX;
-        return rules.datesReplayByLogin() && (isRepeated || guard.clockSteps().hasSteppedSince(sentAtMillis()));
+        return rules.detectsHiddenDelays() && (isRepeated || guard.clockSteps().hasSteppedSince(sentAtMillis()));
     }
 
     private void record(ReportInterval measured, AccountingSession previous) {

@@ -158,20 +158,26 @@ public class LoginRules {
     public boolean mayBeRunning(AllocationRow lease, SessionLiveness liveness) {
         return any(
                         lease.usage().sessions(),
-                        session -> !session.isDisplaced() && mayContinue(session, liveness.nowMillis()))
+                        session -> !session.isDisplaced() && mayContinue(session, lease.usage(), liveness.nowMillis()))
                 && hasSameDeviceOrCircuit(lease.usage().lines().get(0))
                 && matcher.match(lease, true, false, liveness).isSameLine();
     }
 
     /**
-     * A login without a session id may belong to any session at its BNG that is within its lease time. One with the id of a
-     * waiting login continues it once the time for retransmissions is over.
+     * A login without a session id may belong to any session at its BNG that is within its lease time. One with the id of
+     * an overdue session, or of a login that is too old for a retransmission, continues it unless another line sends updates.
      */
-    private boolean mayContinue(AccountingSession session, long nowMillis) {
-        boolean isOpen = session.state() == AccountingSession.State.OPEN;
-        return login.sessionId().isEmpty()
-                ? isOpen && session.isAt(login.bng()) && !session.hasLapsed(nowMillis)
-                : hasOwnId(session) && (isOpen || nowMillis - session.seenAtMillis() >= LineMatcher.START_MILLIS_MAX);
+    private boolean mayContinue(AccountingSession session, LeaseUsage usage, long nowMillis) {
+        if (session.state() == AccountingSession.State.OPEN && !session.hasLapsed(nowMillis)) {
+            return login.sessionId().isEmpty() ? session.isAt(login.bng()) : hasOwnId(session);
+        }
+        return hasOwnId(session)
+                && nowMillis - session.seenAtMillis() >= LineMatcher.START_MILLIS_MAX
+                && !any(
+                        usage.sessions(),
+                        other -> other.reportsFromOtherLine()
+                                && other.timing().hasUpdated()
+                                && !other.hasLapsed(nowMillis));
     }
 
     /** True if another line reports the address. */

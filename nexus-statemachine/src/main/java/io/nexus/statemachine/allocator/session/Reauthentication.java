@@ -96,11 +96,7 @@ public enum Reauthentication {
                             session -> !session.isDisplaced()
                                     && (isOf(login, session) || isPartOf(login, session))
                                     && (isSameAccess
-                                            || ((isSameCircuit
-                                                            || (isSameDevice
-                                                                    && login.login() != 0
-                                                                    && session.login() == login.login()))
-                                                    && mayBeLatest(session, users))));
+                                            || (showsLineOf(session, login, line) && mayBeLatest(session, users))));
                 case NOT_LISTED -> listed.isEmpty();
                 case OTHER_ACCESS ->
                     !agree(line.mac(), other.mac())
@@ -153,10 +149,28 @@ public enum Reauthentication {
                         : session.id().equals(login.sessionId()));
     }
 
-    /** True if each later login has followed the session's so soon that it may be a late duplicate of an earlier one. */
+    /** The lease may have the ports of a late duplicate, so they count only if the request has no MAC address. */
+    private static boolean showsLineOf(AccountingSession session, LoginAttempt login, AccessLine line) {
+        AccessLine other = login.line();
+        boolean isSameCircuit = agree(line.agentCircuit(), other.agentCircuit());
+        return line.hasSameDevice(other)
+                ? isSameCircuit || (login.login() != 0 && session.login() == login.login())
+                : isSameCircuit && !differ(line.portId(), other.portId());
+    }
+
+    /**
+     * True if each later login may be a late duplicate of an earlier one. For example, ann logs in as session 1 and as
+     * session 2, and the first request arrives again 5 s later. No Interim-Update of session 1 follows.
+     */
     private static boolean mayBeLatest(AccountingSession session, List<AccountingSession> users) {
-        return session.loginAtMillis() != 0
-                && all(users, other -> other.loginAtMillis() < session.loginAtMillis() + LineMatcher.START_MILLIS_MAX);
+        long loginAt = session.loginAtMillis();
+        return loginAt != 0
+                && all(
+                        users,
+                        other -> other.loginAtMillis() <= loginAt
+                                || (other.loginAtMillis() < loginAt + LineMatcher.START_MILLIS_MAX
+                                        && !(other.timing().hasUpdated()
+                                                && other.seenAtMillis() > loginAt + LineMatcher.START_MILLIS_MAX)));
     }
 
     /** True for another session of the login's connection, which names it as its parent or has its Class. */

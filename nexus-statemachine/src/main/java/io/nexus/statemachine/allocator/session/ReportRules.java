@@ -173,8 +173,8 @@ public class ReportRules {
         return true;
     }
 
-    /** A report that is replayed without Acct-Delay-Time is dated by its session's login and its Acct-Session-Time. */
-    public boolean datesReplayByLogin() {
+    /** The time of a session's login exposes a delay that Acct-Delay-Time omits, as of a replay or a retransmission. */
+    public boolean detectsHiddenDelays() {
         return true;
     }
 

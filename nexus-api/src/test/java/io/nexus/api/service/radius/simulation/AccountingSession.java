@@ -109,7 +109,7 @@ final class AccountingSession {
         return report;
     }
 
-    private Map<String, String> named(String type) {
+    Map<String, String> named(String type) {
         BngProfile profile = connection.bng().profile;
         String ipv4 = addresses.get(Answer.IPV4);
         boolean anonymous = profile.userName() != BngProfile.UserName.AS_LOGIN && !attributes.containsKey("Class");

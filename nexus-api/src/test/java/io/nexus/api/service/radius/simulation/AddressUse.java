@@ -29,6 +29,9 @@ final class AddressUse {
 
     boolean hasOutlivedLoss;
 
+    /** A Stop has ended the lease in use, and the history does not warn of such an end. */
+    boolean hasProbableEnd;
+
     /** Why the address has lost its lease while in use; null if it has not. */
     @Nullable
     Exemption whyLeaseEnded;

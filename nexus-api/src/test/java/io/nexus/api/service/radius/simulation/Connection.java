@@ -88,6 +88,11 @@ final class Connection {
         acknowledgedMillis = Math.min(acknowledgedMillis, loop.now());
     }
 
+    boolean reports(String address) {
+        return sessions.stream()
+                .anyMatch(session -> session.named("Interim-Update").containsValue(address));
+    }
+
     boolean hasSession(String id) {
         return sessions.stream().anyMatch(session -> session.id().equals(id));
     }

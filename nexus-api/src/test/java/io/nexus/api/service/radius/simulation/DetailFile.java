@@ -7,13 +7,14 @@ import java.util.Queue;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A detail file of FreeRADIUS. For a while FreeRADIUS writes the reports to the file. Later a reader replays them in
  * order, and repeats each one until Nexus has answered it.
  */
 final class DetailFile {
-    private static final int RETRY_MILLIS = 5_000;
+
     private static final int SLOW_REPLAY_MILLIS_MAX = 7_200_000;
 
     private enum Mode {
@@ -30,9 +31,11 @@ final class DetailFile {
     private final Run run;
     private final EventLoop loop;
     private final RandomStream random;
+    private final int retryMillis;
     private final BiConsumer<Packet, Consumer<Answer>> nexus;
     private final Queue<Entry> entries = new ArrayDeque<>();
     private Mode mode = Mode.COPY;
+    private @Nullable Packet replayed;
     private boolean addsDelayTime;
     private int pauseMillisMax;
     private long fromMillis = Long.MAX_VALUE;
@@ -45,6 +48,7 @@ final class DetailFile {
         this.loop = run.loop();
         this.random = run.random("detail file");
         this.nexus = nexus;
+        this.retryMillis = run.random("detail reader").oneOf(List.of(5_000, 30_000));
     }
 
     /** Plans one period of writing and its replay. */
@@ -85,6 +89,15 @@ final class DetailFile {
         return fromMillis <= loop.now() && emptiedMillis >= millis;
     }
 
+    /** True for a replayed packet that omits its time in the file, or that was written by the given time. */
+    boolean isMisdated(@Nullable Packet packet, long writtenByMillis) {
+        Entry entry = entries.peek();
+        return entry != null
+                && packet != null
+                && packet.equals(replayed)
+                && (packet.equals(entry.packet()) || entry.writtenMillis() <= writtenByMillis);
+    }
+
     private void replayNext() {
         Entry entry = entries.peek();
         if (entry == null) {
@@ -92,13 +105,14 @@ final class DetailFile {
             return;
         }
         Packet packet = dated(entry);
+        replayed = packet;
         packet.noteFault();
         loop.after(
                 0,
                 packet,
                 () -> nexus.accept(packet, answer -> {
                     if (answer.isTransient()) {
-                        loop.after(RETRY_MILLIS, null, this::replayNext);
+                        loop.after(retryMillis, null, this::replayNext);
                         return;
                     }
                     if (packet.line() != null) {

@@ -5,6 +5,7 @@ import io.nexus.statemachine.rows.UnitRow;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +18,7 @@ final class DisasterLimits implements Limits {
     private final Run run;
     private final EventLoop loop;
     private final SessionTables tables;
-    private final NodeClocks clocks;
+    private final BooleanSupplier isMisdatedReplay;
     private final IdentityHashMap<Packet, Long> receivedMillis = new IdentityHashMap<>();
 
     /** The lines whose latest report has conflicted with a restored lease. */
@@ -25,8 +26,8 @@ final class DisasterLimits implements Limits {
 
     private long repairedMillis;
 
-    DisasterLimits(Run run, SessionTables tables, NodeClocks clocks) {
-        this.clocks = clocks;
+    DisasterLimits(Run run, SessionTables tables, BooleanSupplier isMisdatedReplay) {
+        this.isMisdatedReplay = isMisdatedReplay;
         this.run = run;
         this.loop = run.loop();
         this.tables = tables;
@@ -154,10 +155,7 @@ final class DisasterLimits implements Limits {
     @Override
     public @Nullable Exemption ofLeaseEnd(AddressUse use, @Nullable UnitRow row) {
         Packet cause = loop.cause();
-        if (cause != null
-                && (cause.line() == null || cause.delayMillis() > Bng.DRAIN_MILLIS)
-                && use.hasOutlivedLoss
-                && use.fromMillis <= clocks.wrongUntilMillis()) {
+        if (use.hasOutlivedLoss && isMisdatedReplay.getAsBoolean()) {
             use.loseProtection(Exemption.MISDATED_REPLAY, loop.now());
         }
         boolean isStopOfSibling = cause != null

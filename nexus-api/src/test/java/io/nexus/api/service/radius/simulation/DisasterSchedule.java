@@ -59,8 +59,11 @@ final class DisasterSchedule implements FaultSchedule {
         deadline = run.observe(new LearningDeadline(run, cluster));
         this.history = history;
         random = run.scheduleRandom();
-        limits = new DisasterLimits(run, seen.tables(), cluster.clocks);
         server = new RadiusServer(run, cluster, outages);
+        limits = new DisasterLimits(
+                run,
+                seen.tables(),
+                () -> server.detailFile().isMisdated(loop.cause(), cluster.clocks.wrongUntilMillis()));
     }
 
     @Override
@@ -137,7 +140,9 @@ final class DisasterSchedule implements FaultSchedule {
         if (interruptions > 1 || restoresReplayedReports) {
             return Exemption.UNKNOWN_INTERVAL;
         }
-        if (run.model().has(Hazard.SECOND_PROXY) || server.detailFile().wasInUseSince(sinceMillis)) {
+        if (run.model().has(Hazard.SECOND_PROXY)
+                || run.faults().loss() > 0
+                || server.detailFile().wasInUseSince(sinceMillis)) {
             return Exemption.FAULT;
         }
         return cluster.clocks.wrongUntilMillis() >= sinceMillis ? Exemption.WRONG_CLOCK : null;

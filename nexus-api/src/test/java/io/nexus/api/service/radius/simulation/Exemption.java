@@ -31,7 +31,7 @@ enum Exemption {
     FORGOTTEN_ADDRESS(Category.SAFETY),
     /** The Stop of one link, family or service ends a restored lease whose other sessions may be forgotten. */
     FORGOTTEN_SIBLING(Category.SAFETY),
-    /** The nodes' clocks were wrong around lost writes, so a replayed packet seems newer than a restored session. */
+    /** A replayed packet seems newer than a restored session, because it omits its delay or the nodes' clocks were wrong. */
     MISDATED_REPLAY(Category.SAFETY),
     /** A BNG has given the id of a restored session to a new login that looks the same. */
     RESTORED_SESSION_ID(Category.SAFETY, Population.ORDINARY),
@@ -81,6 +81,10 @@ enum Exemption {
     HELD_FOR_ANOTHER(Category.QUALITY),
     /** The BNG keeps its own interval, so the requested one has no effect. */
     OWN_INTERVAL(Category.QUALITY),
+    /** The pool has moved a line whose held address lies outside its BNG's blocks. */
+    BLOCK_AFFINITY(Category.QUALITY),
+    /** A pool group has returned the line to an earlier address, which was still held for it. */
+    EARLIER_HOLD(Category.QUALITY),
     /** A login of the line had no Start, or a connection no Stop. */
     MISSING_START_OR_STOP(Category.QUALITY),
     /** A Stop was sent while an earlier report of its connection was under way. */

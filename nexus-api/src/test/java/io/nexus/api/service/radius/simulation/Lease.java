@@ -22,8 +22,10 @@ final class Lease {
     /** A report has begun the lease under another user name than that of its line. */
     boolean hasReportedName;
 
-    /** A report has begun the lease, which may therefore list the sessions of the previous one. */
-    boolean continuesEarlier;
+    /** When the earliest lease began whose sessions this one may list, because reports have resumed it. */
+    long originMillis;
+
+    boolean hasProbableEnd;
 
     /** Another line or device has reported the address. */
     boolean isDisputed;

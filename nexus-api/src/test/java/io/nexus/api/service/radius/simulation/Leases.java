@@ -90,9 +90,11 @@ final class Leases implements Observer {
         run.trace().logRow(lease.line, () -> "  lease of " + address + " begins for " + holder.subscriber());
         lease.hasReportedName = (cause == null || !cause.isAccessRequest())
                 && (lease.line == null || !holder.subscriber().equalsIgnoreCase(lease.line.user() + "@" + Isp.REALM));
-        lease.continuesEarlier = cause != null && !cause.isAccessRequest();
+
         all.add(lease);
         Lease before = latest.put(address, lease);
+        lease.originMillis =
+                before != null && cause != null && !cause.isAccessRequest() ? before.originMillis : loop.now();
         if (before != null && !Objects.equals(before.line, lease.line)) {
             run.trace().reached(Scenario.ADDRESS_REUSED_BY_ANOTHER_LINE);
         }
@@ -105,6 +107,8 @@ final class Leases implements Observer {
     private void end(Lease lease, @Nullable UnitRow row) {
         Packet cause = loop.cause();
         lease.endedMillis = loop.now();
+        lease.hasProbableEnd =
+                row != null && row.suspicion() != null && row.suspicion().isFromUnprovenStop();
         run.trace()
                 .logRow(
                         lease.line,

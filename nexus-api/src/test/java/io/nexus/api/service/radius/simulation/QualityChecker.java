@@ -20,6 +20,7 @@ final class QualityChecker implements Observer {
     private final Refusals refusals;
     private final NodeClocks clocks;
     private final long holdMillis;
+    private final boolean hasBlocks;
 
     /** The leases of each line's latest connection. */
     private final Map<AccessLine, List<Lease>> previous = new HashMap<>();
@@ -32,6 +33,7 @@ final class QualityChecker implements Observer {
 
     QualityChecker(Run run, Leases leases, Refusals refusals, PoolSettings settings, NodeClocks clocks) {
         this.clocks = clocks;
+        this.hasBlocks = settings.hasBlocks();
         this.run = run;
         this.loop = run.loop();
         this.leases = leases;
@@ -95,6 +97,14 @@ final class QualityChecker implements Observer {
                                     && lease.endedMillis
                                             >= sentMillis - run.faults().lagMillisMax())
                     .unless(lease.isActive() && !hadTwoLeases ? null : doubtAbout(line))
+                    .unless(Exemption.BLOCK_AFFINITY, hasBlocks && !lease.isActive())
+                    .unless(
+                            Exemption.EARLIER_HOLD,
+                            !lease.isActive()
+                                    && leases.activeSince(0)
+                                            .anyMatch(old -> !old.isActive()
+                                                    && old.address.equals(given)
+                                                    && line.equals(old.line)))
                     .report(line + " had " + lease.address + " and got " + given);
         }
     }
@@ -148,7 +158,7 @@ final class QualityChecker implements Observer {
     private @Nullable Exemption doubtAbout(AccessLine line) {
         long since = leases.latest()
                 .filter(lease -> line.equals(lease.line))
-                .mapToLong(lease -> lease.continuesEarlier ? EventLoop.START_MILLIS : lease.beganMillis)
+                .mapToLong(lease -> lease.originMillis)
                 .reduce(loop.now() - 2 * run.isp().longestLeaseMillis(), Math::min);
         return line.doubtSince(since - Bng.DRAIN_MILLIS);
     }

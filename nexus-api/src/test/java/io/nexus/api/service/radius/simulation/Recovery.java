@@ -70,7 +70,7 @@ final class Recovery implements Observer {
         long began = run.loop().now();
         while (isUnfinished()
                 && run.loop().now() - began
-                        < (mayAwaitEvidence && areAllExcused() ? EXCUSED_WAIT_MILLIS : waitMillis(began))) {
+                        < (mayAwaitEvidence && areAllExcused() ? EXCUSED_WAIT_MILLIS : waitMillis())) {
             schedule.resumeStalledPools();
             for (AccessLine line : lines) {
                 if (isWaiting(line) && line.mayLogIn()) {
@@ -92,9 +92,9 @@ final class Recovery implements Observer {
         }
     }
 
-    /** A lease clock that is ahead runs at a tenth of its speed, and so do all waits. */
-    private long waitMillis(long beganMillis) {
-        return cluster.clocks.wrongUntilMillis() >= beganMillis ? 10 * WAIT_MILLIS : WAIT_MILLIS;
+    /** A lease clock that is ahead runs at a tenth of its speed, and rows from the future show too long an interval. */
+    private long waitMillis() {
+        return cluster.clocks.wrongUntilMillis() != 0 ? 10 * WAIT_MILLIS : WAIT_MILLIS;
     }
 
     private boolean isUnfinished() {

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * end a running session. {@link TrueHistory} checks the history, and {@link AnswerChecker} the form of the answers.
  */
 final class SafetyChecker implements Observer {
+    private record Grant(Connection connection, String address) {}
+
     private final Run run;
     private final SimulatedCluster cluster;
     private final SessionTables tables;
@@ -29,7 +31,7 @@ final class SafetyChecker implements Observer {
     private final Set<Connection> displaced = new HashSet<>();
 
     /** Why a re-authentication has got other addresses, which the connection's later ones may get again. */
-    private final Map<Connection, Exemption> readdressed = new HashMap<>();
+    private final Map<Grant, Exemption> readdressed = new HashMap<>();
 
     SafetyChecker(Run run, SimulatedCluster cluster, Observations seen, Limits limits) {
         this.run = run;
@@ -88,7 +90,9 @@ final class SafetyChecker implements Observer {
                 && (cause == null
                         || cause.line() == null
                         || cause.isStop()
-                        || (run.model().hasDisasters() && !cause.isAccessRequest() && use.line.equals(cause.line())));
+                        || (use.line.hasHad(Exemption.LOST_WRITES)
+                                && !cause.isAccessRequest()
+                                && use.line.equals(cause.line())));
         Exemption excuse = run.finding(Kind.LEASE_ENDED_IN_USE, use.line, use.address)
                 .unless(Exemption.LEASE_PASSED_ON, isPassedOn && run.featureLevel() >= FeatureLevel.LEVEL_2)
                 .unless(limits.ofLeaseEnd(use, row))
@@ -96,6 +100,7 @@ final class SafetyChecker implements Observer {
                 .report(use.line + " uses " + use.address);
         if (excuse != Exemption.LEASE_PASSED_ON) {
             use.whyLeaseEnded = excuse;
+            use.hasProbableEnd |= leases.latest(use.address).hasProbableEnd;
         }
         if (excuse == Exemption.FORGOTTEN_SIBLING || excuse == Exemption.RELEARNT_NAME) {
             use.loseProtection(excuse, run.loop().now());
@@ -140,8 +145,12 @@ final class SafetyChecker implements Observer {
         // If a connection lacks one family, the refusal may give that family's reason.
         lacksALeader |= answer.refusal() == Reason.POOL_EXHAUSTED
                 && connection.addresses().size() < run.isp().families();
+        List<Grant> others = answer.addresses().values().stream()
+                .filter(address -> !connection.addresses().containsValue(address))
+                .map(address -> new Grant(connection, address))
+                .toList();
         Exemption excuse = run.finding(Kind.REAUTHENTICATION_FAILED, line, lost.get(0))
-                .unless(readdressed.get(connection))
+                .unless(others.isEmpty() ? null : readdressed.get(others.get(0)))
                 .unless(Exemption.NO_QUORUM, lacksALeader && line.hasHadFaultSince(login.sentMillis()))
                 .unless(limits.ofReauthentication(connection, login, answer))
                 .unless(
@@ -170,15 +179,14 @@ final class SafetyChecker implements Observer {
                                 && (login.bng().profile.looksLikeTwins()
                                         || own.stream().anyMatch(lease -> lease.isDisputed)))
                 .report(line + " uses " + connection.addresses().values() + " and got " + answer);
-        if (!connection.addresses().values().containsAll(answer.addresses().values())) {
-            readdressed.put(connection, excuse);
-        }
+        others.forEach(grant -> readdressed.put(grant, excuse));
     }
 
     /** True if only the holder of the connection's other lease led its reports to this one, and that name is lost. */
     private boolean isCutOffFromReports(AddressUse use) {
         BngProfile profile = use.login.bng().profile;
-        return !profile.echoesClass()
+        return !use.connection.reports(use.address)
+                && !profile.echoesClass()
                 && profile.userName() != BngProfile.UserName.AS_LOGIN
                 && tables.usesOf(use.connection).anyMatch(other -> !other.equals(use) && other.forgottenMillis != 0);
     }

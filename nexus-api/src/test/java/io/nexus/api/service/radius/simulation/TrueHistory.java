@@ -115,6 +115,14 @@ final class TrueHistory implements Observer {
             Exemption exemption = null;
             if (answer.entries().stream().anyMatch(entry -> hasReportedIdentity(entry, use, millis))) {
                 exemption = Exemption.REPORTED_IDENTITY;
+            } else if (use.hasProbableEnd && use.whyLeaseEnded == Exemption.UNREPORTED_SESSION) {
+                exemption = use.whyLeaseEnded;
+            } else if (use.forgottenMillis != 0
+                    && millis >= use.forgottenMillis
+                    && millis < use.knownMillis
+                    && !isLearning
+                    && use.login.bng().profile.sessions() != BngProfile.Sessions.SINGLE) {
+                exemption = Exemption.FORGOTTEN_ADDRESS; // the session that has reported it may have begun later
             } else if (millis >= use.forgottenMillis && !isLearning) {
                 exemption = use.knownMillis == AddressUse.NEVER
                         ? Exemption.FORGOTTEN_ADDRESS
