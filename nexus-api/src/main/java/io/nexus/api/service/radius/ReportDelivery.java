@@ -51,6 +51,9 @@ final class ReportDelivery {
     /** The first round has sent the report to a pool. */
     private boolean namesAPool;
 
+    /** The second round may have reached the lease of the line's previous login instead of the new one. */
+    private boolean mayHaveFoundLeftover;
+
     ReportDelivery(
             LineLeaseService leases,
             LookupService lookups,
@@ -133,6 +136,9 @@ final class ReportDelivery {
         return holder(subscriber, anchors)
                 .thenCompose(holder -> awaitLeasesOfLogin(holder, anchors))
                 .thenCompose(holder -> {
+                    mayHaveFoundLeftover =
+                            any(anchors, anchor -> anchor.binding().leases() > anchors.size())
+                                    && plan.startsBesideLeftover(holder, named);
                     plan.leasesOfLogin(holder, anchors).forEach(named::tag);
                     plan.leasesAmongClones(holder, anchors).forEach(named::tag);
                     if (any(
@@ -153,7 +159,7 @@ final class ReportDelivery {
      * lease lists the session only after a later report. Meanwhile, {@link DroppedReports} keeps it from expiring.
      */
     private CompletableFuture<List<LeaseMatch>> sendToPoolsAtLeaders(List<LeaseMatch> found) {
-        if (!plan.mayHaveUnseenLeases(found, sender.hasSent(), namesAPool)) {
+        if (!mayHaveFoundLeftover && !plan.mayHaveUnseenLeases(found, sender.hasSent(), namesAPool)) {
             return CompletableFuture.completedFuture(found);
         }
         SessionReport report = found.isEmpty() ? plan.report() : plan.resolved(found.get(0));

@@ -28,4 +28,9 @@ class Level3SegmentRules extends SegmentRules {
     public boolean sparesOvertakingLogins() {
         return false;
     }
+
+    @Override
+    public long resumesAtMillis(long endedAtMillis, long nowMillis) {
+        return endedAtMillis;
+    }
 }

@@ -243,7 +243,7 @@ public final class BngRestartHandler {
                     && session.isAt(command.bng())
                     && isBeforeRestart(session, command));
             if (suspicion != null) {
-                sessions.take(session -> isLeftBehind(session, ended, lease.row()));
+                sessions.take(session -> isLeftBehind(session, ended, lease.row(), command));
             }
         }
         writer.write(lease, sessions.toUsage(lease.row().usage().binding()));
@@ -251,9 +251,13 @@ public final class BngRestartHandler {
     }
 
     /** True for an overdue session or login at the line's former BNG, which would keep the address from the line itself. */
-    private boolean isLeftBehind(AccountingSession session, List<AccountingSession> ended, AllocationRow lease) {
-        // The session of the later login may have stopped, while another of the line went on.
+    private boolean isLeftBehind(
+            AccountingSession session, List<AccountingSession> ended, AllocationRow lease, EndBngSessions command) {
+        // The session of the later login may have stopped, while another of the line went on. A move after the
+        // restart comes from a replayed report.
         boolean hasMovedSince = lease.attachedAtMillis() > session.seenAtMillis()
+                && (lease.attachedAtMillis() < command.restartedAtMillis()
+                        || !transaction.rules().sparesOvertakingLogins())
                 && ended.get(0).bng().hasLabel(lease.attachment().gateway());
         boolean isEarlier = session.isPending()
                 ? hasMovedSince || any(ended, later -> later.loginAtMillis() > session.seenAtMillis())

@@ -226,7 +226,9 @@ final class ReportTimer implements SessionTimer {
                 && beganAtMillis > session.loginAtMillis() + lateMillis;
         // Only a login lets Acct-Session-Time expose a retransmission. In shadow mode, even main sessions have none.
         boolean lacksLogin = session.loginAtMillis() == 0
-                && (mayBeSubSession || pool.lostWrites().isAvoiding());
+                && (mayBeSubSession
+                        || pool.lostWrites().isAvoiding()
+                        || (rules.detectsHiddenDelays() && !timing.isCopy()));
         return timing.ageMillis() > ROUNDING_MILLIS
                 || (isGapShort && (hasOldTimestamp || hasOldSessionTime || lacksLogin));
     }

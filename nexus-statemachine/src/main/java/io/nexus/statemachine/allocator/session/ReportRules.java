@@ -144,7 +144,7 @@ public class ReportRules {
             return isProof ? EndEvidence.EARLIER_DOUBT : EndEvidence.UNPROVEN_STOP_IN_DOUBT;
         } else if (isProof) {
             return EndEvidence.PROOF;
-        } else if (!report.is(Flag.HAS_TAGGED_LEASE) && liveness.mayHaveMissedStart(before, leaseMillis)) {
+        } else if (liveness.mayHaveMissedStart(before, leaseMillis)) {
             return EndEvidence.STOP_AFTER_OUTAGE;
         }
         return endsConnection(reference) ? EndEvidence.STOP_WITHOUT_CLASS : EndEvidence.UNPROVEN_STOP;

@@ -71,8 +71,13 @@ public class SegmentRules {
         return true;
     }
 
-    /** An Accounting-On spares the logins that only a slow lease clock may have dated before it. */
+    /** An Accounting-On spares the logins that only a slow lease clock or a replay makes look older. */
     public boolean sparesOvertakingLogins() {
         return true;
+    }
+
+    /** Returns when a lease begins that continues a suspect one, whose end a restore may have brought from the future. */
+    public long resumesAtMillis(long endedAtMillis, long nowMillis) {
+        return Math.min(endedAtMillis, nowMillis);
     }
 }

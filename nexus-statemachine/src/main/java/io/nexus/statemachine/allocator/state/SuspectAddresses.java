@@ -284,7 +284,7 @@ public final class SuspectAddresses {
 
     /** Returns the row as a lease that began when the former one ended. */
     private AllocationRow continuing(AllocationRow row, int generation, FormerRow ended, LeaseUsage usage) {
-        long began = ended.endedAtMillis();
+        long began = transaction.rules().resumesAtMillis(ended.endedAtMillis(), transaction.clockMillis());
         long now = Math.max(began, transaction.clockMillis());
         AllocType type = Objects.requireNonNull(ended.suspicion()).lease().type();
         return new AllocationRow(

@@ -29,4 +29,9 @@ public class Level3LoginPlan extends LoginPlan {
     public boolean retriesAfterCatchUp(Problem failure) {
         return false;
     }
+
+    @Override
+    protected boolean redialsPastGroup() {
+        return !request.policy().rejectsSecondLine();
+    }
 }

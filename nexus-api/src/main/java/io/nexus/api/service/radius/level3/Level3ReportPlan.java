@@ -1,6 +1,8 @@
 package io.nexus.api.service.radius.level3;
 
 import io.nexus.api.service.directory.PoolDirectory;
+import io.nexus.api.service.radius.packet.Subscriber;
+import io.nexus.api.service.radius.plan.NamedLeases;
 import io.nexus.api.service.radius.plan.ReportPlan;
 import io.nexus.statemachine.model.SessionReport.Flag;
 
@@ -14,5 +16,10 @@ public class Level3ReportPlan extends ReportPlan {
     @Override
     public boolean needsProofCheck() {
         return report().is(Flag.STOP) && packet.classAttribute().leases().isEmpty();
+    }
+
+    @Override
+    public boolean startsBesideLeftover(Subscriber holder, NamedLeases named) {
+        return false;
     }
 }

@@ -211,12 +211,17 @@ public class LoginPlan {
                         filter(leases, unit -> unit.row().holder().equals(holder));
                 boolean bypassesGroup = reauthenticates(own)
                         ? sharing.size() > 1
-                        : !rejectsSecondLine
+                        : redialsPastGroup()
                                 && any(sharing, unit -> is(LineRule::isOtherLine, unit) || isDisputed(unit));
                 return bypassesGroup ? own : null;
             }
         }
         return null;
+    }
+
+    /** The one-line policy refuses no line that has a lease, so it needs no decision of the group. */
+    protected boolean redialsPastGroup() {
+        return true;
     }
 
     protected boolean isDisputed(StoredUnit unit) {

@@ -225,6 +225,19 @@ public class ReportPlan {
                 : isIncomplete && packet.report.is(Flag.STOP);
     }
 
+    /** True if a Start without Class names one lease, and the replica shows another of that kind and device. */
+    public boolean startsBesideLeftover(Subscriber holder, NamedLeases named) {
+        return isStart()
+                && dependsOnSearch()
+                && any(
+                        holder.leases(),
+                        unit -> packet.addresses.namesKindOf(unit.pool().spec())
+                                && !named.byPool()
+                                        .getOrDefault(unit.pool().spec().id(), List.of())
+                                        .contains(unit.prefix())
+                                && any(usageOf(unit).lines(), packet.report.line()::hasSameDevice));
+    }
+
     /** Only a named pool ends the search. In another, the replica may have shown only the suspect address of an earlier login. */
     protected boolean endsSearchWithoutMatch(boolean hasReachedAPool, boolean namesAPool) {
         return namesAPool;

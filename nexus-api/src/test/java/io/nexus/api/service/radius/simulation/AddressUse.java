@@ -29,8 +29,8 @@ final class AddressUse {
 
     boolean hasOutlivedLoss;
 
-    /** A Stop has ended the lease in use, and the history does not warn of such an end. */
-    boolean hasProbableEnd;
+    /** When a Stop that was no proof ended the lease in use; 0 if none has. */
+    long probableEndMillis;
 
     /** Why the address has lost its lease while in use; null if it has not. */
     @Nullable

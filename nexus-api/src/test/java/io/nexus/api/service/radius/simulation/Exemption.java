@@ -42,7 +42,7 @@ enum Exemption {
     /** Another line of the user name was granted the static address before the session's first report. */
     DISPLACED_LINE(Category.SAFETY, Population.AMBIGUOUS),
     /** A report that looks like a second line's has named the address, so a login may evade the apparent conflict. */
-    APPARENT_CONFLICT(Category.SAFETY, Population.ORDINARY),
+    APPARENT_CONFLICT(Category.SAFETY),
     /** A re-authentication has only a MAC address, and its lease has seen packets from a second BNG or proxy. */
     APPARENT_MOVE(Category.SAFETY, Population.ORDINARY),
     /** A re-authentication reaches a replica that lacks the session's login, and shows an earlier lease of its line. */

@@ -44,10 +44,12 @@ final class Lease {
 
     /** True if the lease has had a login that the packets do not prove to be from the same line as this one, or no login. */
     boolean mayBeOfAnotherLine(AccessLine caller, Login login) {
-        VisibleLine visible = login.visible();
+        return seemsAtAnotherBng(caller, login) || mayBeOfAnotherLine(login.visible());
+    }
+
+    boolean mayBeOfAnotherLine(VisibleLine visible) {
         return isDisputed
                 || logins.isEmpty()
-                || seemsAtAnotherBng(caller, login)
                 || !logins.stream()
                         .allMatch(earlier ->
                                 earlier.userName().equals(visible.userName()) && earlier.isProvablySame(visible));

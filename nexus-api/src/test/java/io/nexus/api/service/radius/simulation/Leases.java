@@ -1,6 +1,7 @@
 package io.nexus.api.service.radius.simulation;
 
 import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.UnitRow;
@@ -152,6 +153,13 @@ final class Leases implements Observer {
 
     @Override
     public void answered(Packet packet, Answer answer) {
+        if (packet.isAccessRequest()
+                && answer.refusal() == Reason.POOL_EXHAUSTED
+                && run.isp().families() > 1) {
+            // The login may have joined the lease of its other family, and a rollback does not always restore the line.
+            active().filter(lease -> packet.line().equals(lease.line) && !lease.mayBeOfAnotherLine(visible(packet)))
+                    .forEach(lease -> lease.logins.add(visible(packet)));
+        }
         if (answer.refusesAddress() && !packet.isAccessRequest() && !packet.isOfRunningSession()) {
             packet.addresses().values().stream()
                     .filter(this::isLeased)

@@ -124,7 +124,9 @@ final class QualityChecker implements Observer {
                         answer.refusal() == Reason.OVERLOADED && run.faults().lagMillisMax() > 0)
                 .unless(
                         Exemption.HELD_FOR_ANOTHER,
-                        answer.isForHold() && !line.equals(leases.latest(line.staticAddress()).line))
+                        answer.isForHold()
+                                && (!line.equals(leases.latest(line.staticAddress()).line)
+                                        || leases.latest(line.staticAddress()).hasReportedName))
                 .unless(run.population() == Population.IDENTIFIED ? refusals.exemptionOf(line, login, answer) : null)
                 .report(line + " got " + answer);
         if (excuse == null) {

@@ -100,7 +100,9 @@ final class SafetyChecker implements Observer {
                 .report(use.line + " uses " + use.address);
         if (excuse != Exemption.LEASE_PASSED_ON) {
             use.whyLeaseEnded = excuse;
-            use.hasProbableEnd |= leases.latest(use.address).hasProbableEnd;
+            if (leases.latest(use.address).hasProbableEnd) {
+                use.probableEndMillis = run.loop().now();
+            }
         }
         if (excuse == Exemption.FORGOTTEN_SIBLING || excuse == Exemption.RELEARNT_NAME) {
             use.loseProtection(excuse, run.loop().now());
@@ -175,7 +177,9 @@ final class SafetyChecker implements Observer {
                                                 && !own.contains(lease)))
                 .unless(
                         Exemption.APPARENT_CONFLICT,
-                        answer.refusal() != Reason.SEGMENT_RECOVERING
+                        (run.population() != Population.IDENTIFIED
+                                        || !connection.wasAcknowledgedBefore(login.sentMillis()))
+                                && answer.refusal() != Reason.SEGMENT_RECOVERING
                                 && (login.bng().profile.looksLikeTwins()
                                         || own.stream().anyMatch(lease -> lease.isDisputed)))
                 .report(line + " uses " + connection.addresses().values() + " and got " + answer);

@@ -115,14 +115,15 @@ final class TrueHistory implements Observer {
             Exemption exemption = null;
             if (answer.entries().stream().anyMatch(entry -> hasReportedIdentity(entry, use, millis))) {
                 exemption = Exemption.REPORTED_IDENTITY;
-            } else if (use.hasProbableEnd && use.whyLeaseEnded == Exemption.UNREPORTED_SESSION) {
+            } else if (hasEndedUnnoticed(use)) {
                 exemption = use.whyLeaseEnded;
             } else if (use.forgottenMillis != 0
                     && millis >= use.forgottenMillis
                     && millis < use.knownMillis
                     && !isLearning
-                    && use.login.bng().profile.sessions() != BngProfile.Sessions.SINGLE) {
-                exemption = Exemption.FORGOTTEN_ADDRESS; // the session that has reported it may have begun later
+                    && (use.login.bng().profile.sessions() != BngProfile.Sessions.SINGLE
+                            || run.model().has(Hazard.DETAIL_FILES))) {
+                exemption = Exemption.FORGOTTEN_ADDRESS; // the session that has reported it began later, or seems to
             } else if (millis >= use.forgottenMillis && !isLearning) {
                 exemption = use.knownMillis == AddressUse.NEVER
                         ? Exemption.FORGOTTEN_ADDRESS
@@ -138,6 +139,14 @@ final class TrueHistory implements Observer {
                     .filter(doubt -> doubt.fromMillis() <= millis - slack && millis + slack < doubt.toMillis())
                     .forEach(doubt -> report(Kind.NEEDLESS_WARNING, exemptionOf(doubt, use), use, millis, doubt));
         }
+    }
+
+    /** True if a Stop has ended the lease before the session's first report, or before its leader knew of an outage. */
+    private static boolean hasEndedUnnoticed(AddressUse use) {
+        return use.probableEndMillis != 0
+                && (use.whyLeaseEnded == Exemption.UNREPORTED_SESSION
+                        || (use.whyLeaseEnded == Exemption.MISSED_START
+                                && use.probableEndMillis - use.fromMillis < STEP_MILLIS));
     }
 
     private @Nullable Exemption exemptionOf(Doubt doubt, AddressUse use) {
