@@ -3,6 +3,7 @@ package io.nexus.statemachine.allocator.radius;
 import io.nexus.statemachine.allocator.index.RecentCommands;
 import io.nexus.statemachine.allocator.legacy.RulesByLevel;
 import io.nexus.statemachine.allocator.session.EndEvidence;
+import io.nexus.statemachine.allocator.session.LineMatcher;
 import io.nexus.statemachine.allocator.session.ReportMatcher.Reference;
 import io.nexus.statemachine.allocator.session.ReportRules;
 import io.nexus.statemachine.allocator.session.SessionLiveness;
@@ -70,10 +71,19 @@ final class PoolReport {
                 : command.named();
         this.stopKey = report.sessionKey() + pool.instance() * GOLDEN_RATIO;
         RecentRow.Entry stop = report.sessionKey() == 0 ? null : deduplicator.find(stopKey);
-        this.hasStopped = stop != null
-                && !(rules.disregardsOldStop()
-                        && isBefore(stop, transaction.clockMillis() - RecentCommands.RETENTION_MILLIS));
+        this.hasStopped = stop != null && !(rules.disregardsOldStop() && isBefore(stop, stopCountsSinceMillis()));
         this.beganAfterStop = hasStopped && isBefore(stop, report.beganAtMillis() - SessionTracker.CLOCK_SLACK_MILLIS);
+    }
+
+    /** A pool that has forgotten a session cannot tell its Stop from the buffered one of an earlier session with its id. */
+    private long stopCountsSinceMillis() {
+        long retainedSince = transaction.clockMillis() - RecentCommands.RETENTION_MILLIS;
+        LostWrites lost = pool.lostWrites();
+        return rules.revealsLostWrites()
+                        && lost.isAvoiding()
+                        && command.report().beganAtMillis() < lost.endedMillis()
+                ? Math.max(retainedSince, timer.sentAtMillis() - LineMatcher.START_MILLIS_MAX)
+                : retainedSince;
     }
 
     private static boolean isBefore(RecentRow.@Nullable Entry stop, long millis) {

@@ -1,6 +1,7 @@
 package io.nexus.api.service.radius.level2;
 
 import io.nexus.api.service.directory.PoolDirectory;
+import io.nexus.api.service.radius.level3.Level3ReportPlan;
 import io.nexus.api.service.radius.packet.Subscriber;
 import io.nexus.api.service.radius.plan.ReportPlan;
 import io.nexus.api.service.read.StoredUnit;
@@ -8,7 +9,7 @@ import io.nexus.statemachine.model.LeaseMatch;
 import java.util.List;
 
 /** What a node does differently with a report up to feature level 2. */
-public class Level2ReportPlan extends ReportPlan {
+public class Level2ReportPlan extends Level3ReportPlan {
     public Level2ReportPlan(ReportPlan.Packet packet, PoolDirectory directory) {
         super(packet, directory);
     }
@@ -40,6 +41,11 @@ public class Level2ReportPlan extends ReportPlan {
 
     @Override
     public boolean mayHaveMissedByRemoteId(List<LeaseMatch> found) {
+        return false;
+    }
+
+    @Override
+    public boolean needsProofCheck() {
         return false;
     }
 }
