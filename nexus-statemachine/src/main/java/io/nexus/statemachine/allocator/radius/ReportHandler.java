@@ -131,7 +131,9 @@ public final class ReportHandler {
         input.rememberIfStop();
         Heartbeat heartbeat = input.timer.finish(conflicts.found().size());
         ReportTiming timing = report.timing();
-        if (timing != null && timing.isUpdate()) {
+        // A report without a lease here has no measured interval, so a long one would always look like a pause.
+        boolean isUnrelated = transaction.rules().learnsOnlyFromReports() && matches.isEmpty() && input.named.isEmpty();
+        if (timing != null && timing.isUpdate() && !isUnrelated) {
             context.learning.onUpdate(
                     pool,
                     report.bng(),

@@ -93,6 +93,10 @@ final class Connection {
                 .anyMatch(session -> session.named("Interim-Update").containsValue(address));
     }
 
+    boolean hasHadSession(String id) {
+        return opened.stream().anyMatch(session -> session.id().equals(id));
+    }
+
     boolean hasSession(String id) {
         return sessions.stream().anyMatch(session -> session.id().equals(id));
     }

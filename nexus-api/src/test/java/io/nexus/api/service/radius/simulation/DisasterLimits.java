@@ -89,14 +89,17 @@ final class DisasterLimits implements Limits {
     }
 
     /** Every node would refuse a new login to a learning pool, so silence only costs the reports that the pool awaits.
-     * A BNG that authenticates sessions again has to accept that. */
+     * A BNG that authenticates sessions again has to accept that, and so does a login with the id of its line's earlier session, as a standby would send. */
     @Override
     public void skipsServers(Packet request, Answer failure) {
         if (request.isAccessRequest()
                 && !run.model().has(Hazard.REAUTHENTICATION)
                 && !request.line().hasHadFaultSince(receivedMillis.get(request) - Bng.DRAIN_MILLIS)
                 && failure.refusal() == Reason.SEGMENT_RECOVERING
-                && receivedMillis.get(request) > repairedMillis) {
+                && receivedMillis.get(request) > repairedMillis
+                && tables.all().stream()
+                        .noneMatch(use ->
+                                use.line.equals(request.line()) && use.connection.hasHadSession(request.sessionId()))) {
             run.finding(Violation.Kind.SLOW_LEARNING, request.line(), null)
                     .report(request.bng().name() + " withholds its reports, because a new login got no answer");
         }

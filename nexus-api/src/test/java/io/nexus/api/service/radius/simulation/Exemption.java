@@ -23,7 +23,7 @@ enum Exemption {
     MISSED_START(Category.SAFETY, Population.ORDINARY),
     /** Outages recur so regularly that they look like a longer interval; see {@link ApparentIntervals}. */
     REGULAR_OUTAGES(Category.SAFETY),
-    /** The command that ends the lease is no login, and begins the next one. The address thus stays leased. */
+    /** The command that ends the lease begins one for a session that has reported the address. The address thus stays leased. */
     LEASE_PASSED_ON(Category.SAFETY),
     /** A fault has kept the request from a leader, and the node's replica cannot answer it. */
     NO_QUORUM(Category.SAFETY),

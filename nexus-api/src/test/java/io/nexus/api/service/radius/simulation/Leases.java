@@ -160,7 +160,9 @@ final class Leases implements Observer {
             active().filter(lease -> packet.line().equals(lease.line) && !lease.mayBeOfAnotherLine(visible(packet)))
                     .forEach(lease -> lease.logins.add(visible(packet)));
         }
-        if (answer.refusesAddress() && !packet.isAccessRequest() && !packet.isOfRunningSession()) {
+        if (answer.refusesAddress()
+                && !packet.isAccessRequest()
+                && (!packet.isOfRunningSession() || packet.line().hasHad(Exemption.FAULT))) {
             packet.addresses().values().stream()
                     .filter(this::isLeased)
                     .forEach(address -> latest.get(address).isDisputed = true);

@@ -86,8 +86,10 @@ final class SafetyChecker implements Observer {
 
     private void lostLease(AddressUse use, @Nullable UnitRow row) {
         Packet cause = run.loop().cause();
-        boolean isPassedOn = row instanceof AllocationRow
-                && (cause == null
+        boolean isPassedOn = row instanceof AllocationRow next
+                && (next.usage().sessions().stream()
+                                .anyMatch(session -> session.isReporting() && use.connection.hasSession(session.id()))
+                        || cause == null
                         || cause.line() == null
                         || cause.isStop()
                         || (use.line.hasHad(Exemption.LOST_WRITES)
