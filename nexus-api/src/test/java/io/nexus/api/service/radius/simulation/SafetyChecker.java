@@ -98,7 +98,7 @@ final class SafetyChecker implements Observer {
         Exemption excuse = run.finding(Kind.LEASE_ENDED_IN_USE, use.line, use.address)
                 .unless(Exemption.LEASE_PASSED_ON, isPassedOn && run.featureLevel() >= FeatureLevel.LEVEL_2)
                 .unless(limits.ofLeaseEnd(use, row))
-                .unless(Exemption.RELEARNT_NAME, cause == null && isCutOffFromReports(use))
+                .unless(Exemption.RELEARNT_NAME, (cause == null || cause.isStop()) && isCutOffFromReports(use))
                 .report(use.line + " uses " + use.address);
         if (excuse != Exemption.LEASE_PASSED_ON) {
             use.whyLeaseEnded = excuse;
