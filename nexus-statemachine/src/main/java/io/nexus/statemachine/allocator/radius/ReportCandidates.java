@@ -150,8 +150,7 @@ final class ReportCandidates {
     }
 
     /**
-     * True if the report's Class shows a login that a restored lease has lost, and neither the user name nor the MAC address ties it
-     * to the holder. The circuit or port may have a new subscriber by now.
+     * True if the report shows a login that a restored lease has lost. The circuit may have a new subscriber by now, or the address another line of its user name.
      */
     private boolean isOfForgottenLogin(UnitState lease, Reference reference) {
         AllocationRow row = lease.row();

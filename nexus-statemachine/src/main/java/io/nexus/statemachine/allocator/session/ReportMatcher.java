@@ -206,10 +206,17 @@ public class ReportMatcher {
                 && !any(own, session -> areRelated(sentName(session.timing().names(), holder), name));
     }
 
-    /** True if the report has the Class of a login that the lease does not list, and only the circuit or port suggests the holder. */
+    /** True if the report has the Class of a login that the lease does not list, and only the circuit, the port or the user name suggests the holder. With only the name, another NAS-Port-Id is enough. */
     public final boolean mayBeOfSuccessor(AllocationRow lease) {
         ReportRule rule = match(lease, Reference.NAMED);
-        return (rule == ReportRule.SAME_LINE || rule == ReportRule.SAME_NAME)
+        if (rule == ReportRule.SAME_NAME) {
+            return report.login() != 0
+                    || any(
+                            lease.usage().lines(),
+                            line -> AccessLine.differ(
+                                    line.portId(), report.line().portId()));
+        }
+        return rule == ReportRule.SAME_LINE
                 && report.login() != 0
                 && (report.subscriber().isEmpty() || !areRelated(lease.holder().subscriber(), report.subscriber()))
                 && !any(
