@@ -69,19 +69,10 @@ final class ReportCandidates {
                 List.copyOf(references.keySet()),
                 unit -> references.get(unit) == Reference.UNNAMED && fitsWithoutAddress(unit));
         isPortShared = fitting.size() > 1;
-        fitsSeveralLogins = report.login() == 0
+        fitsSeveralLogins = isPortShared
+                && report.login() == 0
                 && input.rules.claimsInOneLease()
-                && filter(
-                                        fitting,
-                                        unit -> any(
-                                                transaction
-                                                        .unit(pool, unit)
-                                                        .row()
-                                                        .usage()
-                                                        .sessions(),
-                                                AccountingSession::isPending))
-                                .size()
-                        > 1;
+                && filter(fitting, this::hasPendingLogin).size() > 1;
         isSessionOpen = references.containsValue(Reference.UNNAMED) && any(references.keySet(), this::listsSession);
     }
 
@@ -194,5 +185,9 @@ final class ReportCandidates {
                 ? rowForReport(lease, Reference.UNNAMED).usage().binding()
                 : null;
         return binding != null && matcher.singlesOut(binding.line(), Reference.UNNAMED, false);
+    }
+
+    private boolean hasPendingLogin(long unit) {
+        return any(transaction.unit(pool, unit).row().usage().sessions(), AccountingSession::isPending);
     }
 }

@@ -160,7 +160,7 @@ public enum Reauthentication {
 
     /**
      * True if each later login may be a late duplicate of an earlier one. For example, ann logs in as session 1 and as
-     * session 2, and the first request arrives again 5 s later. No Interim-Update of session 1 follows.
+     * session 2, and the first request arrives again 5 s later. No report of session 1 follows.
      */
     private static boolean mayBeLatest(AccountingSession session, List<AccountingSession> users) {
         long loginAt = session.loginAtMillis();
@@ -169,8 +169,7 @@ public enum Reauthentication {
                         users,
                         other -> other.loginAtMillis() <= loginAt
                                 || (other.loginAtMillis() < loginAt + LineMatcher.START_MILLIS_MAX
-                                        && !(other.timing().hasUpdated()
-                                                && other.seenAtMillis() > loginAt + LineMatcher.START_MILLIS_MAX)));
+                                        && other.isPending()));
     }
 
     /** True for another session of the login's connection, which names it as its parent or has its Class. */

@@ -1,5 +1,7 @@
 package io.nexus.statemachine.allocator.state;
 
+import static io.nexus.statemachine.allocator.session.Loops.any;
+
 import io.nexus.crdt.Internal;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.ClockRow;
@@ -77,7 +79,7 @@ public final class ClockSteps {
 
     /** True if the log's time has made a step since this time, or across it. */
     public boolean hasSteppedSince(long millis) {
-        return row.steps().stream().anyMatch(step -> millis < step.fromMillis() + step.millis());
+        return any(row.steps(), step -> millis < step.fromMillis() + step.millis());
     }
 
     void write(List<RowUpdate> updates) {
