@@ -49,8 +49,11 @@ public record AccessLine(
 
     /** True if at most the remote id differs, which an ISP may change during a session, for example with the tariff. */
     public boolean isSameButForRemoteId(AccessLine other) {
-        return other.equals(
-                new AccessLine(mac, agentCircuit, other.agentRemote, caller, portId, nasPort, imsi, bearer, endpoint));
+        return other.equals(withRemoteIdOf(other));
+    }
+
+    public AccessLine withRemoteIdOf(AccessLine other) {
+        return new AccessLine(mac, agentCircuit, other.agentRemote, caller, portId, nasPort, imsi, bearer, endpoint);
     }
 
     public boolean hasSameDevice(AccessLine other) {

@@ -141,7 +141,8 @@ final class ReportCandidates {
     }
 
     /**
-     * True if the report shows a login that a restored lease has lost. The circuit may have a new subscriber by now, or the address another line of its user name.
+     * True if the report shows a login that a restored lease has lost. The circuit may have a new subscriber by now, or the
+     * address another line of its user name.
      */
     private boolean isOfForgottenLogin(UnitState lease, Reference reference) {
         AllocationRow row = lease.row();

@@ -61,7 +61,8 @@ import org.jspecify.annotations.Nullable;
  *       session. A Stop of an earlier session with the same id changes nothing, because the address is in use again. The last Stop
  *       ends the lease, and {@link ReportRules#judgeStop} says whether it leaves the address suspect.
  *   <li>If the session's lease has ended by inference, the report resumes it, and a Stop confirms the end.
- *   <li>If the packet does not name the address, the session gets no lease. A suspect address of its line stays in doubt.
+ *   <li>If the packet does not name the address, the session gets no lease, unless its Class names one that lost writes
+ *       may have had. A suspect address of its line stays in doubt.
  *       A lease that may be its line's is put <em>in doubt</em>: its last Stop will leave the address suspect.
  *   <li>If the address has no lease, the report gets one, so that no other line gets the address. A report that is older
  *       than a lease time, or follows its Stop, shows no use and gets none.
@@ -219,12 +220,14 @@ public final class ReportHandler {
             } else {
                 resumeSuspect(commandId, unitState, reference);
             }
+        } else if (reference == Reference.TAGGED && isOnlyShownByClass(unitState)) {
+            reclaim(commandId, unitState, reference);
         } else if (reference != Reference.NAMED && rule != null) {
             suspects.notePossibleSession(unitState, reference, context.writer);
         } else if (reference != Reference.NAMED) {
             suspects.noteFurtherSession(unitState, reference);
         } else if (!unitState.isAllocated()) {
-            reclaim(commandId, unitState);
+            reclaim(commandId, unitState, reference);
         } else if (supersedes(unitState)) {
             supersede(commandId, unitState);
         } else if (ReportCandidates.isLineLease(unitState)
@@ -351,8 +354,17 @@ public final class ReportHandler {
 
     /* --------------- an address that is not the line's --------------- */
 
+    /** True if the Class names a unit whose lease may be lost. A link uses its bundle's lease, and not that of its own login. */
+    private boolean isOnlyShownByClass(UnitState unit) {
+        return !unit.isAllocated()
+                && !candidates.isSessionOpen
+                && !report.is(Flag.STOP)
+                && report.links() == 0
+                && input.mayBeForgotten(unit);
+    }
+
     /** Allocates the reported address, whose lease ended during the session or never existed. */
-    private void reclaim(long commandId, UnitState unit) {
+    private void reclaim(long commandId, UnitState unit, Reference reference) {
         if (input.rules.protectsUnavailableAddresses()
                 && report.is(Flag.STOP)
                 && !input.hasStopped
@@ -360,10 +372,11 @@ public final class ReportHandler {
             context.reclaimer.stopped(unit, report, input.command.leaseSeconds());
         }
         FormerRow former = unit.former();
-        boolean isWholeUnit = input.named.contains(pool.plan().prefix(unit.unit()));
+        boolean isWholeUnit = reference == Reference.TAGGED
+                || input.named.contains(pool.plan().prefix(unit.unit()));
         UnitState lease = isWholeUnit && !report.is(Flag.STOP) ? allocate(commandId, unit, report) : null;
         if (lease != null) {
-            trackReclaimed(lease, former, false, Reference.NAMED);
+            trackReclaimed(lease, former, false, reference);
         }
     }
 
@@ -398,7 +411,7 @@ public final class ReportHandler {
         long endedAt = Math.min(now, Math.max(knownUntil, report.beganAtMillis()));
         context.deduplicator.rememberEnd(lease, now);
         transaction.end(lease, null, EndReason.SUPERSEDED, endedAt);
-        reclaim(commandId, lease);
+        reclaim(commandId, lease, Reference.NAMED);
     }
 
     /** Returns the new lease, or null if the report shows no use, or the pool leaves the address out or refuses it. */

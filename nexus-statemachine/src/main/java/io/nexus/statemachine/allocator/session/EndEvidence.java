@@ -82,7 +82,10 @@ public enum EndEvidence {
         };
     }
 
-    /** Judges an expiry by its RADIUS sessions. It is proof for a lease that has dropped none and lists none, and for a new offer that no BNG was given. */
+    /**
+     * Judges an expiry by its RADIUS sessions. It is proof for a lease that has dropped none and lists none, and for a new
+     * offer that no BNG was given.
+     */
     public static EndEvidence ofExpiry(AllocationRow lease, SessionLiveness liveness) {
         if (lease.usage().hasImportedSession()) {
             return NO_START;

@@ -25,8 +25,7 @@ import java.util.function.Predicate;
 public enum Reauthentication {
     /**
      * A session, even a lapsed one, has the id or belongs to its connection, and the circuit id and all attributes but the
-     * remote id agree. If only late duplicates may have followed its login, the circuit id will do, or an equal request
-     * with a MAC address.
+     * remote id agree. If only late duplicates may have followed its login, the ports may differ from the lease's.
      */
     SAME_ACCESS(true),
     /** No live session at the login's BNG has its session id or, if it has none, its Request Authenticator. */
@@ -149,13 +148,14 @@ public enum Reauthentication {
                         : session.id().equals(login.sessionId()));
     }
 
-    /** The lease may have the ports of a late duplicate, so they count only if the request has no MAC address. */
+    /** The lease may have the ports of a late duplicate. Only the login number then tells a new remote id from a clone's. */
     private static boolean showsLineOf(AccountingSession session, LoginAttempt login, AccessLine line) {
         AccessLine other = login.line();
-        boolean isSameCircuit = agree(line.agentCircuit(), other.agentCircuit());
-        return line.hasSameDevice(other)
-                ? isSameCircuit || (login.login() != 0 && session.login() == login.login())
-                : isSameCircuit && !differ(line.portId(), other.portId());
+        boolean isSameLogin = login.login() != 0 && session.login() == login.login();
+        boolean isCompatible = !line.isContradictedBy(other);
+        return agree(line.agentCircuit(), other.agentCircuit())
+                ? isSameLogin || isCompatible
+                : isSameLogin && isCompatible && line.hasSameDevice(other);
     }
 
     /**

@@ -206,7 +206,10 @@ public class ReportMatcher {
                 && !any(own, session -> areRelated(sentName(session.timing().names(), holder), name));
     }
 
-    /** True if the report has the Class of a login that the lease does not list, and only the circuit, the port or the user name suggests the holder. With only the name, another NAS-Port-Id is enough. */
+    /**
+     * True if the report has the Class of a login that the lease does not list, and only the circuit, the port or the user name
+     * suggests the holder. With only the name, another NAS-Port-Id is enough.
+     */
     public final boolean mayBeOfSuccessor(AllocationRow lease) {
         ReportRule rule = match(lease, Reference.NAMED);
         if (rule == ReportRule.SAME_NAME) {

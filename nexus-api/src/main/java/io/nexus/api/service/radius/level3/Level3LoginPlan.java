@@ -8,7 +8,7 @@ import java.util.List;
 /** What a node does differently with a login up to feature level 3. */
 public class Level3LoginPlan extends LoginPlan {
     public Level3LoginPlan(LoginPlan.Request request) {
-        this(request, loginNumber(request, request.subscriber().leases()));
+        this(request, loginNumber(request, request.subscriber().leases(), false));
     }
 
     protected Level3LoginPlan(LoginPlan.Request request, long login) {

@@ -20,6 +20,12 @@ public final class LoginNumbers {
         return request.isEmpty() ? 0 : identity.hashAtBng(subscriber, request, hashedText(identity.line()));
     }
 
+    /** Returns the number that a request with a session id would have had with the remote id of another line. */
+    static long withRemoteIdOf(AccessLine line, PacketIdentity request, String subscriber) {
+        return request.hashAtBng(
+                subscriber, request.sessionId(), hashedText(request.line().withRemoteIdOf(line)));
+    }
+
     /** True if the matched login had the report's session id. The login may have shown other line attributes than the report. */
     public static boolean hadSessionId(LeaseMatch match, PacketIdentity report) {
         return !report.sessionId().isEmpty()

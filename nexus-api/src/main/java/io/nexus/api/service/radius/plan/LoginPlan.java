@@ -85,7 +85,7 @@ public class LoginPlan {
     }
 
     public LoginPlan(Request request) {
-        this(request, loginNumber(request, filter(request.subscriber.units(), LoginPlan::mayBeInUse)));
+        this(request, loginNumber(request, filter(request.subscriber.units(), LoginPlan::mayBeInUse), true));
     }
 
     protected LoginPlan(Request request, long login) {
@@ -130,14 +130,27 @@ public class LoginPlan {
     /**
      * A request that authenticates a session again with another remote id keeps that session's number, because the BNG may
      * go on with the Class of either answer.
+     *
+     * @param comparesNumbers the request may also equal the session's login, whose ports a late duplicate has replaced
      */
-    protected static long loginNumber(Request request, List<StoredUnit> units) {
+    protected static long loginNumber(Request request, List<StoredUnit> units, boolean comparesNumbers) {
         PacketIdentity identity = request.identity;
         for (StoredUnit unit : units) {
             LeaseUsage usage = Objects.requireNonNull(unit.lastLease()).usage();
-            if (usage.binding() != null && usage.binding().line().isSameButForRemoteId(identity.line())) {
+            if (usage.binding() != null) {
+                AccessLine line = usage.binding().line();
                 for (AccountingSession session : usage.sessions()) {
-                    if (session.isUser() && session.login() != 0 && identity.isSession(session)) {
+                    if (session.isUser()
+                            && session.login() != 0
+                            && identity.isSession(session)
+                            && (line.isSameButForRemoteId(identity.line())
+                                    || (comparesNumbers
+                                            && AccessLine.agree(
+                                                    line.agentCircuit(),
+                                                    identity.line().agentCircuit())
+                                            && session.login()
+                                                    == LoginNumbers.withRemoteIdOf(
+                                                            line, identity, request.subscriber.id())))) {
                         return session.login();
                     }
                 }
