@@ -178,6 +178,8 @@ public final class ReportHandler {
     /** Applies the report to a unit. If the packet names the address, the history then shows the session's use of it. */
     private void applyAndRecord(long commandId, UnitState unitState, Reference reference) {
         UnitRow before = unitState.currentRow();
+        boolean isNamed =
+                reference == Reference.NAMED || (reference == Reference.TAGGED && isOnlyShownByClass(unitState));
         int earlierMatches = matches.size();
         apply(commandId, unitState, reference);
         // After a takeover, the lease's entries may name the other line, so a report without the address counts too.
@@ -185,7 +187,7 @@ public final class ReportHandler {
                 && reference != Reference.REPLACED
                 && before instanceof AllocationRow shared
                 && shared.usage().hasDisplacedSession();
-        if ((reference != Reference.NAMED && !isOfSharedLease)
+        if ((!isNamed && !isOfSharedLease)
                 || !input.rules.recordsUseWithoutLease()
                 || input.isLate()
                 || pool.plan().isWithheld(unitState.unit())) {
@@ -354,13 +356,18 @@ public final class ReportHandler {
 
     /* --------------- an address that is not the line's --------------- */
 
-    /** True if the Class names a unit whose lease may be lost. A link uses its bundle's lease, and not that of its own login. */
+    /**
+     * True if a report that was sent after the loss tags a unit whose lease may be lost. A link does not count, because it
+     * uses the lease of its bundle.
+     */
     private boolean isOnlyShownByClass(UnitState unit) {
         return !unit.isAllocated()
                 && !candidates.isSessionOpen
                 && !report.is(Flag.STOP)
                 && report.links() == 0
-                && input.mayBeForgotten(unit);
+                && input.mayBeForgotten(unit)
+                && Objects.requireNonNull(report.timing()).latestMillis(transaction.clockMillis(), 0)
+                        >= pool.lostWrites().endedMillis();
     }
 
     /** Allocates the reported address, whose lease ended during the session or never existed. */
@@ -387,6 +394,7 @@ public final class ReportHandler {
                 && ReportCandidates.isLineLease(lease)
                 && row.type() != AllocType.PERMANENT
                 && !any(row.usage().sessions(), this::isOfThirdLine)
+                && !mayBeServiceOf(row)
                 && !input.command.isOutdated()
                 && !pool.reservations().isConfigured(lease.unit())
                 && input.named.contains(pool.plan().prefix(lease.unit()))
@@ -394,6 +402,13 @@ public final class ReportHandler {
                 && input.showsUse(lease)
                 && input.timer.sentAtMillis()
                         >= Math.min(row.renewedAtMillis(), pool.lostWrites().endedMillis());
+    }
+
+    /** Without a Class, another port may show a service of the holder's running session, whose lease must stay. */
+    private boolean mayBeServiceOf(AllocationRow lease) {
+        return input.rules.revealsLostWrites()
+                && report.login() == 0
+                && input.rules.matcher().match(lease, Reference.NAMED) == ReportRule.SAME_NAME;
     }
 
     /** The reporting session may have a foreign entry from a report that was too old to replace the lease. */
