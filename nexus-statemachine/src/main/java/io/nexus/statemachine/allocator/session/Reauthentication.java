@@ -95,7 +95,8 @@ public enum Reauthentication {
                             session -> !session.isDisplaced()
                                     && (isOf(login, session) || isPartOf(login, session))
                                     && (isSameAccess
-                                            || (showsLineOf(session, login, line) && mayBeLatest(session, users))));
+                                            || (showsLineOf(session, login, line)
+                                                    && mayBeLatest(session, login, users))));
                 case NOT_LISTED -> listed.isEmpty();
                 case OTHER_ACCESS ->
                     !agree(line.mac(), other.mac())
@@ -151,7 +152,7 @@ public enum Reauthentication {
     /** The lease may have the ports of a late duplicate. Only the login number then tells a new remote id from a clone's. */
     private static boolean showsLineOf(AccountingSession session, LoginAttempt login, AccessLine line) {
         AccessLine other = login.line();
-        boolean isSameLogin = login.login() != 0 && session.login() == login.login();
+        boolean isSameLogin = hasNumberOf(login, session);
         boolean isCompatible = !line.isContradictedBy(other);
         return agree(line.agentCircuit(), other.agentCircuit())
                 ? isSameLogin || isCompatible
@@ -160,10 +161,13 @@ public enum Reauthentication {
 
     /**
      * True if each later login may be a late duplicate of an earlier one. For example, ann logs in as session 1 and as
-     * session 2, and the first request arrives again 5 s later. No report of session 1 follows.
+     * session 2, and the first request arrives again 5 s later. No report of session 1 follows. If lost writes had the
+     * session's login, a report with that login's Class stands in for it.
      */
-    private static boolean mayBeLatest(AccountingSession session, List<AccountingSession> users) {
-        long loginAt = session.loginAtMillis();
+    private static boolean mayBeLatest(AccountingSession session, LoginAttempt login, List<AccountingSession> users) {
+        long loginAt = session.loginAtMillis() == 0 && hasNumberOf(login, session)
+                ? session.seenAtMillis()
+                : session.loginAtMillis();
         return loginAt != 0
                 && all(
                         users,
@@ -177,8 +181,11 @@ public enum Reauthentication {
         return session.isUser()
                 && session.isAt(login.bng())
                 && !login.sessionId().isEmpty()
-                && (session.related().equals(login.sessionId())
-                        || (login.login() != 0 && session.login() == login.login()));
+                && (session.related().equals(login.sessionId()) || hasNumberOf(login, session));
+    }
+
+    private static boolean hasNumberOf(LoginAttempt login, AccountingSession session) {
+        return login.login() != 0 && session.login() == login.login();
     }
 
     private static boolean hasLoginUnderOtherId(String id, List<AccountingSession> users) {

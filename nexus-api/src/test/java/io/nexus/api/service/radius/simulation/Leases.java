@@ -87,7 +87,13 @@ final class Leases implements Observer {
     private void begin(String address, Identity holder) {
         Packet cause = loop.cause();
         // An expiry or a Stop begins a lease only by passing the address to another session that has reported it.
-        Lease lease = new Lease(address, cause == null || cause.isStop() ? null : cause.line(), loop.now());
+        // So does a login that carries out a pending restart, whose heir has another name.
+        boolean isPassedOn = cause == null
+                || cause.isStop()
+                || (cause.isAccessRequest()
+                        && !holder.subscriber()
+                                .equalsIgnoreCase(cause.attributes().get("User-Name")));
+        Lease lease = new Lease(address, isPassedOn ? null : cause.line(), loop.now());
         run.trace().logRow(lease.line, () -> "  lease of " + address + " begins for " + holder.subscriber());
         lease.hasReportedName = (cause == null || !cause.isAccessRequest())
                 && (lease.line == null || !holder.subscriber().equalsIgnoreCase(lease.line.user() + "@" + Isp.REALM));

@@ -126,7 +126,9 @@ final class QualityChecker implements Observer {
                         Exemption.HELD_FOR_ANOTHER,
                         answer.isForHold()
                                 && (!line.equals(leases.latest(line.staticAddress()).line)
-                                        || leases.latest(line.staticAddress()).hasReportedName))
+                                        || leases.latest(line.staticAddress()).hasReportedName
+                                        // A retransmission may have arrived just after the end of the hold.
+                                        || leases.latest(line.staticAddress()).beganMillis > login.sentMillis()))
                 .unless(run.population() == Population.IDENTIFIED ? refusals.exemptionOf(line, login, answer) : null)
                 .report(line + " got " + answer);
         if (excuse == null) {

@@ -162,7 +162,9 @@ final class TrueHistory implements Observer {
                 yield run.model().has(Hazard.DETAIL_FILES) ? Exemption.FAULT : null;
             }
             case SUSPECT -> {
-                if (mayBeFromTheFuture || wasEndedByLostLogin(doubt, use)) {
+                if (mayBeFromTheFuture
+                        || wasEndedByLostLogin(doubt, use)
+                        || (use.forgottenMillis != 0 && doubt.fromMillis() < use.knownMillis)) {
                     yield Exemption.LOST_WRITES;
                 }
                 yield disputed.contains(use.address) ? Exemption.FOREIGN_REPORT : use.whyLeaseEnded;
