@@ -7,6 +7,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaConstructorCall;
@@ -17,6 +18,7 @@ import io.nexus.api.common.concurrent.Threads;
 import io.nexus.statemachine.allocator.Belief;
 import io.nexus.statemachine.engine.Engine;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadPoolExecutor;
 
@@ -63,6 +65,21 @@ class PackageStructureTest {
             .orShould()
             .dependOnClassesThat()
             .belongToAnyOf(Executors.class);
+
+    /** On two cores, that executor starts a thread for each task. With more, it is a pool that the whole JVM shares. */
+    @ArchTest
+    static final ArchRule serverAvoidsTheDefaultAsyncExecutor = noClasses()
+            .that()
+            .resideInAnyPackage("io.nexus.api..", "io.nexus.statemachine..")
+            .should()
+            .accessTargetWhere(
+                    DescribedPredicate.describe("it omits a future's executor", PackageStructureTest::omitsExecutor));
+
+    private static boolean omitsExecutor(JavaAccess<?> access) {
+        return access.getTargetOwner().isAssignableTo(CompletionStage.class)
+                && (access.getName().endsWith("Async") || access.getName().endsWith("Executor"))
+                && !access.getTarget().getFullName().endsWith("java.util.concurrent.Executor)");
+    }
 
     /** The exceptions of the two library modules are stable API and keep their names. */
     @ArchTest

@@ -33,6 +33,7 @@ import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.cluster.placement.ReplicaReconciler;
 import io.nexus.api.common.Warning;
 import io.nexus.api.common.Warning.Kind;
+import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.raft.RaftGroupControl;
 import io.nexus.statemachine.model.ClusterPlan;
@@ -128,7 +129,8 @@ public final class MembershipSubsystem implements AutoCloseable {
                 marks,
                 base.bootstrap.rolledBackPeers(),
                 base.topology::current,
-                CompletableFuture.delayedExecutor(ROLLBACK_GRACE_MILLIS, TimeUnit.MILLISECONDS),
+                CompletableFuture.delayedExecutor(
+                        ROLLBACK_GRACE_MILLIS, TimeUnit.MILLISECONDS, Threads.daemons("rollback-check")::start),
                 base.bootstrap::demandStop);
         base.channels.overrideWith(base.bootstrap.announced());
         AddressClient addressClient = base.bootstrap.addressClient();

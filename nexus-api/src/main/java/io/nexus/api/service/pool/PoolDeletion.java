@@ -123,7 +123,8 @@ final class PoolDeletion {
                     if (!RETRYABLE.contains(problem.reason()) || context.deadlineNanos() - System.nanoTime() <= 0) {
                         return failed(problem);
                     }
-                    Executor delayed = CompletableFuture.delayedExecutor(ABORT_ATTEMPT_NANOS, TimeUnit.NANOSECONDS);
+                    Executor delayed =
+                            CompletableFuture.delayedExecutor(ABORT_ATTEMPT_NANOS, TimeUnit.NANOSECONDS, Runnable::run);
                     return CompletableFuture.supplyAsync(() -> submitAbort(command, context), delayed)
                             .thenCompose(Function.identity());
                 });

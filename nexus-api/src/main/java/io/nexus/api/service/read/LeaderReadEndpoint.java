@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +42,7 @@ public final class LeaderReadEndpoint extends OwnerReadServiceGrpc.OwnerReadServ
             RaftGroupView raftGroups,
             LeadershipCheck leadershipCheck,
             Supplier<String> clusterId,
-            Executor executor) {
+            LookupThreads executor) {
         this.reader = new LinearizableReader(new StoreReader(store, directory), raftGroups, leadershipCheck, executor);
         this.raftGroups = raftGroups;
         this.clusterId = clusterId;

@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,10 +27,10 @@ final class LinearizableReader {
     private final StoreReader reader;
     private final RaftGroupView raftGroups;
     private final LeadershipCheck leadershipCheck;
-    private final Executor executor;
+    private final LookupThreads executor;
 
     LinearizableReader(
-            StoreReader reader, RaftGroupView raftGroups, LeadershipCheck leadershipCheck, Executor executor) {
+            StoreReader reader, RaftGroupView raftGroups, LeadershipCheck leadershipCheck, LookupThreads executor) {
         this.reader = reader;
         this.raftGroups = raftGroups;
         this.leadershipCheck = leadershipCheck;
@@ -64,7 +63,8 @@ final class LinearizableReader {
 
     /** Returns one result for each segment. */
     CompletableFuture<List<LeaderResult>> read(LookupQuery query, Set<Integer> segments) {
-        return afterConfirmation(segments, led -> readSegments(new Request(query, segments), led));
+        return afterConfirmation(
+                segments, query.isPositionOnly(), led -> readSegments(new Request(query, segments), led));
     }
 
     /**
@@ -76,6 +76,7 @@ final class LinearizableReader {
         all.forEach(request -> segments.addAll(request.segments));
         return afterConfirmation(
                 segments,
+                all.stream().allMatch(request -> request.query.isPositionOnly()),
                 led -> all.stream()
                         .map(request -> readSegmentsOrEmpty(request, led))
                         .toList());
@@ -93,11 +94,14 @@ final class LinearizableReader {
     /**
      * @param read receives the segments whose leadership was confirmed
      */
-    private <T> CompletableFuture<T> afterConfirmation(Set<Integer> segments, Function<Set<Integer>, T> read) {
+    private <T> CompletableFuture<T> afterConfirmation(
+            Set<Integer> segments, boolean isBarrier, Function<Set<Integer>, T> read) {
         Map<Integer, CompletableFuture<Boolean>> confirmations = new HashMap<>();
         segments.forEach(segment -> confirmations.put(segment, confirmLeadership(segment)));
         return CompletableFuture.allOf(confirmations.values().toArray(CompletableFuture[]::new))
-                .thenApplyAsync(done -> read.apply(confirmedSegments(confirmations)), executor);
+                .thenApplyAsync(
+                        done -> read.apply(confirmedSegments(confirmations)),
+                        isBarrier ? executor::executeShared : executor);
     }
 
     private CompletableFuture<Boolean> confirmLeadership(int segment) {

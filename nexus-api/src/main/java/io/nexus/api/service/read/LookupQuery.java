@@ -65,4 +65,8 @@ public record LookupQuery(
     boolean matchesPool(Allocation allocation) {
         return poolId == null || poolId.equals(allocation.poolId());
     }
+
+    boolean isPositionOnly() {
+        return subscriber == null && address == null;
+    }
 }

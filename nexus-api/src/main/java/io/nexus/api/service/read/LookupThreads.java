@@ -17,6 +17,10 @@ import java.util.concurrent.TimeUnit;
  */
 public final class LookupThreads implements Executor, AutoCloseable {
     private static final int QUEUED_TASKS_MAX = 4_096;
+
+    /** Further places in the queue for tasks that many lookups wait for. */
+    private static final int RESERVED_TASKS_MAX = 1_024;
+
     private static final long IDLE_TIMEOUT_SECONDS = 60;
     private static final long CLOSE_TIMEOUT_SECONDS = 5;
 
@@ -29,18 +33,14 @@ public final class LookupThreads implements Executor, AutoCloseable {
     /** Creates a pool of at most {@code threads} threads, which must be at least 1. */
     public LookupThreads(int threads) {
         Threads factory = Threads.daemons("lookup");
-        pool = factory.fixedPool(threads, new LinkedBlockingQueue<>(QUEUED_TASKS_MAX));
+        pool = factory.fixedPool(threads, new LinkedBlockingQueue<>(QUEUED_TASKS_MAX + RESERVED_TASKS_MAX));
         pool.setThreadFactory(worker -> factory.newThread(() -> {
             isPoolThread.set(true);
             worker.run();
         }));
         pool.setKeepAliveTime(IDLE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         pool.setRejectedExecutionHandler((task, executor) -> {
-            throw Problem.retry(
-                            Reason.OVERLOADED,
-                            Duration.ofSeconds(1),
-                            "This node has too many lookups in flight. Retry in a second, or use another node.")
-                    .exception();
+            throw overloaded();
         });
         pool.allowCoreThreadTimeOut(true);
     }
@@ -52,6 +52,14 @@ public final class LookupThreads implements Executor, AutoCloseable {
 
     @Override
     public void execute(Runnable task) {
+        if (!ownsCurrentThread() && pool.getQueue().size() >= QUEUED_TASKS_MAX) {
+            throw overloaded();
+        }
+        executeShared(task);
+    }
+
+    /** Runs a step of a read barrier. A node that refuses new lookups thus still finishes those that it has accepted. */
+    void executeShared(Runnable task) {
         if (ownsCurrentThread()) {
             task.run();
         } else {
@@ -71,5 +79,13 @@ public final class LookupThreads implements Executor, AutoCloseable {
             pool.shutdownNow();
             Thread.currentThread().interrupt();
         }
+    }
+
+    private static RuntimeException overloaded() {
+        return Problem.retry(
+                        Reason.OVERLOADED,
+                        Duration.ofSeconds(1),
+                        "This node has too many lookups in flight. Retry in a second, or use another node.")
+                .exception();
     }
 }

@@ -17,7 +17,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /**
  * One lookup that the fast path of {@link ReadCoordinator} could not answer. It proceeds in three stages.
@@ -42,9 +41,6 @@ import java.util.stream.Collectors;
 final class PendingLookup {
     /** Time to wait for the leader when a replica that is not intact has a result to fall back on. */
     private static final long FALLBACK_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-    /** A lookup with less time left skips the shared barrier, which can take a third of this, and asks the leaders. */
-    private static final long SHARED_BARRIER_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
     private final Context context;
     private final LookupQuery query;
@@ -116,13 +112,7 @@ final class PendingLookup {
     private CompletableFuture<LookupResult> read(Set<Integer> required) {
         if (required.isEmpty() && context.replicas.areIntact(segments)) {
             reads = readLocal(segments);
-            boolean skipBarrier = hasAllocations(reads)
-                    || consistency.isStrict()
-                    || deadlineNanos - System.nanoTime() < SHARED_BARRIER_MIN_NANOS;
-            // Many lookups share one barrier, so a miss costs the leaders less than a query of its own would.
-            return skipBarrier
-                    ? finishOrAskLeaders()
-                    : context.barrier.shared(segments).thenComposeAsync(this::readAfterBarrier, context.executor);
+            return hasAllocations(reads) || consistency.isStrict() ? finishOrAskLeaders() : confirmMiss();
         }
         Set<Integer> fromLeaders = new TreeSet<>(required);
         segments.stream().filter(segment -> !context.replicas.isIntact(segment)).forEach(fromLeaders::add);
@@ -149,12 +139,21 @@ final class PendingLookup {
                 .thenCompose(Function.identity());
     }
 
+    /** Continues after a local read that found nothing. Many lookups share the barrier, so it costs less than a query each. */
+    CompletableFuture<LookupResult> confirmMiss() {
+        return context.barrier
+                .shared(segments, deadlineNanos)
+                .thenComposeAsync(this::readAfterBarrier, context.executor);
+    }
+
     /** Repeats the local read. For each replica that has caught up, an empty result is now confirmed. */
     private CompletableFuture<LookupResult> readAfterBarrier(Map<Integer, Long> caughtUpAt) {
         if (context.replicas.areIntact(segments)) {
             reads = readLocal(segments);
-            boolean isOpen =
-                    caughtUpAt.keySet().stream().anyMatch(segment -> context.reader.isPoolOpen(query, segment));
+            boolean isOpen = false;
+            for (int segment : caughtUpAt.keySet()) {
+                isOpen |= context.reader.isPoolOpen(query, segment);
+            }
             if (context.replicas.areIntact(segments)) { // a replica may have become suspect during the read
                 caughtUpAt.forEach(
                         (segment, nanos) -> reads.computeIfPresent(segment, (key, read) -> read.caughtUpAt(nanos)));
@@ -258,10 +257,13 @@ final class PendingLookup {
     }
 
     private Set<Integer> segmentsWhere(Predicate<SegmentRead> condition) {
-        return reads.values().stream()
-                .filter(condition)
-                .map(SegmentRead::segment)
-                .collect(Collectors.toSet());
+        Set<Integer> matching = new TreeSet<>();
+        for (SegmentRead read : reads.values()) {
+            if (condition.test(read)) {
+                matching.add(read.segment());
+            }
+        }
+        return matching;
     }
 
     private static boolean hasAllocations(Map<Integer, SegmentRead> reads) {

@@ -17,7 +17,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
@@ -37,20 +36,29 @@ final class ReadBarrier {
     /** A replica that needs longer than this is unlikely to catch up soon. */
     private static final long CATCH_UP_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** The timeout of a shared barrier is short, because many lookups wait for it. */
-    private static final long SHARED_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    /** The timeout of a shared barrier for one lookup, which can cheaply ask the leader instead. */
+    private static final long SHARED_TIMEOUT_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /** Each further lookup adds this much, because their separate queries would burden a node that is already busy. */
+    private static final long SHARED_TIMEOUT_NANOS_PER_LOOKUP = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private static final long SHARED_TIMEOUT_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(400);
+
+    /** A lookup spends at most one part in this many of its remaining time at a shared barrier. */
+    private static final int SHARED_TIME_DIVISOR = 3;
 
     /** A wait ends this long before the caller's deadline, so that the caller still receives the reason. */
     private static final long DEADLINE_MARGIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
+    private static final Set<Integer> CATALOGUE = Set.of(META_SEGMENT);
 
     private final ClusterView cluster;
     private final PoolDirectory directory;
     private final PositionWaiters waiters;
     private final LocalReplicas replicas;
     private final LeaderReads leaders;
-    private final Executor executor;
+    private final LookupThreads executor;
     private final ReadBarrierBatcher batcher = new ReadBarrierBatcher(this::runSharedRound);
 
     ReadBarrier(
@@ -59,7 +67,7 @@ final class ReadBarrier {
             PositionWaiters waiters,
             LocalReplicas replicas,
             LeaderReads leaders,
-            Executor executor) {
+            LookupThreads executor) {
         this.cluster = cluster;
         this.directory = directory;
         this.waiters = waiters;
@@ -97,8 +105,16 @@ final class ReadBarrier {
      * Joins a brief best-effort barrier that concurrent lookups of the same segments share. If a leader is missing, the
      * barrier catches up the catalogue too, from which each lookup can tell whether it needs that leader.
      */
-    CompletableFuture<Map<Integer, Long>> shared(Set<Integer> segments) {
-        return batcher.join(segments);
+    CompletableFuture<Map<Integer, Long>> shared(Set<Integer> segments, long deadlineNanos) {
+        long limitNanos = (deadlineNanos - System.nanoTime()) / SHARED_TIME_DIVISOR;
+        if (limitNanos < 2 * SHARED_TIMEOUT_NANOS_MIN) {
+            return CompletableFuture.completedFuture(Map.of()); // too little time for two rounds
+        }
+        CompletableFuture<Map<Integer, Long>> joined = batcher.join(segments);
+        // A lookup waits for two rounds at most, so one with enough time needs no timer.
+        return limitNanos >= 2 * SHARED_TIMEOUT_NANOS_MAX
+                ? joined
+                : joined.completeOnTimeout(Map.of(), limitNanos, TimeUnit.NANOSECONDS);
     }
 
     /**
@@ -147,19 +163,20 @@ final class ReadBarrier {
         return CompletableFuture.completedFuture(results);
     }
 
-    private CompletableFuture<Map<Integer, Long>> runSharedRound(Set<Integer> segments) {
+    /** Completes on a lookup thread, where the waiting lookups continue without a task each. */
+    private CompletableFuture<Map<Integer, Long>> runSharedRound(Set<Integer> segments, int lookups) {
         long now = System.nanoTime();
-        return tryCatchUp(LookupQuery.POSITION, segments, segment -> true, now + SHARED_TIMEOUT_NANOS)
-                .completeOnTimeout(Set.of(), SHARED_TIMEOUT_NANOS, TimeUnit.NANOSECONDS)
+        long timeoutNanos = Math.min(
+                SHARED_TIMEOUT_NANOS_MAX, SHARED_TIMEOUT_NANOS_MIN + (lookups - 1) * SHARED_TIMEOUT_NANOS_PER_LOOKUP);
+        return tryCatchUp(LookupQuery.POSITION, segments, segment -> true, now + timeoutNanos)
+                .completeOnTimeout(Set.of(), timeoutNanos, TimeUnit.NANOSECONDS)
                 .thenApplyAsync(
                         caughtUp -> {
                             Map<Integer, Long> caughtUpAt = new TreeMap<>();
                             caughtUp.forEach(segment -> caughtUpAt.put(segment, now));
                             return caughtUpAt;
                         },
-                        executor)
-                // If the executor is full, still keep the waiting lookups off the writer, timer or gRPC thread.
-                .exceptionallyAsync(rejected -> Map.of());
+                        executor::executeShared);
     }
 
     /** Returns the segments whose leaders respond and whose replicas catch up in time. Never fails. */
@@ -203,6 +220,7 @@ final class ReadBarrier {
         private final Map<Integer, Long> caughtUpAt;
         private boolean hasAwaitedToken;
         private boolean isWriteMissing;
+        private boolean hasShared;
 
         private RequiredBarrier(
                 ReadConsistency consistency,
@@ -238,7 +256,24 @@ final class ReadBarrier {
                 // Ask even if the replica has caught up: only the leader can report that the write never happened.
                 remaining.add(token.stream());
             }
+            if (token == null && !hasShared && remaining.equals(CATALOGUE)) {
+                return catchUpCatalogue();
+            }
             return remaining.isEmpty() ? CompletableFuture.completedFuture(caughtUpAt) : catchUp(remaining);
+        }
+
+        /** Each miss in a pool group confirms the catalogue, so these barriers are shared too. */
+        private CompletableFuture<Map<Integer, Long>> catchUpCatalogue() {
+            hasShared = true;
+            return shared(CATALOGUE, deadlineNanos)
+                    .thenComposeAsync(
+                            confirmed -> {
+                                if (replicas.isIntact(META_SEGMENT)) {
+                                    caughtUpAt.putAll(confirmed);
+                                }
+                                return nextRound();
+                            },
+                            executor);
         }
 
         /** Returns whether the token's write may be in a pool that the read covers but the local catalogue lacks. */

@@ -10,7 +10,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,14 +21,17 @@ import org.jspecify.annotations.Nullable;
 final class ReadBarrierBatcher {
     private static final int LINGER_MILLIS = 2;
 
-    private final Function<Set<Integer>, CompletableFuture<Map<Integer, Long>>> barrier;
+    private final Round barrier;
     /** One queue for each set of segments, so that a slow leader delays no other set. */
     private final ConcurrentMap<Set<Integer>, RoundQueue> queues = new ConcurrentHashMap<>();
 
-    /**
-     * @param barrier runs one barrier round, and must enforce its own timeout
-     */
-    ReadBarrierBatcher(Function<Set<Integer>, CompletableFuture<Map<Integer, Long>>> barrier) {
+    /** Runs one barrier round for a number of lookups, and enforces its own timeout. */
+    @FunctionalInterface
+    interface Round {
+        CompletableFuture<Map<Integer, Long>> run(Set<Integer> segments, int lookups);
+    }
+
+    ReadBarrierBatcher(Round barrier) {
         this.barrier = barrier;
     }
 
@@ -102,7 +104,7 @@ final class ReadBarrierBatcher {
                 previousBatchSize = batch.size();
                 waiting = new ArrayList<>(previousBatchSize);
             }
-            var unused = guarded(() -> barrier.apply(segments)).whenComplete((caughtUpAt, failure) -> {
+            var unused = guarded(() -> barrier.run(segments, batch.size())).whenComplete((caughtUpAt, failure) -> {
                 onRoundFinished();
                 Map<Integer, Long> result = caughtUpAt == null ? Map.of() : caughtUpAt;
                 batch.forEach(waiter -> waiter.complete(result));

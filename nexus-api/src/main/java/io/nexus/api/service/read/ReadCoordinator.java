@@ -83,11 +83,15 @@ public final class ReadCoordinator implements ConsistencyWaiter {
         return guarded(() -> {
             ConsistencyTokenValidator.requireSegment(consistency.token(), cluster.plan());
             // A lookup thread reads the disk at once: RocksDB's exception for a cache miss costs more than that read.
-            LookupResult found =
-                    consistency.isStrict() ? null : lookupInline(query, segments, executor.ownsCurrentThread());
-            return found != null
-                    ? CompletableFuture.completedFuture(found)
-                    : new PendingLookup(lookupContext, query, segments, all, consistency, deadlineNanos).start();
+            boolean mayBlock = executor.ownsCurrentThread();
+            LookupResult found = consistency.isStrict() ? null : lookupInline(query, segments, mayBlock);
+            if (found != null) {
+                return CompletableFuture.completedFuture(found);
+            }
+            PendingLookup pending = new PendingLookup(lookupContext, query, segments, all, consistency, deadlineNanos);
+            return mayBlock && !consistency.isStrict() && replicas.areIntact(segments)
+                    ? pending.confirmMiss()
+                    : pending.start();
         });
     }
 

@@ -20,7 +20,7 @@ final class SharedLevelTest {
 
     private final ReadBarrierBatcher level = new ReadBarrierBatcher(this::ask);
 
-    private synchronized CompletableFuture<Map<Integer, Long>> ask(Set<Integer> segments) {
+    private synchronized CompletableFuture<Map<Integer, Long>> ask(Set<Integer> segments, int lookups) {
         CompletableFuture<Map<Integer, Long>> question = new CompletableFuture<>();
         questions.add(question);
         return question;
@@ -89,7 +89,7 @@ final class SharedLevelTest {
 
     @Test
     void faultWhileTheOwnersAreAsked_leavesNobodyWaiting() {
-        ReadBarrierBatcher faulty = new ReadBarrierBatcher(segments -> {
+        ReadBarrierBatcher faulty = new ReadBarrierBatcher((segments, lookups) -> {
             throw new IllegalStateException("a fault");
         });
         assertThat(faulty.join(ALL)).isCompletedWithValue(Map.of());
