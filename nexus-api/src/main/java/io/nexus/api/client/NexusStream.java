@@ -18,6 +18,7 @@ import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.AllocateResponse;
 import io.nexus.api.v1.AllocationServiceGrpc;
 import io.nexus.api.v1.Call;
+import io.nexus.api.v1.ConfirmRequest;
 import io.nexus.api.v1.LookupByIPRequest;
 import io.nexus.api.v1.LookupRequest;
 import io.nexus.api.v1.LookupResponse;
@@ -75,13 +76,28 @@ public final class NexusStream implements AutoCloseable {
         AllocateRequest withId = request.toBuilder().setRequestId(id).build();
         return call(
                 Call.newBuilder().setAllocate(withId),
-                new UnaryFallback<>(
-                        AllocationServiceGrpc.getAllocateMethod(),
-                        withId,
-                        RetryMode.IDEMPOTENT,
-                        ring.routeFor(withId.getPoolId()),
-                        id),
+                write(AllocationServiceGrpc.getAllocateMethod(), withId, withId.getPoolId(), id),
                 Reply::getAllocated);
+    }
+
+    /** Streamed version of {@link NexusClient#offer}. */
+    public CompletableFuture<AllocateResponse> offer(AllocateRequest request) {
+        String id = client.requestId(request.getRequestId());
+        AllocateRequest withId = request.toBuilder().setRequestId(id).build();
+        return call(
+                Call.newBuilder().setOffer(withId),
+                write(AllocationServiceGrpc.getOfferMethod(), withId, withId.getPoolId(), id),
+                Reply::getAllocated);
+    }
+
+    /** Streamed version of {@link NexusClient#confirm}. */
+    public CompletableFuture<RenewResponse> confirm(ConfirmRequest request) {
+        String id = client.requestId(request.getRequestId());
+        ConfirmRequest withId = request.toBuilder().setRequestId(id).build();
+        return call(
+                Call.newBuilder().setConfirm(withId),
+                write(AllocationServiceGrpc.getConfirmMethod(), withId, withId.getPoolId(), id),
+                Reply::getRenewed);
     }
 
     /** Streamed version of {@link NexusClient#renew}. */
@@ -90,12 +106,7 @@ public final class NexusStream implements AutoCloseable {
         RenewRequest withId = request.toBuilder().setRequestId(id).build();
         return call(
                 Call.newBuilder().setRenew(withId),
-                new UnaryFallback<>(
-                        AllocationServiceGrpc.getRenewMethod(),
-                        withId,
-                        RetryMode.IDEMPOTENT,
-                        ring.routeFor(withId.getPoolId()),
-                        id),
+                write(AllocationServiceGrpc.getRenewMethod(), withId, withId.getPoolId(), id),
                 Reply::getRenewed);
     }
 
@@ -105,12 +116,17 @@ public final class NexusStream implements AutoCloseable {
         ReleaseRequest withId = request.toBuilder().setRequestId(id).build();
         return call(
                 Call.newBuilder().setRelease(withId),
-                new UnaryFallback<>(
-                        AllocationServiceGrpc.getReleaseMethod(),
-                        withId,
-                        RetryMode.IDEMPOTENT,
-                        ring.routeFor(withId.getPoolId()),
-                        id),
+                write(AllocationServiceGrpc.getReleaseMethod(), withId, withId.getPoolId(), id),
+                Reply::getReleased);
+    }
+
+    /** Streamed version of {@link NexusClient#decline}. */
+    public CompletableFuture<ReleaseResponse> decline(ReleaseRequest request) {
+        String id = client.requestId(request.getRequestId());
+        ReleaseRequest withId = request.toBuilder().setRequestId(id).build();
+        return call(
+                Call.newBuilder().setDecline(withId),
+                write(AllocationServiceGrpc.getDeclineMethod(), withId, withId.getPoolId(), id),
                 Reply::getReleased);
     }
 
@@ -138,6 +154,10 @@ public final class NexusStream implements AutoCloseable {
             RetryMode retryMode,
             @Nullable Route route,
             String requestId) {}
+
+    private <Q, R> UnaryFallback<Q, R> write(MethodDescriptor<Q, R> method, Q request, String poolId, String id) {
+        return new UnaryFallback<>(method, request, RetryMode.IDEMPOTENT, ring.routeFor(poolId), id);
+    }
 
     /** Closes the streams. Pending and later calls continue as unary calls. Idempotent. */
     @Override
@@ -195,18 +215,18 @@ public final class NexusStream implements AutoCloseable {
             @Override
             public void onFailure(Throwable cause, boolean sent) {
                 Failure failure = Failure.of(cause, sent);
-                if (failure.concernsCredentials()) {
+                if (closed || failure.kind() == Failure.Kind.REJECTED || failure.concernsCredentials()) {
                     link.recordAbandoned();
-                    // A node that ends an open stream may have applied the calls that it has not answered.
-                    failure = sent
-                            ? Failure.of(
-                                    Status.UNAVAILABLE
-                                            .withDescription(failure.message())
-                                            .asException(),
-                                    true)
-                            : failure;
                 } else {
                     link.recordFailure(System.nanoTime() - startNanos);
+                }
+                // A node that ends an open stream may have applied the calls that it has not answered.
+                if (sent && failure.kind() != Failure.Kind.UNKNOWN) {
+                    failure = Failure.of(
+                            Status.UNAVAILABLE
+                                    .withDescription(failure.message())
+                                    .asException(),
+                            true);
                 }
                 // A node that rejects the stream may still accept the unary call.
                 boolean countsAsAttempt = failure.kind() != Failure.Kind.REJECTED;
@@ -217,11 +237,12 @@ public final class NexusStream implements AutoCloseable {
                         callback);
             }
         };
-        call.setTimeoutMs((int) Math.min(Integer.MAX_VALUE, timeoutNanos / NANOS_PER_MILLI));
+
         link.recordStart();
         // With several nodes, an unresponsive one must leave time to try the others.
         long attemptNanos =
                 nodes.all().size() == 1 ? timeoutNanos : Math.min(timeoutNanos, caller.attemptTimeoutNanos());
+        call.setTimeoutMs((int) Math.min(Integer.MAX_VALUE, attemptNanos / NANOS_PER_MILLI));
         if (stream.call(call, sink, now + attemptNanos)) {
             scheduleTimeoutCheck();
         } else {

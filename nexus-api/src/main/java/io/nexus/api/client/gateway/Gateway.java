@@ -1,6 +1,7 @@
 package io.nexus.api.client.gateway;
 
 import io.nexus.api.client.NexusClient;
+import io.nexus.api.client.NexusStream;
 import io.nexus.api.client.Outcome;
 import io.nexus.api.client.call.Failure;
 import io.nexus.api.client.gateway.OfflineQueue.PendingRequest;
@@ -52,6 +53,7 @@ public final class Gateway implements AutoCloseable {
     private static final Duration PRUNE_INTERVAL = Duration.ofMinutes(1);
 
     private final NexusClient client;
+    private final NexusStream stream;
     private final GatewaySettings settings;
     private final LongSupplier nanoClock;
     private final AllocationCache cache;
@@ -95,6 +97,7 @@ public final class Gateway implements AutoCloseable {
             InstantSource clock,
             LongSupplier nanoClock) {
         this.client = client;
+        this.stream = client.stream();
         this.settings = settings;
         this.nanoClock = nanoClock;
         this.queue = new OfflineQueue(settings.queueMax(), settings.parallelMax());
@@ -106,7 +109,14 @@ public final class Gateway implements AutoCloseable {
         });
         this.sessions = new OwnSessions(gatewayId, cache);
         this.renewer = new LeaseRenewer(
-                client, cache, sessions, backgroundCalls, nanoClock, settings.retryEvery(), this::awaitsAllocation);
+                client,
+                stream,
+                cache,
+                sessions,
+                backgroundCalls,
+                nanoClock,
+                settings.retryEvery(),
+                this::awaitsAllocation);
         cache.setKept(renewer::isTracked);
         this.feed = client.watch(groups::filter, cache);
         tick();
@@ -299,7 +309,7 @@ public final class Gateway implements AutoCloseable {
     }
 
     private CompletableFuture<Outcome<List<Allocation>>> sendRelease(ReleaseRequest request) {
-        return toOutcome(client.release(request), response -> {
+        return toOutcome(stream.release(request), response -> {
             sessions.onReleased(Holder.of(request));
             response.getReleasedList().forEach(cache::onReleased);
             return response.getReleasedList();
@@ -348,6 +358,7 @@ public final class Gateway implements AutoCloseable {
         cache.interrupted(CLOSED_MESSAGE);
         renewer.close();
         queue.close(CLOSED_MESSAGE);
+        stream.close();
     }
 
     /* --------------- Ordering and queueing --------------- */
@@ -444,7 +455,7 @@ public final class Gateway implements AutoCloseable {
         sessions.onAllocating(Holder.of(request));
         // A retry may return the result of the first attempt, so the lease counts from that one.
         long sentNanos = nanoClock.getAsLong() - TimeUnit.MILLISECONDS.toNanos(request.getRetryAgeMs());
-        return toOutcome(client.allocate(request), response -> {
+        return toOutcome(stream.allocate(request), response -> {
             Allocation allocation = response.getAllocation();
             // Without a lease time or a BNG, a repeated allocate may leave the lease unchanged.
             boolean renews = response.getCreated()

@@ -1,6 +1,7 @@
 package io.nexus.api.client.gateway;
 
 import io.nexus.api.client.NexusClient;
+import io.nexus.api.client.NexusStream;
 import io.nexus.api.client.Outcome;
 import io.nexus.api.client.call.Failure;
 import io.nexus.api.client.gateway.OwnSessions.Session;
@@ -42,6 +43,7 @@ final class LeaseRenewer {
             Set.of("ADDRESS_TAKEN", "ADDRESS_RESERVED", "ADDRESS_DECLINED", "NOT_ALLOCATABLE");
 
     private final NexusClient client;
+    private final NexusStream stream;
     private final BackgroundCalls backgroundCalls;
     private final AllocationCache cache;
     private final OwnSessions sessions;
@@ -94,6 +96,7 @@ final class LeaseRenewer {
      */
     LeaseRenewer(
             NexusClient client,
+            NexusStream stream,
             AllocationCache cache,
             OwnSessions sessions,
             BackgroundCalls backgroundCalls,
@@ -101,6 +104,7 @@ final class LeaseRenewer {
             Duration pollInterval,
             Predicate<Holder> awaitsAllocation) {
         this.client = client;
+        this.stream = stream;
         this.cache = cache;
         this.sessions = sessions;
         this.backgroundCalls = backgroundCalls;
@@ -303,7 +307,7 @@ final class LeaseRenewer {
                     Holder.of(allocation), finished); // A release must wait for the new generation or owner.
         }
         long sentNanos = nanoClock.getAsLong();
-        var unused = Outcome.of(client.renew(request.build())).whenComplete((outcome, thrown) -> {
+        var unused = Outcome.of(stream.renew(request.build())).whenComplete((outcome, thrown) -> {
             boolean isServed = false;
             if (outcome instanceof Outcome.Success<RenewResponse> success) {
                 isServed = true;

@@ -1,6 +1,7 @@
 package io.nexus.api.client.gateway;
 
 import io.nexus.api.client.NexusClient;
+import io.nexus.api.client.NexusStream;
 import io.nexus.api.client.Outcome;
 import io.nexus.api.client.call.Failure;
 import io.nexus.api.v1.AllocateRequest;
@@ -34,7 +35,7 @@ import java.util.function.Supplier;
 public final class SyncingGateway implements AutoCloseable {
     private static final String NO_SUCH_ALLOCATION = "NO_SUCH_ALLOCATION";
 
-    private final NexusClient client;
+    private final NexusStream stream;
     private final String gatewayId;
     private final SessionTable table = new SessionTable();
     private final SyncLoop loop;
@@ -55,7 +56,7 @@ public final class SyncingGateway implements AutoCloseable {
         if (gatewayId.isEmpty()) {
             throw new IllegalArgumentException("A gateway that synchronizes needs a gateway id.");
         }
-        this.client = client;
+        this.stream = client.stream();
         this.gatewayId = gatewayId;
         saved.stream()
                 .sorted(Comparator.comparingLong(lease -> lease.allocation().getLastRenewed()))
@@ -68,7 +69,7 @@ public final class SyncingGateway implements AutoCloseable {
     public CompletableFuture<Outcome<SessionLease>> allocate(AllocateRequest request) {
         return startSession(
                 request.getSubscriberId(),
-                () -> client.allocate(asOwn(request))
+                () -> stream.allocate(asOwn(request))
                         .thenApply(response -> new SessionLease(response.getAllocation(), response.getToken())));
     }
 
@@ -76,7 +77,7 @@ public final class SyncingGateway implements AutoCloseable {
     public CompletableFuture<Outcome<Allocation>> offer(AllocateRequest request) {
         return whilePending(
                         request.getSubscriberId(),
-                        () -> client.offer(asOwn(request))
+                        () -> stream.offer(asOwn(request))
                                 .thenApply(response -> table.noteOffer(
                                         new SessionLease(response.getAllocation(), response.getToken()))),
                         Outcome.Success::new)
@@ -93,7 +94,7 @@ public final class SyncingGateway implements AutoCloseable {
                 .build();
         return startSession(
                 request.getSubscriberId(),
-                () -> client.confirm(own)
+                () -> stream.confirm(own)
                         .thenApply(response -> new SessionLease(response.getAllocation(), response.getToken())));
     }
 
@@ -102,12 +103,12 @@ public final class SyncingGateway implements AutoCloseable {
      * lost release. The reason is NO_SUCH_ALLOCATION if the lease has moved to another BNG, or is not among {@link #leases}.
      */
     public CompletableFuture<Outcome<ReleaseResponse>> release(SessionLease lease) {
-        return endSession(lease, client::release);
+        return endSession(lease, stream::release);
     }
 
     /** Like {@link #release}, for a DHCPDECLINE. If the call releases the address, the pool quarantines it. */
     public CompletableFuture<Outcome<ReleaseResponse>> decline(SessionLease lease) {
-        return endSession(lease, client::decline);
+        return endSession(lease, stream::decline);
     }
 
     /** Returns a snapshot of the leases that the BNG has not released, in no particular order. */
@@ -132,6 +133,7 @@ public final class SyncingGateway implements AutoCloseable {
     @Override
     public void close() {
         loop.close();
+        stream.close();
     }
 
     /** A reused request id could return the answer to a given-up request, whose lease a table has ended since. */

@@ -123,6 +123,13 @@ public final class NodeStream implements AutoCloseable {
         }
     }
 
+    /** True if a node or a proxy can give this answer only before it has read a call, or after it has answered all. */
+    private static boolean isRefusal(Failure failure) {
+        return failure.concernsCredentials()
+                || failure.code() == Status.Code.UNIMPLEMENTED
+                || (failure.reportedByNode() && failure.kind() != Failure.Kind.UNKNOWN);
+    }
+
     /** One gRPC stream, from its start to its end. */
     private final class Connection implements ClientResponseObserver<CallBatch, ReplyBatch> {
         private final Map<Long, Sent> awaitingReply = new LinkedHashMap<>();
@@ -296,7 +303,7 @@ public final class NodeStream implements AutoCloseable {
                 }
                 ended = true;
                 connection = connection == this ? null : connection;
-                neverAccepted = !hasReplied && Failure.of(cause, true).concernsCredentials();
+                neverAccepted = !hasReplied && isRefusal(Failure.of(cause, true));
                 sent = List.copyOf(awaitingReply.values());
                 unsent = List.copyOf(sendQueue);
                 awaitingReply.clear();
