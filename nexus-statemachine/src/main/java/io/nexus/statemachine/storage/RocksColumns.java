@@ -70,6 +70,12 @@ final class RocksColumns {
 
     final ReadOptions cachedBySubscriber;
 
+    /** The ids by which a write batch names the column families. */
+    final int rowsId;
+
+    final int subscribersId;
+    final int positionsId;
+
     private RocksColumns(Path directory, StoreOptions options, Consumer<StorageFailure> onSyncFailure)
             throws RocksDBException {
         boolean opened = false;
@@ -87,6 +93,9 @@ final class RocksColumns {
             db = RocksDB.open(register(database(options)), directory.toString(), columns, handles);
             natives.add(db);
             handles.forEach(natives::add);
+            rowsId = rows().getID();
+            subscribersId = subscribers().getID();
+            positionsId = positions().getID();
             walSyncer = register(WalSyncer.start("store-wal-sync", WalSyncer.INTERVAL, db::syncWal, onSyncFailure));
             opened = true;
         } finally {
@@ -277,7 +286,9 @@ final class RocksColumns {
     private record Column(
             @SuppressWarnings("ArrayRecordComponent") byte[] name, ColumnFamilyOptions options) {
         Column prefixed() {
-            options.useFixedLengthPrefixExtractor(DiskKeys.HASH_BYTES)
+            // Hashes barely compress, so only the oldest files are worth the attempt.
+            options.setCompressionType(CompressionType.NO_COMPRESSION)
+                    .useFixedLengthPrefixExtractor(DiskKeys.HASH_BYTES)
                     .setMemtablePrefixBloomSizeRatio(MEMTABLE_BLOOM_RATIO);
             return this;
         }

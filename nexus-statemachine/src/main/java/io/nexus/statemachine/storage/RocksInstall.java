@@ -76,7 +76,7 @@ final class RocksInstall implements SegmentStore.Install {
             return;
         }
         open = false;
-        batch.close();
+
         try {
             // If the store was closed first, the rows are swept when it is opened again.
             if (!finished && columns.tryEnter()) {

@@ -262,16 +262,15 @@ public final class RocksNodeStore implements NodeStore {
 
     /** Deletes a generation that is not its segment's current one. The caller holds the guard. */
     void sweep(int prefix) {
-        try (RowBatch batch = new RowBatch(columns, prefix, new RowTotals(rule, null))) {
-            view.scan(prefix, new byte[0], (key, value) -> {
-                batch.unindexRow(key, value, rule);
-                if (batch.bytes() >= SWEEP_BATCH_BYTES) {
-                    batch.write();
-                }
-            });
-            batch.deleteAll();
-            batch.write();
-        }
+        RowBatch batch = new RowBatch(columns, prefix, new RowTotals(rule, null));
+        view.scan(prefix, new byte[0], (key, value) -> {
+            batch.unindexRow(key, value, rule);
+            if (batch.bytes() >= SWEEP_BATCH_BYTES) {
+                batch.write();
+            }
+        });
+        batch.deleteAll();
+        batch.write();
         indexLoader.start(); // the new generation's entries may not have fitted in memory before
     }
 

@@ -3,6 +3,12 @@ package io.nexus.statemachine.storage;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.RowChange;
 import io.nexus.crdt.Step;
+import io.nexus.statemachine.storage.Rows.Holders;
+import io.nexus.statemachine.storage.Rows.RowTaker;
+import io.nexus.statemachine.storage.Rows.RowVisitor;
+import io.nexus.statemachine.storage.SegmentStore.IndexEntry;
+import io.nexus.statemachine.storage.SegmentStore.Install;
+import io.nexus.statemachine.storage.SegmentStore.StoreSnapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -198,7 +204,8 @@ final class RocksSegmentStore implements SegmentStore {
         StoredPosition before = stored;
         int generation = before == null ? StoredPosition.generationAfter(0) : before.generation();
         columns.enter();
-        try (RowBatch batch = new RowBatch(columns, DiskKeys.prefix(segment, generation), totals)) {
+        try {
+            RowBatch batch = new RowBatch(columns, DiskKeys.prefix(segment, generation), totals);
             for (RowUpdate update : updates) {
                 batch.change(update.key(), update.before(), update.after());
             }
@@ -219,7 +226,8 @@ final class RocksSegmentStore implements SegmentStore {
     public void advance(long term, long index, long clockMillis) {
         Position next = PositionValidator.advanced(segment, position(), term, index, clockMillis);
         columns.enter();
-        try (RowBatch batch = new RowBatch(columns, prefix(), new RowTotals(rule, next))) {
+        try {
+            RowBatch batch = new RowBatch(columns, prefix(), new RowTotals(rule, next));
             StoredPosition advanced = new StoredPosition(generation(), next);
             batch.position(advanced);
             batch.write();
@@ -235,12 +243,11 @@ final class RocksSegmentStore implements SegmentStore {
         try {
             synchronized (writeLock) {
                 int prefix = prefix();
-                try (RowBatch batch = new RowBatch(columns, prefix, new RowTotals(rule, null))) {
-                    for (IndexEntry suspect : suspects) {
-                        batch.repairIndexEntry(suspect, view.get(prefix, suspect.key()), rule);
-                    }
-                    batch.write();
+                RowBatch batch = new RowBatch(columns, prefix, new RowTotals(rule, null));
+                for (IndexEntry suspect : suspects) {
+                    batch.repairIndexEntry(suspect, view.get(prefix, suspect.key()), rule);
                 }
+                batch.write();
             }
         } finally {
             columns.leave();

@@ -4,20 +4,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
 /**
  * An atomic write of one generation's rows, their subscriber index entries and positions. It keeps {@link RowTotals} up
  * to date. Not thread-safe; the caller holds the guard.
  */
-final class RowBatch implements AutoCloseable {
+final class RowBatch {
     private static final byte[] EMPTY_VALUE = {};
 
     private final RocksColumns columns;
     private final int prefix;
     private final RowTotals totals;
-    private final WriteBatch batch = new WriteBatch();
+    private final WriteBatchEncoder batch = new WriteBatchEncoder();
     private final List<HeapIndex.Entry> indexed = new ArrayList<>();
     private final List<HeapIndex.Entry> unindexed = new ArrayList<>();
     private int rareAdded;
@@ -37,23 +36,19 @@ final class RowBatch implements AutoCloseable {
             rareAdded += after == null ? 0 : 1;
             rareRemoved += before == null ? 0 : 1;
         }
-        try {
-            byte[] rowKey = DiskKeys.row(prefix, key);
-            if (after != null) {
-                batch.put(columns.rows(), rowKey, after);
-            } else {
-                batch.delete(columns.rows(), rowKey);
+        byte[] rowKey = DiskKeys.row(prefix, key);
+        if (after != null) {
+            batch.put(columns.rowsId, rowKey, after);
+        } else {
+            batch.delete(columns.rowsId, rowKey);
+        }
+        if (!oldHash.equals(newHash)) {
+            if (oldHash.isPresent()) {
+                unindex(oldHash.getAsLong(), rowKey);
             }
-            if (!oldHash.equals(newHash)) {
-                if (oldHash.isPresent()) {
-                    unindex(oldHash.getAsLong(), rowKey);
-                }
-                if (newHash.isPresent()) {
-                    index(newHash.getAsLong(), rowKey);
-                }
+            if (newHash.isPresent()) {
+                index(newHash.getAsLong(), rowKey);
             }
-        } catch (RocksDBException e) {
-            throw new StorageFailure("cannot add a row to the write batch", e);
         }
     }
 
@@ -80,48 +75,34 @@ final class RowBatch implements AutoCloseable {
     }
 
     private void unindex(long subscriberHash, byte[] rowKey) {
-        try {
-            batch.delete(columns.subscribers(), DiskKeys.subscriber(subscriberHash, rowKey));
-        } catch (RocksDBException e) {
-            throw new StorageFailure("cannot add an index deletion to the write batch", e);
-        }
+        batch.delete(columns.subscribersId, DiskKeys.subscriber(subscriberHash, rowKey));
         unindexed.add(new HeapIndex.Entry(subscriberHash, rowKey));
     }
 
     private void index(long subscriberHash, byte[] rowKey) {
-        try {
-            batch.put(columns.subscribers(), DiskKeys.subscriber(subscriberHash, rowKey), EMPTY_VALUE);
-        } catch (RocksDBException e) {
-            throw new StorageFailure("cannot add an index entry to the write batch", e);
-        }
+        batch.put(columns.subscribersId, DiskKeys.subscriber(subscriberHash, rowKey), EMPTY_VALUE);
         indexed.add(new HeapIndex.Entry(subscriberHash, rowKey));
     }
 
     /** Deletes all rows of the generation. The caller must remove their index entries with {@link #unindexRow}. */
     void deleteAll() {
-        try {
-            batch.deleteRange(columns.rows(), DiskKeys.row(prefix, new byte[0]), DiskKeys.row(prefix + 1, new byte[0]));
-        } catch (RocksDBException e) {
-            throw new StorageFailure("cannot add a range deletion to the write batch", e);
-        }
+        batch.deleteRange(columns.rowsId, DiskKeys.row(prefix, new byte[0]), DiskKeys.row(prefix + 1, new byte[0]));
     }
 
     void position(StoredPosition stored) {
-        try {
-            batch.put(columns.positions(), DiskKeys.position(stored.position().stream()), stored.encode());
-        } catch (RocksDBException e) {
-            throw new StorageFailure("cannot add a position to the write batch", e);
-        }
+        batch.put(columns.positionsId, DiskKeys.position(stored.position().stream()), stored.encode());
     }
 
     long bytes() {
-        return batch.getDataSize();
+        return batch.size();
     }
 
     /** Writes the batch and clears it for reuse. */
     void write() {
         columns.rareRows().add(rareAdded);
-        columns.write(batch);
+        try (WriteBatch encoded = batch.toWriteBatch()) {
+            columns.write(encoded);
+        }
         columns.rareRows().remove(rareRemoved);
         columns.heapIndex().change(indexed, unindexed);
         rareAdded = 0;
@@ -129,10 +110,5 @@ final class RowBatch implements AutoCloseable {
         batch.clear();
         indexed.clear();
         unindexed.clear();
-    }
-
-    @Override
-    public void close() {
-        batch.close();
     }
 }
