@@ -27,6 +27,9 @@ import java.util.function.LongSupplier;
  * with spare CPU does not linger. A single caller, or the first one after an idle period, is not delayed either. If
  * segments are waiting, {@link #shouldLingerDespiteWaiters} decides whether to linger.
  *
+ * <p><b>Light load.</b> The CPU pressure includes the JIT compiler and other processes. With few concurrent callers, the
+ * scheduler ignores it. If that costs too much CPU time, the callers accumulate, and the pressure counts again.
+ *
  * <p><b>Slow rounds.</b> If a batch takes much longer than usual, for example because its Raft group has no quorum, the
  * next round starts without it. If all rounds are slow, as on a slow disk, taking turns would multiply the delay by the
  * number of segments. A segment that has waited for long therefore joins the next round even under CPU pressure.
@@ -49,6 +52,9 @@ final class BatchScheduler {
     private static final int MIN_EXPECTED_ARRIVALS = 4;
     /** The CPU pressure above which a round admits only a limited number of segments. */
     private static final double CPU_PRESSURE_THRESHOLD = 0.5;
+    /** With fewer concurrent callers, waiting would save hardly any log entries. */
+    private static final double LIGHT_LOAD_CALLERS = 4;
+
     /** Each round contributes one part in this many to the moving average of the round time. */
     private static final int SMOOTHING_DIVISOR = 8;
 
@@ -76,6 +82,9 @@ final class BatchScheduler {
 
     private long roundStartNanos;
     private long averageRoundNanos;
+
+    /** The moving average of the commands that a round completes or leaves waiting. A new node expects a storm. */
+    private double averageCallers = 2 * LIGHT_LOAD_CALLERS;
     /** The arrival count at the start of the current round. */
     private long arrivalsAtRoundStart;
 
@@ -179,9 +188,9 @@ final class BatchScheduler {
             }
             if (completedCommands > 0) {
                 averageRoundNanos = averageRoundNanos == 0 ? now - roundStartNanos : averageWith(now - roundStartNanos);
-                lingerNanos = Math.min(
-                        (long) (averageRoundNanos * LINGER_ROUND_TIME_FACTOR * cpuPressure.getAsDouble()),
-                        maxLingerNanos);
+                averageCallers += (completedCommands + queuedAtFirstResponse - averageCallers) / SMOOTHING_DIVISOR;
+                lingerNanos =
+                        Math.min((long) (averageRoundNanos * LINGER_ROUND_TIME_FACTOR * pressure()), maxLingerNanos);
             }
             // The next command would end the lingering for a single caller anyway, so it needs no timer.
             if (lingerNanos > 0
@@ -239,7 +248,7 @@ final class BatchScheduler {
      * must run the callbacks after releasing it.
      */
     private List<Runnable> startRound(long nowNanos) {
-        if (cpuPressure.getAsDouble() <= CPU_PRESSURE_THRESHOLD) {
+        if (pressure() <= CPU_PRESSURE_THRESHOLD) {
             return startRound(nowNanos, waitingSegments.size());
         }
         long overdue = waitingSegments.values().stream()
@@ -266,5 +275,9 @@ final class BatchScheduler {
 
     private long averageWith(long roundNanos) {
         return (averageRoundNanos * (SMOOTHING_DIVISOR - 1) + roundNanos) / SMOOTHING_DIVISOR;
+    }
+
+    private double pressure() {
+        return averageCallers < LIGHT_LOAD_CALLERS ? 0 : cpuPressure.getAsDouble();
     }
 }

@@ -3,6 +3,7 @@ package io.nexus.api.raft.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -27,5 +28,23 @@ class BatchSchedulerTest {
         scheduler.batchCompleted(round, 1);
 
         assertThat(admitted).hasToString(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, false", "20, true"})
+    void underCpuPressure_onlyManyCallersCauseLingering(int callers, boolean lingers) {
+        AtomicLong nanos = new AtomicLong();
+        List<Runnable> timers = new ArrayList<>();
+        BatchScheduler scheduler =
+                new BatchScheduler((task, delay) -> timers.add(task), nanos::get, Duration.ofMillis(30), () -> 1, 1);
+        for (int i = 0; i < 20; i++) {
+            timers.forEach(Runnable::run);
+            timers.clear();
+            long round = scheduler.tryAdmit(() -> {});
+            nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(2));
+            scheduler.batchCompleted(round, callers);
+        }
+
+        assertThat(timers).hasSize(lingers ? 1 : 0);
     }
 }
