@@ -12,6 +12,7 @@ import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.Plurals;
+import io.nexus.cli.local.NodeProcess;
 import io.nexus.cli.output.Colors;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,6 +27,10 @@ public final class WorkloadRunner {
             throws InterruptedException {
         BenchReport report = measure(workload, options, progress);
         progress.clear();
+        if (options.cluster > 0 && NodeProcess.omitsC2()) {
+            report.note("On this small machine, the nodes ran without the C2 compiler, at about half their warm speed."
+                    + " For full speed, set NEXUS_COMPILER=full and use --warmup 240.");
+        }
         show(report, options);
         boolean everyPhaseSucceeded =
                 report.phases().stream().allMatch(phase -> phase.result().succeeded() > 0);

@@ -131,6 +131,12 @@ public final class NodeProcess {
         return httpAddress;
     }
 
+    /** True if local nodes get the quick compiler, because the machine is small and the user has chosen none. */
+    public static boolean omitsC2() {
+        return Runtime.getRuntime().availableProcessors() < MIN_CORES_FOR_C2
+                && System.getenv(COMPILER_VARIABLE) == null;
+    }
+
     /** Starts the process without waiting for it to become ready. */
     public void start() {
         if (running()) {
@@ -143,8 +149,8 @@ public final class NodeProcess {
             serve.add("serve");
             ProcessBuilder builder = new ProcessBuilder(serve);
             builder.environment().keySet().removeIf(key -> key.startsWith("NEXUS_") && !key.equals(COMPILER_VARIABLE));
-            if (Runtime.getRuntime().availableProcessors() < MIN_CORES_FOR_C2) {
-                builder.environment().putIfAbsent(COMPILER_VARIABLE, "quick");
+            if (omitsC2()) {
+                builder.environment().put(COMPILER_VARIABLE, "quick");
             }
             builder.environment().put("NEXUS_NODES_PER_MACHINE", Integer.toString(nodesOnThisMachine()));
             if (security != null) {

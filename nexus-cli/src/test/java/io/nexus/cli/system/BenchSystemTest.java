@@ -67,6 +67,18 @@ class BenchSystemTest {
     }
 
     @Test
+    void targets_measuresEveryTarget() throws IOException {
+        String command =
+                "bench targets --subscribers 100 --count 2000 --pools 2 --calls streamed --warmup 1 --duration 0.3";
+        int code =
+                run((command + " --timeout 30 --output json --cluster 3 --base-port " + FreePorts.base()).split(" "));
+
+        assertThat(code).as(err.toString()).isZero();
+        assertThat(new ObjectMapper().readTree(out.toString()).at("/phases").findValuesAsText("name"))
+                .contains("leader", "forwarded", "sync", "found", "not found");
+    }
+
+    @Test
     void peers_measuresTheEchoAndNexus(@TempDir Path dir) throws IOException {
         Path json = dir.resolve("peers.json");
         int code = run(

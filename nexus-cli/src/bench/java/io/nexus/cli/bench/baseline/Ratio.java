@@ -8,6 +8,7 @@ public enum Ratio {
     lookup_of_echo(Better.HIGHER, 0.4, "subscriber lookup throughput / gRPC echo throughput"),
     address_of_lookup(Better.HIGHER, 0.4, "address lookup throughput / subscriber lookup throughput"),
     miss_of_lookup(Better.HIGHER, 0.4, "throughput of lookup misses / throughput of hits"),
+    streamed_miss_of_lookup(Better.HIGHER, 0.3, "throughput of streamed misses / throughput of streamed hits"),
     mixed_of_echo(Better.HIGHER, 0.4, "throughput with 95 % lookups and 5 % allocations / gRPC echo throughput"),
     storm_of_allocate(Better.HIGHER, 0.4, "throughput of repeated allocations / throughput of new ones"),
     allocate_cpu_of_echo(Better.LOWER, 0.7, "CPU time of all nodes per allocation / echo server CPU time per call"),

@@ -34,6 +34,7 @@ import java.util.Map;
 public final class RatioRun {
     private static final int NODES = 3;
     private static final int IN_FLIGHT = 64;
+    private static final int STREAMED_IN_FLIGHT = 1_024;
     private static final int CONNECTIONS = 2;
     private static final int SECURITY_ROUNDS = 5;
 
@@ -131,7 +132,7 @@ public final class RatioRun {
 
     private void compare(Ratio ratio, Workloads workload, BenchCluster plaintext, BenchCluster secure)
             throws InterruptedException {
-        WorkloadPlan plan = plan(workload, new LoadModel.Closed(IN_FLIGHT), 4, 1, 5_000);
+        WorkloadPlan plan = plan(workload, CallMode.unary, new LoadModel.Closed(IN_FLIGHT), 4, 1, 5_000);
         run(
                 plaintext,
                 workload,
@@ -150,6 +151,10 @@ public final class RatioRun {
         Throughput bySubscriber = throughput(report.phases().get(0));
         ratios.put(Ratio.address_of_lookup, rate(report, 1) / bySubscriber.perSecond());
         ratios.put(Ratio.miss_of_lookup, rate(report, 2) / bySubscriber.perSecond());
+        WorkloadPlan streamed =
+                plan(Workloads.LOOKUP, CallMode.streamed, new LoadModel.Closed(STREAMED_IN_FLIGHT), 4, 3, 5_000);
+        BenchReport busy = run(cluster, Workloads.LOOKUP, streamed, Workload.create(Workloads.LOOKUP));
+        ratios.put(Ratio.streamed_miss_of_lookup, (rate(busy, 2) + rate(busy, 3)) / (rate(busy, 0) + rate(busy, 1)));
         return bySubscriber;
     }
 
@@ -186,14 +191,22 @@ public final class RatioRun {
             int subscribers)
             throws InterruptedException {
         return run(
-                cluster, workload, plan(workload, loadModel, warmup, duration, subscribers), Workload.create(workload));
+                cluster,
+                workload,
+                plan(workload, CallMode.unary, loadModel, warmup, duration, subscribers),
+                Workload.create(workload));
     }
 
     private WorkloadPlan plan(
-            Workloads workload, LoadModel loadModel, double warmup, double duration, int subscribers) {
+            Workloads workload,
+            CallMode callMode,
+            LoadModel loadModel,
+            double warmup,
+            double duration,
+            int subscribers) {
         return new WorkloadPlan(
                 "any",
-                CallMode.unary,
+                callMode,
                 loadModel,
                 scaled(duration),
                 warmup == 0 ? Duration.ZERO : scaled(warmup),

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 
 /** The nodes of the cluster under test and the connections to them. Thread-safe once {@link #open} has returned. */
@@ -187,6 +188,19 @@ public final class Fleet implements AutoCloseable {
         }
         Calls fixed = name.equals("client") ? library : calls(node(name));
         return (pool, number) -> fixed;
+    }
+
+    /** Returns a target that sends each call to a node that has to forward it. The cluster needs two nodes. */
+    public Target nonLeaders(BenchPools pools) {
+        List<List<Calls>> others = pools.ledgers().stream()
+                .map(pools::leaderId)
+                .map(leader -> nodes.stream()
+                        .filter(node -> !node.id().equals(leader))
+                        .map(this::calls)
+                        .toList())
+                .toList();
+        return (pool, number) -> others.get(pool)
+                .get(ThreadLocalRandom.current().nextInt(others.get(pool).size()));
     }
 
     /** Chooses the node for each call. */

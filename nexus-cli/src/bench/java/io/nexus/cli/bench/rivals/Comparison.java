@@ -15,8 +15,11 @@ import io.nexus.cli.local.DataDirectories;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +39,8 @@ public final class Comparison {
     static final int WARMUP_ADDRESS_FACTOR = 2;
 
     private static final int STREAMED_IN_FLIGHT = 1_024;
+    private static final List<Integer> BATCHED_IN_FLIGHT = List.of(1_024, 4_096, 16_384);
+    private static final Duration BATCHED_WARMUP = Duration.ofSeconds(3);
     private static final int LIGHT_CALLS_PER_SECOND = 300;
 
     /**
@@ -91,10 +96,8 @@ public final class Comparison {
                         ? unaryNexus()
                         : List.of();
             case nexus_streamed -> nexus("nexus streamed", CallMode.streamed, streamedInFlight());
-            case etcd -> {
-                Path program = ServerProcess.require("etcd", "etcd-server", List.of());
-                yield measureNative("etcd", dir -> new Etcd(program, dir, options.basePort(), options.addresses()));
-            }
+            case etcd -> measureNative("etcd", etcd(false));
+            case etcd_batched -> batchedEtcd();
             case redis -> redis(ServerProcess.require("redis-server", "redis-server", List.of()));
             case postgresql -> {
                 Path initdb = PostgresServer.requireInstalled();
@@ -176,6 +179,33 @@ public final class Comparison {
         return options.warmup().compareTo(limit) < 0 ? options.warmup() : limit;
     }
 
+    private RivalFactory etcd(boolean isBatched) {
+        Path program = ServerProcess.require("etcd", "etcd-server", List.of());
+        return dir -> new Etcd(program, dir, options.basePort(), options.addresses(), isBatched);
+    }
+
+    /** Measures each concurrency on an empty store, and reports the best allocations and the best lookups. */
+    private List<Row> batchedEtcd() throws InterruptedException {
+        List<Row> rows = new ArrayList<>();
+        for (int inFlight : BATCHED_IN_FLIGHT) {
+            rows.addAll(measure("etcd batched", etcd(true), inFlight, warmup(BATCHED_WARMUP), options.addresses() / 3));
+        }
+        Row writes = Collections.max(
+                rows, Comparator.comparingDouble(row -> row.allocate().perSecond()));
+        Row reads = Collections.max(
+                rows,
+                Comparator.comparingDouble(
+                        row -> Objects.requireNonNull(row.lookup()).perSecond()));
+        return List.of(new Row(
+                writes.system(),
+                writes.version(),
+                writes.durability(),
+                writes.allocate(),
+                writes.allocateCpuMicros(),
+                reads.lookup(),
+                reads.lookupCpuMicros()));
+    }
+
     private List<Row> redis(Path program) throws InterruptedException {
         List<Row> rows = new ArrayList<>();
         for (String fsync : List.of("always", "everysec")) {
@@ -213,7 +243,7 @@ public final class Comparison {
         long callsEach = options.addresses() * 2L / 3 / options.rounds() / (options.lightLoad() ? 2 : 1);
         Round allocated = median(name + ": allocate", rival, allocate, loadModel, callsEach);
         List<Row> rows = new ArrayList<>();
-        if (options.lightLoad()) {
+        if (options.lightLoad() && rival.sendsAtOnce()) {
             rows.add(measureLightLoad(name, "one caller", rival, new LoadModel.Closed(1), callsEach / 2));
             rows.add(measureLightLoad(
                     name,
@@ -230,7 +260,10 @@ public final class Comparison {
                 new Row(
                         name,
                         rival.version()
-                                + (inFlight == options.inFlight() ? "" : ", streamed, " + inFlight + " in flight"),
+                                + (inFlight == options.inFlight()
+                                        ? ""
+                                        : (rival.sendsAtOnce() ? ", streamed, " : ", batched, ") + inFlight
+                                                + " in flight"),
                         rival.durability(),
                         allocated.result(),
                         allocated.cpuMicros(),
@@ -244,7 +277,7 @@ public final class Comparison {
         Round round = median(name + ": " + load, rival, rival.allocate(), loadModel, callsEach);
         return new Row(
                 name + " " + load,
-                rival.version() + ", " + load,
+                rival.version() + (name.endsWith("streamed") ? ", streamed, " : ", ") + load,
                 rival.durability(),
                 round.result(),
                 round.cpuMicros(),

@@ -54,6 +54,8 @@ public final class ComparisonReport {
                     "Interim-Updates through the proxy / with rlm_sqlippool at its best",
                     ProxyComparison.ACCOUNTING_PROXY,
                     SqlIpPoolComparison.ACCOUNTING_SQLIPPOOL + SqlIpPoolComparison.BEST),
+            new NamedRatio(
+                    "streamed_of_batched_etcd", "Streamed Nexus / batched etcd", "nexus streamed", "etcd batched"),
             new NamedRatio("one_caller_of_etcd", "One caller, Nexus / etcd", "nexus one caller", "etcd one caller"));
 
     /** The quotient of two systems' allocation rates. */

@@ -11,7 +11,6 @@ import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
-import io.nexus.cli.bench.fleet.FailureReason;
 import io.nexus.cli.bench.fleet.Fleet;
 import io.nexus.cli.bench.fleet.UnaryGrpcCalls;
 import io.nexus.cli.bench.load.Job;
@@ -24,8 +23,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -40,6 +41,9 @@ final class Etcd implements Rival {
     private static final int NODES = 3;
     private static final int CONNECTIONS_EACH = 2;
 
+    /** etcd's default for {@code --max-txn-ops}. */
+    private static final int OPERATIONS_MAX = 128;
+
     private static final MethodDescriptor<TxnRequest, TxnResponse> TXN = KVGrpc.getTxnMethod();
     private static final MethodDescriptor<RangeRequest, RangeResponse> RANGE = KVGrpc.getRangeMethod();
 
@@ -48,8 +52,10 @@ final class Etcd implements Rival {
     private final List<UnaryGrpcCalls> nodes = new ArrayList<>();
     private final String version;
     private final SubscriberJobs jobs;
+    private final boolean isBatched;
 
-    Etcd(Path program, Path dir, int basePort, int addresses) {
+    Etcd(Path program, Path dir, int basePort, int addresses, boolean isBatched) {
+        this.isBatched = isBatched;
         this.jobs = new SubscriberJobs(addresses);
         this.version = ServerProcess.run(dir, List.of(program.toString(), "--version"))
                 .lines()
@@ -126,36 +132,43 @@ final class Etcd implements Rival {
     }
 
     @Override
-    public Job allocate() {
-        return jobs.allocate((subscriber, ticket) -> node(ticket)
-                .call(
-                        TXN,
-                        txn("s/" + SubscriberJobs.name(subscriber), "a/" + subscriber),
-                        response -> complete(response.getSucceeded(), ticket),
-                        failure -> ticket.failed(0, FailureReason.of(failure))));
+    public boolean sendsAtOnce() {
+        return !isBatched;
     }
 
-    /** Lookups are linearizable, which is etcd's default. */
+    @Override
+    public Job allocate() {
+        return jobs.allocate(new CallBatcher(
+                isBatched ? OPERATIONS_MAX / 2 : 1,
+                subscribers -> call(TXN, writes(subscribers), TxnResponse::getSucceeded)));
+    }
+
+    /** Single lookups are linearizable, which is etcd's default. Batched ones read the local replica, as Nexus does. */
     @Override
     public Job lookup() {
-        return jobs.lookup((subscriber, ticket) -> node(ticket)
+        return jobs.lookup(
+                isBatched
+                        ? new CallBatcher(
+                                OPERATIONS_MAX,
+                                subscribers -> call(
+                                        TXN,
+                                        reads(subscribers),
+                                        response -> response.getResponsesList().stream()
+                                                .allMatch(each ->
+                                                        each.getResponseRange().getCount() == 1)))
+                        : new CallBatcher(
+                                1, one -> call(RANGE, range(key(one.get(0))), response -> response.getCount() == 1)));
+    }
+
+    private <Q, R> CompletableFuture<Boolean> call(MethodDescriptor<Q, R> method, Q request, Predicate<R> isRight) {
+        CompletableFuture<Boolean> result = new CompletableFuture<>();
+        nodes.get(ThreadLocalRandom.current().nextInt(NODES))
                 .call(
-                        RANGE,
-                        range("s/" + SubscriberJobs.name(subscriber)),
-                        response -> complete(response.getCount() == 1, ticket),
-                        failure -> ticket.failed(0, FailureReason.of(failure))));
-    }
-
-    private UnaryGrpcCalls node(Job.Ticket ticket) {
-        return nodes.get(ticket.slot() % NODES);
-    }
-
-    private static void complete(boolean expected, Job.Ticket ticket) {
-        if (expected) {
-            ticket.succeeded(0);
-        } else {
-            ticket.failed(0, "WRONG_ANSWER");
-        }
+                        method,
+                        request,
+                        response -> result.complete(isRight.test(response)),
+                        result::completeExceptionally);
+        return result;
     }
 
     @Override
@@ -169,16 +182,29 @@ final class Etcd implements Rival {
         servers.forEach(ServerProcess::close);
     }
 
-    /** Writes both keys if neither exists. */
-    private static TxnRequest txn(String subscriberKey, String addressKey) {
-        ByteString subscriber = ByteString.copyFromUtf8(subscriberKey);
-        ByteString address = ByteString.copyFromUtf8(addressKey);
-        return TxnRequest.newBuilder()
-                .addCompare(absent(subscriber))
-                .addCompare(absent(address))
-                .addSuccess(put(subscriber, address))
-                .addSuccess(put(address, subscriber))
-                .build();
+    /** Writes both keys of each subscriber if none exists. */
+    private static TxnRequest writes(List<Integer> subscribers) {
+        TxnRequest.Builder txn = TxnRequest.newBuilder();
+        for (int number : subscribers) {
+            ByteString subscriber = ByteString.copyFromUtf8(key(number));
+            ByteString address = ByteString.copyFromUtf8("a/" + number);
+            txn.addCompare(absent(subscriber))
+                    .addCompare(absent(address))
+                    .addSuccess(put(subscriber, address))
+                    .addSuccess(put(address, subscriber));
+        }
+        return txn.build();
+    }
+
+    private static TxnRequest reads(List<Integer> subscribers) {
+        TxnRequest.Builder txn = TxnRequest.newBuilder();
+        subscribers.forEach(number -> txn.addSuccess(RequestOp.newBuilder()
+                .setRequestRange(range(key(number)).toBuilder().setSerializable(true))));
+        return txn.build();
+    }
+
+    private static String key(int subscriber) {
+        return "s/" + SubscriberJobs.name(subscriber);
     }
 
     private static Compare absent(ByteString key) {

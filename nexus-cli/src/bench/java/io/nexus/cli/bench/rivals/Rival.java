@@ -16,6 +16,11 @@ public interface Rival extends AutoCloseable {
     /** Returns a job that looks up subscribers that have an address. */
     Job lookup();
 
+    /** False if a call waits for others to fill a batch, so that a light load measures nothing of interest. */
+    default boolean sendsAtOnce() {
+        return true;
+    }
+
     /** Returns the CPU time that the system's processes have used. */
     double cpuSeconds();
 

@@ -40,6 +40,10 @@ final class CheckedCalls {
         this.target = target;
     }
 
+    CheckedCalls via(Fleet.Target other) {
+        return new CheckedCalls(ledgers, other, gatewayIds);
+    }
+
     int pools() {
         return ledgers.size();
     }

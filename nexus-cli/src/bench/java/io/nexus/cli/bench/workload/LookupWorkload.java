@@ -2,6 +2,7 @@ package io.nexus.cli.bench.workload;
 
 import io.nexus.cli.bench.load.FunctionJob;
 import io.nexus.cli.bench.load.Job;
+import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** Measures lookups in four phases: hits and misses, by subscriber and by address. */
@@ -14,11 +15,10 @@ final class LookupWorkload implements Workload {
         Job byAddress = FunctionJob.of(
                 "by address",
                 ticket -> calls.lookupAddress(randomBelow(calls.pools()), randomBelow(subscribers), ticket, 0));
-        Job unknownSubscriber = FunctionJob.of(
-                "by subscriber, miss", ticket -> calls.lookupUnknownSubscriber(randomBelow(calls.pools()), ticket, 0));
+        Job unknownSubscriber = unknownSubscriber(calls);
         Job freeAddress = FunctionJob.of(
                 "by address, miss", ticket -> calls.lookupFreeAddress(randomBelow(calls.pools()), ticket, 0));
-        context.warmUp(bySubscriber);
+        context.warmUp(List.of(bySubscriber, byAddress, unknownSubscriber, freeAddress), Long.MAX_VALUE);
         context.measure("subscriber", bySubscriber);
         context.measure("address", byAddress);
         context.measure("no subscriber", unknownSubscriber);
@@ -36,6 +36,11 @@ final class LookupWorkload implements Workload {
         return FunctionJob.of(
                 "by subscriber",
                 ticket -> calls.lookup(randomBelow(calls.pools()), randomBelow(subscribers), ticket, 0));
+    }
+
+    static Job unknownSubscriber(CheckedCalls calls) {
+        return FunctionJob.of(
+                "by subscriber, miss", ticket -> calls.lookupUnknownSubscriber(randomBelow(calls.pools()), ticket, 0));
     }
 
     private static int randomBelow(int bound) {

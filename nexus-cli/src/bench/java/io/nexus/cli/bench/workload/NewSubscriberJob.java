@@ -1,21 +1,27 @@
 package io.nexus.cli.bench.workload;
 
 import io.nexus.cli.bench.load.Job;
+import io.nexus.cli.bench.load.Job.Ticket;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Allocates for a new subscriber with each call, round robin over the pools. */
 final class NewSubscriberJob implements Job {
     private final CheckedCalls calls;
-    private final int first;
-    private final AtomicLong next = new AtomicLong();
+
+    private final AtomicLong next;
 
     /**
      * @param first the first subscriber number to use in each pool; the ledgers need room for all runs of this job
      */
     NewSubscriberJob(CheckedCalls calls, int first) {
+        this(calls, new AtomicLong((long) first * calls.pools()));
+    }
+
+    /** @param next numbers the subscribers of all pools; several jobs may share it */
+    NewSubscriberJob(CheckedCalls calls, AtomicLong next) {
         this.calls = calls;
-        this.first = first;
+        this.next = next;
     }
 
     @Override
@@ -30,6 +36,6 @@ final class NewSubscriberJob implements Job {
 
     void start(Ticket ticket, int kind) {
         long number = next.getAndIncrement();
-        calls.allocate((int) (number % calls.pools()), first + (int) (number / calls.pools()), 0, ticket, kind);
+        calls.allocate((int) (number % calls.pools()), (int) (number / calls.pools()), 0, ticket, kind);
     }
 }

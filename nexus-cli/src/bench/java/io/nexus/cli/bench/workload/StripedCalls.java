@@ -7,13 +7,15 @@ import java.util.List;
 
 /** Offers verified calls to jobs outside this package. Subscriber numbers are striped over the pools. Thread-safe. */
 public final class StripedCalls {
+    private static final int BNGS = 20;
+
     private final CheckedCalls calls;
 
     /**
      * @param ledgers the ledgers of the pools, which must all have room for the same number of subscribers
      */
     public StripedCalls(List<PoolLedger> ledgers, Fleet.Target target) {
-        this.calls = new CheckedCalls(ledgers, target);
+        this.calls = new CheckedCalls(ledgers, target, subscriber -> "bng-" + subscriber % BNGS);
     }
 
     /** Allocates for a subscriber that has no other call in flight. */

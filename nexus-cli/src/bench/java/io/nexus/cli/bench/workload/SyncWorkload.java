@@ -22,14 +22,21 @@ final class SyncWorkload implements Workload {
     public void run(WorkloadContext context) throws InterruptedException {
         WorkloadPlan plan = context.plan();
         double rate = plan.loadModel() instanceof LoadModel.Open open ? open.perSecond() : DEFAULT_CALLS_PER_SECOND;
-        LoadModel loadModel =
-                new LoadModel.Open(rate, Math.max(1_024, plan.loadModel().inFlight()));
+
         long calls = plan.count() + plan.warmupCount();
         CheckedCalls checked = context.createPools(calls, calls);
-        long sampleInterval = Math.max(1, Math.round(rate / SAMPLES_PER_SECOND));
         AtomicLong next = new AtomicLong();
-        context.warmUp(
-                FunctionJob.of("allocate", ticket -> allocate(checked, next, ticket, List.of(), sampleInterval)));
+        context.warmUp(FunctionJob.of("allocate", ticket -> allocate(checked, next, ticket, List.of(), 1)));
+        measure(context, checked, next, rate);
+    }
+
+    /** @param next numbers the subscribers, which are striped over the pools */
+    static void measure(WorkloadContext context, CheckedCalls checked, AtomicLong next, double rate)
+            throws InterruptedException {
+        WorkloadPlan plan = context.plan();
+        LoadModel loadModel =
+                new LoadModel.Open(rate, Math.max(1_024, plan.loadModel().inFlight()));
+        long sampleInterval = Math.max(1, Math.round(rate / SAMPLES_PER_SECOND));
         List<String> leaders = leaders(context, checked); // Read after the warm-up: a new cluster still moves leaders.
         List<VisibilityProbe> probes = probes(context, leaders);
         Job job = FunctionJob.of("allocate", ticket -> allocate(checked, next, ticket, probes, sampleInterval));
@@ -82,7 +89,7 @@ final class SyncWorkload implements Workload {
         int pool = (int) (number % checked.pools());
         int subscriber = (int) (number / checked.pools());
         checked.allocate(pool, subscriber, 0, ticket, 0, response -> {
-            if (number % sampleInterval == 0) {
+            if (number / checked.pools() % sampleInterval == pool * sampleInterval / checked.pools()) {
                 long now = System.nanoTime();
                 probes.forEach(probe -> probe.track(checked.ledger(pool), pool, subscriber, response.getToken(), now));
             }

@@ -24,6 +24,7 @@ public interface Workload {
             case CATCHUP -> new CatchUpWorkload();
             case SCALE -> new ScaleWorkload();
             case KEEP_LEASES -> new KeepLeasesWorkload();
+            case TARGETS -> new TargetsWorkload();
         };
     }
 }

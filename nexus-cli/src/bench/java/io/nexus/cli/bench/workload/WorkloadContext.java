@@ -38,6 +38,7 @@ public final class WorkloadContext {
     /** Stolen CPU time above this percentage shows in the 99th percentile of the latency. */
     private static final double STOLEN_PERCENT_MAX = 0.5;
 
+    private static final Duration WARMUP_TURN = Duration.ofSeconds(3);
     private static final int PREPARE_ATTEMPTS = 6;
     private static final Duration PREPARE_TIMEOUT = Duration.ofMinutes(30);
 
@@ -140,9 +141,22 @@ public final class WorkloadContext {
 
     /** Runs the job for the plan's warm-up time and discards the result. */
     void warmUp(Job job) throws InterruptedException {
-        if (!plan.warmup().isZero()) {
-            progress.step("warm up");
-            run("warm-up", job, plan.loadModel(), new RunLimits(plan.warmup(), plan.warmupCount(), plan.drain()));
+        warmUp(List.of(job), plan.warmupCount());
+    }
+
+    /** Divides the warm-up among the jobs. They take turns, so that the JIT compiler sees all before it optimizes their common code. */
+    void warmUp(List<Job> jobs, long callsEach) throws InterruptedException {
+        if (plan.warmup().isZero()) {
+            return;
+        }
+        progress.step("warm up");
+        long rounds = jobs.size() == 1 ? 1 : Math.max(1, plan.warmup().dividedBy(WARMUP_TURN) / jobs.size());
+        RunLimits turn = new RunLimits(
+                plan.warmup().dividedBy(rounds * jobs.size()), Math.max(1, callsEach / rounds), plan.drain());
+        for (long round = 0; round < rounds; round++) {
+            for (Job job : jobs) {
+                run("warm-up", job, plan.loadModel(), turn);
+            }
         }
     }
 

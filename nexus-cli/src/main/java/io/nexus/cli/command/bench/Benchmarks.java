@@ -50,7 +50,9 @@ public interface Benchmarks {
         /** The nodes' CPU time per Interim-Update at an even rate and in bursts. */
         accounting_even,
         /** Interim-Updates with rlm_sqlippool. It shares its database with {@link #login_sqlippool}. */
-        accounting_sqlippool;
+        accounting_sqlippool,
+        /** etcd with many allocations or lookups in each transaction, at its best concurrency. */
+        etcd_batched;
 
         /** The systems that run without {@code --systems}, in the order of measurement. */
         public static List<ComparedSystem> defaults() {

@@ -32,7 +32,9 @@ public enum Workloads {
     /** Rates, memory and restart time as the leases grow tenfold. */
     SCALE(100_000),
     /** CPU time for renewing leases, and for keeping them by synchronization. */
-    KEEP_LEASES(100_000);
+    KEEP_LEASES(100_000),
+    /** Peak rates, and latencies at fixed rates, for each of the speed targets. */
+    TARGETS(10_000);
 
     private final int subscribers;
 
