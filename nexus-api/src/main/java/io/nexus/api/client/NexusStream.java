@@ -13,6 +13,7 @@ import io.nexus.api.client.node.NodeLink;
 import io.nexus.api.client.node.NodeSet;
 import io.nexus.api.client.route.RingCache;
 import io.nexus.api.client.stream.NodeStream;
+import io.nexus.api.client.stream.NodeStreams;
 import io.nexus.api.client.stream.ReplySink;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.AllocateResponse;
@@ -28,10 +29,8 @@ import io.nexus.api.v1.RenewRequest;
 import io.nexus.api.v1.RenewResponse;
 import io.nexus.api.v1.Reply;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  * client.
  */
 public final class NexusStream implements AutoCloseable {
-    private static final int MAX_IN_FLIGHT_PER_STREAM = 8_192;
+
     private static final Duration TIMEOUT_CHECK_INTERVAL = Duration.ofMillis(200);
     private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -59,7 +58,7 @@ public final class NexusStream implements AutoCloseable {
     private final RingCache ring;
     private final long timeoutNanos;
     private final AtomicBoolean timeoutCheckScheduled = new AtomicBoolean();
-    private final Map<NodeLink, NodeStream> streams = new ConcurrentHashMap<>();
+    private final NodeStreams streams = new NodeStreams();
     private volatile boolean closed;
 
     NexusStream(NexusClient client, NodeSet nodes, Caller caller, RingCache ring, Duration timeout) {
@@ -163,7 +162,7 @@ public final class NexusStream implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        streams.values().forEach(NodeStream::close);
+        streams.close();
     }
 
     private <Q, R> CompletableFuture<R> call(
@@ -184,8 +183,7 @@ public final class NexusStream implements AutoCloseable {
             continueAsUnary(fallback, null, deadline, callback);
             return callback.future();
         }
-        NodeStream stream =
-                streams.computeIfAbsent(link, node -> new NodeStream(node.channel(), MAX_IN_FLIGHT_PER_STREAM));
+        NodeStream stream = streams.to(link, now);
         if (closed) {
             stream.close(); // A concurrent close() may have missed this stream.
         }
@@ -201,8 +199,9 @@ public final class NexusStream implements AutoCloseable {
                     return;
                 }
                 Failure failure = Failure.of(StatusProto.toStatusRuntimeException(reply.getError()), true);
-                if (failure.code() == Status.Code.UNAUTHENTICATED) {
+                if (Failure.isAccessDenied(failure.reason())) {
                     // The stream has the API key from its start, and a unary call has the current one.
+                    streams.retire(stream);
                     continueAsUnary(fallback, null, deadline, callback);
                 } else if (failure.kind() == Failure.Kind.REJECTED) {
                     caller.releasePermit();
@@ -215,6 +214,12 @@ public final class NexusStream implements AutoCloseable {
             @Override
             public void onFailure(Throwable cause, boolean sent) {
                 Failure failure = Failure.of(cause, sent);
+                if (!sent && NodeStream.isUnsupported(failure)) {
+                    link.recordAbandoned();
+                    stream.close(); // Calls to this node are unary until the stream is retired.
+                    continueAsUnary(fallback, null, deadline, callback);
+                    return;
+                }
                 if (closed || failure.kind() == Failure.Kind.REJECTED || failure.concernsCredentials()) {
                     link.recordAbandoned();
                 } else {
@@ -244,6 +249,9 @@ public final class NexusStream implements AutoCloseable {
                 nodes.all().size() == 1 ? timeoutNanos : Math.min(timeoutNanos, caller.attemptTimeoutNanos());
         call.setTimeoutMs((int) Math.min(Integer.MAX_VALUE, attemptNanos / NANOS_PER_MILLI));
         if (stream.call(call, sink, now + attemptNanos)) {
+            if (fallback.route != null) {
+                caller.counters().countStreamedWrite(link.equals(leader));
+            }
             scheduleTimeoutCheck();
         } else {
             link.recordAbandoned();
@@ -280,10 +288,9 @@ public final class NexusStream implements AutoCloseable {
     }
 
     private void checkTimeouts() {
-        long now = System.nanoTime();
-        streams.values().forEach(stream -> stream.expire(now));
+        streams.expire(System.nanoTime());
         timeoutCheckScheduled.set(false);
-        if (!closed && streams.values().stream().anyMatch(stream -> stream.inFlight() > 0)) {
+        if (!closed && streams.hasCallsInFlight()) {
             scheduleTimeoutCheck();
         }
     }

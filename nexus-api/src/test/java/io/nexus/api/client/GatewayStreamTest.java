@@ -15,6 +15,7 @@ import io.nexus.statemachine.model.Reason;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,5 +72,36 @@ class GatewayStreamTest {
         }
 
         assertThat(node.allocates).singleElement().matches(request -> (request.getRetryAgeMs() > 0) == isRetry);
+    }
+
+    @Test
+    void nodeAtItsStreamLimit_getsUnaryCallsWithoutARetry() {
+        AtomicInteger refusals = new AtomicInteger();
+        node.streamed((batch, replies) -> {
+            refusals.incrementAndGet();
+            replies.onError(GrpcErrors.of(Problem.of(Reason.OVERLOADED, "too many streams")));
+        });
+
+        try (NexusStream stream = client.stream()) {
+            stream.allocate(JANE).join();
+            stream.allocate(JANE).join();
+        }
+
+        assertThat(refusals).hasValue(1);
+        assertThat(node.allocates)
+                .extracting(AllocateRequest::getRetryAgeMs)
+                .allMatch(age -> age == 0)
+                .hasSize(2);
+    }
+
+    @Test
+    void queuedRequest_growsOlderThroughItsStreamedAttempt() {
+        node.streamed((batch, replies) -> replies.onError(GrpcErrors.of(Problem.of(Reason.NODE_STARTING, "wait"))));
+
+        try (NexusStream stream = client.stream()) {
+            stream.allocate(JANE.toBuilder().setRetryAgeMs(5_000).build()).join();
+        }
+
+        assertThat(node.allocates.get(0).getRetryAgeMs()).isGreaterThan(5_000);
     }
 }

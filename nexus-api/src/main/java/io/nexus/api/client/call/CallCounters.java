@@ -37,4 +37,9 @@ public final class CallCounters {
                 hedgesWon.sum(),
                 refused.sum());
     }
+
+    /** Counts a routed write on a stream. */
+    public void countStreamedWrite(boolean isAtLeader) {
+        (isAtLeader ? direct : fallback).increment();
+    }
 }

@@ -104,7 +104,8 @@ final class RetryingCall<Q, R> implements Attempt.Listener<Q, R>, Runnable {
      * Returns the request to send. Once an earlier attempt may have been applied, the request carries its retry age.
      */
     private synchronized Q request() {
-        boolean isRetry = possiblyApplied || (attemptCount > 1 && RetryFields.isRetry(spec.request()));
+        boolean isRetry = possiblyApplied
+                || ((attemptCount > 1 || spec.priorAttempt() != null) && RetryFields.isRetry(spec.request()));
         return isRetry ? RetryFields.withRetryAge(spec.request(), System.nanoTime() - startNanos) : spec.request();
     }
 
@@ -113,7 +114,7 @@ final class RetryingCall<Q, R> implements Attempt.Listener<Q, R>, Runnable {
         Attempt<Q, R> attempt = new Attempt<>(link, this);
         inFlight.add(attempt);
         caller.counters().attempts.increment();
-        if (attemptCount++ > 0) {
+        if (attemptCount++ > 0 || spec.priorAttempt() != null) {
             caller.counters().retries.increment();
         }
         return attempt;

@@ -2,6 +2,7 @@ package io.nexus.api.client.stream;
 
 import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientCalls;
@@ -123,11 +124,16 @@ public final class NodeStream implements AutoCloseable {
         }
     }
 
-    /** True if a node or a proxy can give this answer only before it has read a call, or after it has answered all. */
+    /** True if a node or a proxy takes no stream now, although it may take unary calls. */
+    public static boolean isUnsupported(Failure failure) {
+        return failure.code() == Status.Code.UNIMPLEMENTED || failure.reason().equals("OVERLOADED");
+    }
+
+    /** True for the answers that a node gives before it reads a call. */
     private static boolean isRefusal(Failure failure) {
         return failure.concernsCredentials()
-                || failure.code() == Status.Code.UNIMPLEMENTED
-                || (failure.reportedByNode() && failure.kind() != Failure.Kind.UNKNOWN);
+                || isUnsupported(failure)
+                || failure.reason().equals("NODE_STARTING");
     }
 
     /** One gRPC stream, from its start to its end. */
@@ -155,8 +161,9 @@ public final class NodeStream implements AutoCloseable {
                 }
                 started = true;
             }
-            ClientCalls.asyncBidiStreamingCall(
-                    channel.newCall(StreamServiceGrpc.getCallsMethod(), CallOptions.DEFAULT), this);
+            // The stream outlives its first caller, whose context may be cancelled.
+            Context.ROOT.run(() -> ClientCalls.asyncBidiStreamingCall(
+                    channel.newCall(StreamServiceGrpc.getCallsMethod(), CallOptions.DEFAULT), this));
             synchronized (lock) {
                 requestStream = startingStream;
             }
@@ -224,18 +231,16 @@ public final class NodeStream implements AutoCloseable {
         @Override
         public void onNext(ReplyBatch batch) {
             List<@Nullable ReplySink> sinks = new ArrayList<>(batch.getRepliesCount());
-            boolean unauthenticated = false;
-            boolean reopen;
+
             synchronized (lock) {
                 dispatching = true;
                 hasReplied = true;
                 for (Reply reply : batch.getRepliesList()) {
-                    unauthenticated |= reply.getError().getCode() == Status.Code.UNAUTHENTICATED.value();
+
                     Sent call = awaitingReply.remove(reply.getId());
                     inFlight -= call == null ? 0 : 1;
                     sinks.add(call == null ? null : call.sink);
                 }
-                reopen = unauthenticated && awaitingReply.isEmpty();
             }
             try {
                 for (int i = 0; i < sinks.size(); i++) {
@@ -244,10 +249,7 @@ public final class NodeStream implements AutoCloseable {
                         sink.onReply(batch.getReplies(i));
                     }
                 }
-                if (reopen) { // The next call opens a stream with the current credentials.
-                    end(Status.UNAUTHENTICATED.asRuntimeException());
-                    cancelStream();
-                }
+
             } finally {
                 synchronized (lock) {
                     dispatching = false;

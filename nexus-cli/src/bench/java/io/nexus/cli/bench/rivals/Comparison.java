@@ -196,6 +196,7 @@ public final class Comparison {
                 rows,
                 Comparator.comparingDouble(
                         row -> Objects.requireNonNull(row.lookup()).perSecond()));
+        runner.note("The fastest batched lookups were those of " + reads.version());
         return List.of(new Row(
                 writes.system(),
                 writes.version(),

@@ -1,7 +1,6 @@
 package io.nexus.cli.bench.workload;
 
 import io.nexus.cli.bench.load.Job;
-import io.nexus.cli.bench.load.Job.Ticket;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
