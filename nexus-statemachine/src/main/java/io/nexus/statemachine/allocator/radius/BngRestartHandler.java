@@ -254,9 +254,10 @@ public final class BngRestartHandler {
     private boolean isLeftBehind(
             AccountingSession session, List<AccountingSession> ended, AllocationRow lease, EndBngSessions command) {
         // The session of the later login may have stopped, while another of the line went on. A move after the
-        // restart comes from a replayed report.
+        // restart, or by sessions that were not up since, comes from a replayed report.
         boolean hasMovedSince = lease.attachedAtMillis() > session.seenAtMillis()
-                && (lease.attachedAtMillis() < command.restartedAtMillis()
+                && ((lease.attachedAtMillis() < command.restartedAtMillis()
+                                && any(ended, later -> wasUpAfter(later, session)))
                         || !transaction.rules().sparesOvertakingLogins())
                 && ended.get(0).bng().hasLabel(lease.attachment().gateway());
         boolean isEarlier = session.isPending()
@@ -283,6 +284,10 @@ public final class BngRestartHandler {
                 && isOfOtherLogin
                 && later.timing().namesAddress()
                 && session.hasLapsed(later.seenAtMillis());
+    }
+
+    private static boolean wasUpAfter(AccountingSession session, AccountingSession other) {
+        return Math.max(session.loginAtMillis(), session.timing().measuredAtMillis()) > other.seenAtMillis();
     }
 
     private boolean isBeforeRestart(AccountingSession session, EndBngSessions command) {

@@ -81,7 +81,10 @@ public record LeaseUsageWriter(BatchTransaction transaction, CommandDeduplicator
                 && !transaction
                         .history()
                         .mayShowUseSince(
-                                lease, transaction.clockMillis() - former.heldMillis() - former.restMillis())) {
+                                lease,
+                                transaction.clockMillis()
+                                        - (former.suspicion().hasStrictHold() ? former.heldMillis() : 0)
+                                        - former.restMillis())) {
             transaction.setFormer(
                     lease,
                     former,

@@ -128,7 +128,9 @@ final class AbandonedLeases implements Observer {
             firstUpdateMillisBySession.remove(packet.session());
         } else if (loop.now() - firstUpdateMillisBySession.computeIfAbsent(packet.session(), first -> loop.now())
                         > Bng.DRAIN_MILLIS
-                && reachesAPool(packet)) {
+                && reachesAPool(packet)
+                // A report that is applied twice yields no heartbeat for the other pools.
+                && !packet.line().hasHadFaultSince(loop.now() - Faults.COMMAND_DELAY_MILLIS_MAX)) {
             heard.answered(packet, answer);
         }
         if (packet.isStop()) {

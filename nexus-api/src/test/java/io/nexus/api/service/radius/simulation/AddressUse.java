@@ -24,6 +24,9 @@ final class AddressUse {
     /** When the pool first forgot this use; 0 if never. */
     long forgottenMillis;
 
+    /** A second loss has taken what the pool had learnt of this use, including its history. */
+    boolean isForgottenAgain;
+
     /** Until when the pool must keep a forgotten address from other lines. */
     long protectedUntilMillis = NEVER;
 

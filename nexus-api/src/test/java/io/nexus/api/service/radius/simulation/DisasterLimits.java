@@ -47,6 +47,10 @@ final class DisasterLimits implements Limits {
      * @param accountingFromMillis when the reports of a BNG reach the cluster again
      */
     void forget(Set<Integer> segments, long sinceMillis, ToLongFunction<Bng> accountingFromMillis) {
+        tables.all()
+                .forEach(use -> use.isForgottenAgain |= use.forgottenMillis != 0
+                        && segments.contains(use.pool.segment())
+                        && use.knownMillis >= sinceMillis);
         for (AddressUse use : tables.current()) {
             use.hasOutlivedLoss |= segments.contains(use.pool.segment());
             if (segments.contains(use.pool.segment()) && use.knownMillis >= sinceMillis) {

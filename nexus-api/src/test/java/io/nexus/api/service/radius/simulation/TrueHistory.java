@@ -122,7 +122,8 @@ final class TrueHistory implements Observer {
                     && millis < use.knownMillis
                     && !isLearning
                     && (use.login.bng().profile.sessions() != BngProfile.Sessions.SINGLE
-                            || run.model().has(Hazard.DETAIL_FILES))) {
+                            || run.model().has(Hazard.DETAIL_FILES)
+                            || use.isForgottenAgain)) {
                 exemption = Exemption.FORGOTTEN_ADDRESS; // the session that has reported it began later, or seems to
             } else if (millis >= use.forgottenMillis && !isLearning) {
                 exemption = use.knownMillis == AddressUse.NEVER
