@@ -15,7 +15,8 @@ import org.roaringbitmap.RoaringBitmap;
  * A set is its size and the distances between its ascending members, as vints.
  * </pre>
  *
- * @param pending the hash codes of the subscriber ids whose claims must stay
+ * @param pending the hash codes of the subscriber ids whose claims must stay, and of the listed sessions on a unit that the
+ *     BNG also claims for another subscriber
  * @param units by pool instance. The page does not speak for a pool without an entry.
  */
 @Internal

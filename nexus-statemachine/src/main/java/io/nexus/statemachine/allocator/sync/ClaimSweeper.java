@@ -78,15 +78,12 @@ final class ClaimSweeper {
 
     private void endUnlisted(UnitState unit, String gateway, TableToken token, TablePageRow table) {
         Identity holder = Objects.requireNonNull(unit.currentRow()).holder();
-        end(
-                unit,
-                gateway,
-                Claim.End.UNLISTED,
-                claim -> !token.precedes(claim)
-                        && !table.pending()
-                                .contains(Objects.requireNonNullElse(claim.otherHolder(), holder)
-                                        .subscriber()
-                                        .hashCode()));
+        end(unit, gateway, Claim.End.UNLISTED, claim -> {
+            Identity user = Objects.requireNonNullElse(claim.otherHolder(), holder);
+            return !token.precedes(claim)
+                    && !table.pending().contains(user.subscriber().hashCode())
+                    && !table.pending().contains(ListedSessions.sessionKey(user, unit.unit()));
+        });
     }
 
     /** Ends the open claims on the asked addresses that the answer lacks. */

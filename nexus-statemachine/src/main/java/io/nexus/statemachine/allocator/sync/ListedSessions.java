@@ -33,11 +33,13 @@ import io.nexus.statemachine.rows.SyncRow;
 import io.nexus.statemachine.rows.TablePageRow;
 import io.nexus.statemachine.rows.UnitRow;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -98,17 +100,45 @@ final class ListedSessions {
                     ? UnitBitmap.NONE
                     : pool.plan().unit(Objects.requireNonNull(use.requested())).orElse(UnitBitmap.NONE);
             if (pool != null && unit != UnitBitmap.NONE) {
-                Objects.requireNonNull(listed.units().get(use.instance())).add((int) unit);
+                Identity sharer = null;
                 if (use.attachment().gateway().equals(gateway)
                         && Rejections.validateHolder(use.holder(), use.mac(), use.attachment()) == null) {
                     UnitState target = transaction.unit(pool, unit);
                     context.bngReleases().applyCutoff(target);
-                    new Session(session, target, page.token())
-                            .apply(page.asked().isEmpty());
+                    Session each = new Session(session, target, page.token());
+                    each.apply(page.asked().isEmpty());
+                    sharer = sharesUnit(transaction.unit(pool, unit), each.holder) ? each.holder : null;
+                }
+                if (sharer == null) {
+                    Objects.requireNonNull(listed.units().get(use.instance())).add((int) unit);
+                } else {
+                    listed.pending().add(sessionKey(sharer, unit));
                 }
             }
         }
         return listed;
+    }
+
+    /**
+     * True if the BNG claims the unit for this holder and for another. For example, a restore brings ann's claim back, and
+     * bob has her address by now. The page then spares only bob's claim, and not the whole unit.
+     */
+    private boolean sharesUnit(UnitState unit, Identity holder) {
+        UnitRow row = unit.currentRow();
+        if (row == null || row.claims().all().size() < 2) {
+            return false;
+        }
+        Predicate<Claim> isKept =
+                claim -> claim.isSynchronized() && claim.gateway().equals(gateway);
+        Predicate<Claim> isOwn = claim ->
+                Objects.requireNonNullElse(claim.otherHolder(), row.holder()).equals(holder);
+        return row.claims().has(isKept.and(isOwn)) && row.claims().has(isKept.and(isOwn.negate()));
+    }
+
+    /** Page rows store this hash beside those of the pending subscribers. A collision only spares a claim. */
+    static int sessionKey(Identity holder, long unit) {
+        return Long.hashCode(UnitBitmap.mix(UnitBitmap.mix(unit)
+                + Objects.hash(holder.subscriber(), Arrays.hashCode(holder.duid()), holder.iaid())));
     }
 
     /** One listed session, and its address. */

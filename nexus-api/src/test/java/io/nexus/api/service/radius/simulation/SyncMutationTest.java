@@ -34,7 +34,8 @@ public class SyncMutationTest {
                 "isMeant.and(isProved)",
                 "isMeant.and(isProved).or(claim -> claim.isAt(gateway) && claim.mayKnow(generation) && token != null && claim.grant().isAfter(token))"),
         TABLE_REMOVES_NEWER_CLAIM("sync/ClaimSweeper.java", "!token.precedes(claim)", "true"),
-        TABLE_IGNORES_PENDING("sync/ClaimSweeper.java", "table.pending()", "new RoaringBitmap()");
+        TABLE_IGNORES_PENDING(
+                "sync/ClaimSweeper.java", "table.pending().contains(user.subscriber().hashCode())", "false");
 
         final String file;
         final String right;

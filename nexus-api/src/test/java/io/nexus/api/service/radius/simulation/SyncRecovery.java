@@ -83,6 +83,17 @@ record SyncRecovery(Run run, SimulatedCluster cluster, ApiTopology topology, Map
                             && bng.sessions().stream().noneMatch(session -> session.address.equals(address))) {
                         run.finding(Kind.TABLE_DIFFERS, null, address).report(bng.id + " has no session on " + address);
                     }
+                    row.claims().all().stream()
+                            .filter(claim -> claim.isSynchronized()
+                                    && claim.gateway().equals(bng.id)
+                                    && claim.otherHolder() != null)
+                            .map(claim -> claim.otherHolder().subscriber())
+                            .filter(name -> !bng.pending().contains(name)
+                                    && bng.sessions().stream()
+                                            .noneMatch(session -> session.address.equals(address)
+                                                    && session.subscriber.name.equals(name)))
+                            .forEach(name -> run.finding(Kind.TABLE_DIFFERS, null, address)
+                                    .report(bng.id + " has no session of " + name + " on " + address));
                 }));
     }
 }

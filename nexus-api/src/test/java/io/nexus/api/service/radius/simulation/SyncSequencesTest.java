@@ -191,6 +191,25 @@ class SyncSequencesTest {
         assertThat(table("b", running)).isEmpty();
     }
 
+    @Test
+    void successorAtTheSameBng_settlesTheRestoredHoldersClaim() {
+        ApiReply ann = allocate("a");
+        Map<Integer, SegmentImage> backup = backUp();
+        release("a", ann);
+        ApiReply bob = call(ApiRequest.allocate("bob", pool, "a", true));
+        assertThat(bob.allocation().getIp()).isEqualTo(ann.allocation().getIp());
+        repairs.restore(backup);
+        cluster.run(5_000);
+
+        table("a", bob);
+        cluster.run(40_000);
+
+        assertThat(table("a", bob)).isEmpty();
+        assertThat(cluster.learningPools()).isEmpty();
+        assertThat(sync("a", null).getAskedList()).isEmpty();
+        assertThat(allocate("c").refusal()).isEqualTo(Reason.POOL_EXHAUSTED);
+    }
+
     private ApiReply allocate(String gateway) {
         return call(ApiRequest.allocate("ann", pool, gateway, true));
     }
