@@ -228,13 +228,33 @@ record LineLogin(
                         CompletableFuture::completedFuture,
                         problem -> plan.retriesAfterCatchUp(problem)
                                 ? caughtUp(source.poolIds(), context)
-                                        .thenCompose(
-                                                fresh -> leases.login(asked, fresh.plan.allIdentities(source), context))
+                                        .thenCompose(fresh -> askAgain(source, asked, fresh.plan, context))
                                 : CompletableFuture.failedFuture(problem.exception()))
                 .thenApply(granted -> {
                     plan.explainOtherPools(source, granted.view().allocation().poolId(), leases.ruleLog());
                     return granted;
                 });
+    }
+
+    /**
+     * Tries every identity, and then the pool of each of the line's leases. A group may lead an identity to its collided
+     * address, while the pool of its other lease refuses any other identity.
+     */
+    private CompletableFuture<Granted> askAgain(
+            LeaseSource source, LineLeaseService.Request asked, LoginPlan fresh, CallContext context) {
+        CompletableFuture<Granted> result = leases.login(asked, fresh.allIdentities(source), context);
+        for (StoredUnit own : fresh.leasesOfLineInGroup(source)) {
+            result = Futures.either(
+                    result,
+                    CompletableFuture::completedFuture,
+                    problem -> problem.equals(LineLeaseService.REPLICA_BEHIND)
+                            ? leases.login(
+                                    plan.ask(source, own.pool().spec().id()),
+                                    List.of(own.row().holder()),
+                                    context)
+                            : CompletableFuture.failedFuture(problem.exception()));
+        }
+        return result;
     }
 
     @Override

@@ -213,15 +213,12 @@ public class LoginPlan {
      * a redial that of another line or a disputed one.
      */
     public @Nullable StoredUnit leaseWithSharedIdentity(LeaseSource source) {
-        if (source.requested() != null || source.poolIds().size() == 1) {
-            return null;
-        }
-        List<StoredUnit> leases = latestFirst(in(source, subscriber.leases()));
-        for (StoredUnit own : leases) {
-            if (is(LineRule::isSameLine, own) && !isDisputed(own)) {
+        for (StoredUnit own : leasesOfLineInGroup(source)) {
+            if (!isDisputed(own)) {
                 Identity holder = own.row().holder();
-                List<StoredUnit> sharing =
-                        filter(leases, unit -> unit.row().holder().equals(holder));
+                List<StoredUnit> sharing = filter(
+                        in(source, subscriber.leases()),
+                        unit -> unit.row().holder().equals(holder));
                 boolean bypassesGroup = reauthenticates(own)
                         ? sharing.size() > 1
                         : redialsPastGroup()
@@ -230,6 +227,13 @@ public class LoginPlan {
             }
         }
         return null;
+    }
+
+    /** Returns the line's leases, the latest first, if the login asks a pool group for any address. */
+    public List<StoredUnit> leasesOfLineInGroup(LeaseSource source) {
+        return source.requested() != null || source.poolIds().size() == 1
+                ? List.of()
+                : filter(latestFirst(in(source, subscriber.leases())), unit -> is(LineRule::isSameLine, unit));
     }
 
     /** The one-line policy refuses no line that has a lease, so it needs no decision of the group. */

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -62,6 +63,15 @@ class RadiusSimulationProperties {
                 .withFailMessage("-Dnexus.population=%s must be identified, ordinary or ambiguous", name)
                 .isNotEmpty();
         return chosen.stream();
+    }
+
+    /** A collided and a recovered lease share an identity; failing logins renew the quarantine of a softly held address. */
+    @ParameterizedTest
+    @ValueSource(longs = {3_706_551, 3_702_991})
+    void lineIsNotLockedOutAfterARecovery(long seed) {
+        assertThat(RadiusSimulation.run(Setup.of(seed, FeatureLevel.HIGHEST, Population.IDENTIFIED))
+                        .failures())
+                .isEmpty();
     }
 
     @ParameterizedTest

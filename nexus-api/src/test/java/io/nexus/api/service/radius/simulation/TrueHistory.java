@@ -65,8 +65,10 @@ final class TrueHistory implements Observer {
         if (answer.refusesAddress()
                 && (packet.bng().profile.sessions() == BngProfile.Sessions.MULTILINK
                         || packet.addresses().values().stream()
-                                .map(tables::useOf)
-                                .anyMatch(use -> use != null && use.whyLeaseEnded != null))) {
+                                .flatMap(address -> tables.all().stream()
+                                        .filter(use -> use.address.equals(address)
+                                                && use.untilMillis > loop.now() - Bng.DRAIN_MILLIS))
+                                .anyMatch(use -> use.whyLeaseEnded != null))) {
             disputed.addAll(packet.addresses().values());
         }
     }
