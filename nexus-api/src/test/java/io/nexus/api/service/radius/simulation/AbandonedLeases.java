@@ -194,9 +194,9 @@ final class AbandonedLeases implements Observer {
                 && !lease.bngs.isEmpty()
                 && lease.bngs.stream().allMatch(bng -> {
                     long leaseMillis = Math.max(run.isp().longestLeaseMillis(), 3 * bng.longestIntervalMillis());
-                    // Reports that came through a flapping path look like those of a BNG with a long interval of its
-                    // own.
-                    boolean wasUnsteady = wasInterrupted.test(bng, lease.usedMillis - 3 * leaseMillis);
+                    // Reports with gaps, as through a flapping path, look like those of a BNG with a long interval.
+                    boolean wasUnsteady = wasInterrupted.test(bng, lease.usedMillis - 3 * leaseMillis)
+                            || !heard.isHeardSince(bng, lease.usedMillis - leaseMillis);
                     long since = loop.now() - (wasUnsteady ? 4 * leaseMillis : leaseMillis * 3 / 2) - SLACK_MILLIS;
                     return lease.usedMillis < since
                             && heard.isHeardSince(bng, since)

@@ -33,6 +33,7 @@ final class AccessLine implements Line {
     private int reportsInFile;
     private boolean drains;
     private int plan;
+    private long planMillis;
     private int successors;
     private long secondProxyMillis;
 
@@ -85,7 +86,12 @@ final class AccessLine implements Line {
 
     void changePlan() {
         plan++;
+        planMillis = loop.now();
         change();
+    }
+
+    boolean hasChangedPlanSince(long millis) {
+        return planMillis >= millis;
     }
 
     String mac(int link) {

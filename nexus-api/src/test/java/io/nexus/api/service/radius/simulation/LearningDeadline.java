@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Checks that a pool that has lost writes resumes within three intervals if its BNGs report. */
+/** Checks that a pool that has lost writes resumes within three intervals of its BNGs' first reports. */
 final class LearningDeadline implements Observer {
     private static final int CHECK_PERIOD_MILLIS = 5_000;
 
@@ -85,7 +85,7 @@ final class LearningDeadline implements Observer {
                 .reduce(run.isp().longestLeaseMillis() / 3, Math::max);
         long since = loop.now() - 3 * interval - SLACK_MILLIS;
         if (learningSinceMillis.computeIfAbsent(pool, first -> loop.now()) <= since
-                && bngs.get(pool).stream().allMatch(bng -> heard.get(pool).isHeardSince(bng, since + interval))
+                && bngs.get(pool).stream().allMatch(bng -> heard.get(pool).isHeardSince(bng, since + SLACK_MILLIS))
                 && cluster.isLearning(pool)) {
             run.finding(Kind.SLOW_LEARNING, null, null)
                     .unless(exemptionSince.apply(since))

@@ -95,7 +95,9 @@ final class Refusals {
                 .anyMatch(lease -> line.equals(lease.line)
                         && lease.beganMillis < login.sentMillis() - run.faults().lagMillisMax()
                         && Answer.attributeOf(lease.address).equals(family)
-                        && !lease.mayBeOfAnotherLine(line, login));
+                        && !lease.mayBeOfAnotherLine(line, login)
+                        // A late request that failed in another pool may have left the former remote id.
+                        && !line.hasChangedPlanSince(lease.beganMillis));
     }
 
     private Stream<String> dynamicFamilies(AccessLine line) {
