@@ -7,7 +7,7 @@ package io.nexus.statemachine.model;
  *
  * <p>The level is stored as the format version of the {@link ClusterPlan}. The plan is in the meta group's log and in
  * {@code node.json}, and every release refuses a plan whose format version it does not know.
- * {@code docs/operations/upgrade.md} lists the features of each level.
+ * {@code docs/releases.md} lists the features of each level.
  */
 public final class FeatureLevel {
     /** The level of the first release. */

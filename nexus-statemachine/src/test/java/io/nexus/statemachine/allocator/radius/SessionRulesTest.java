@@ -19,8 +19,6 @@ import io.nexus.statemachine.model.ReportTiming;
 import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionRuleLevel;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -121,8 +119,6 @@ final class SessionRulesTest {
         }
 
         assertThat(decided).filteredOn(rule.getDeclaringClass()::isInstance).containsExactly(rule);
-        assertThat(Files.readString(Path.of("../docs/reference/session-rules.md")))
-                .contains("| `" + rule + "` |");
     }
 
     @Test

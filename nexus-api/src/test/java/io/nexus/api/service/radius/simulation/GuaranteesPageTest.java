@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** A situation that the simulation excludes may cause a duplicate, so operators must hear of it. */
 class GuaranteesPageTest {
     @Test
-    void page_hasANumberedRowForEachExclusion() throws IOException {
+    void eachExclusion_linksToItsLimitInTheManual() throws IOException {
         String source = Files.readString(
                 Path.of("src/test/java", RadiusSimulation.class.getName().replace('.', '/') + ".java"));
         int start = source.indexOf("The runs exclude these situations");
@@ -22,8 +22,8 @@ class GuaranteesPageTest {
                 .filter(line -> line.contains("<li>"))
                 .count();
 
-        assertThat(Files.readAllLines(Path.of("../docs/concepts/guarantees.md")))
-                .filteredOn(line -> line.matches("\\| \\d+ \\|.*"))
+        assertThat(Files.readAllLines(Path.of("../docs/development/radius-simulation.md")))
+                .filteredOn(line -> line.matches("\\| \\d+ \\|.*guarantees\\.md#.*"))
                 .isNotEmpty()
                 .hasSize((int) exclusions);
     }

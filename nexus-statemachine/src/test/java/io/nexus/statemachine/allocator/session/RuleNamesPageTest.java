@@ -1,0 +1,60 @@
+package io.nexus.statemachine.allocator.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexus.crdt.docs.DocFile;
+import io.nexus.crdt.docs.Markdown;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Generates the manual's tables of rules from the Javadoc of the enum constants. */
+class RuleNamesPageTest {
+    private static final Pattern CONSTANT = Pattern.compile("/\\*\\* (.*) \\*/\\s+([A-Z_]+)\\b");
+
+    @Test
+    void page_hasEveryRule() throws IOException {
+        Markdown page = new Markdown();
+        page.heading(2, "Line rules");
+        page.paragraph(
+                "`kind=\"line\"`: [is the login on the lease's line?](session-rules.md#which-line-is-this-login)");
+        page.table(rows(LineRule.class, rule -> Stream.of(verdict(rule))), "Rule", "Condition", "Line");
+        page.heading(2, "Login rules");
+        page.paragraph(
+                "`kind=\"login\"`: what does the login get? A full pool or a taken address can still refuse it.");
+        page.table(rows(LoginRule.class, rule -> Stream.of()), "Rule", "Meaning");
+        page.heading(2, "Report rules");
+        page.paragraph(
+                "`kind=\"report\"`: [is the report's session on that line?](session-rules.md#whose-report-is-this)");
+        page.table(
+                rows(ReportRule.class, rule -> Stream.of(rule.matches() ? "yes" : "no")),
+                "Rule",
+                "Condition",
+                "Matches");
+
+        DocFile.holdsPart("docs/reference/rule-names.md", page.toString());
+    }
+
+    private static String verdict(LineRule rule) {
+        return rule.isOnlyLikely() ? "likely" : rule.isSameLine() ? "same" : rule.isOtherLine() ? "other" : "none";
+    }
+
+    private static <E extends Enum<E>> List<List<String>> rows(Class<E> type, Function<E, Stream<String>> furtherCells)
+            throws IOException {
+        String source = Files.readString(Path.of("src/main/java", type.getName().replace('.', '/') + ".java"));
+        List<List<String>> rows = CONSTANT.matcher(source)
+                .results()
+                .map(match -> Stream.concat(
+                                Stream.of(Markdown.code(match.group(2)), match.group(1)),
+                                furtherCells.apply(Enum.valueOf(type, match.group(2))))
+                        .toList())
+                .toList();
+        assertThat(rows).as("constants with one line of Javadoc").hasSameSizeAs(type.getEnumConstants());
+        return rows;
+    }
+}
