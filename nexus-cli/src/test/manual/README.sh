@@ -1,4 +1,4 @@
 # shellcheck shell=bash
 mkdir scripts
 ln -s "$ROOT/scripts/nexus" scripts/nexus
-follow tour allocate
+follow tour allocate join
