@@ -200,17 +200,25 @@ record LineLogin(
             return askSource(source, context);
         }
         return Futures.either(
+                askPoolOf(own, source, context),
+                CompletableFuture::completedFuture,
+                problem -> problem.equals(LineLeaseService.REPLICA_BEHIND)
+                        ? askSource(source, context)
+                        : CompletableFuture.failedFuture(problem.exception()));
+    }
+
+    /** The lease that the replica shows may have ended. If its pool has no room for another, the rest of the group may. */
+    private CompletableFuture<Granted> askPoolOf(StoredUnit own, LeaseSource source, CallContext context) {
+        return Futures.either(
                 leases.login(
                         plan.ask(source, own.pool().spec().id()),
                         List.of(own.row().holder()),
                         context),
                 CompletableFuture::completedFuture,
-                // The lease that the replica shows may have ended, and its pool may have no room for another.
-                problem -> problem.equals(LineLeaseService.REPLICA_BEHIND)
-                                || problem.reason() == Reason.POOL_EXHAUSTED
-                                || problem.reason() == Reason.POOL_DRAINING
-                        ? askSource(source, context)
-                        : CompletableFuture.failedFuture(problem.exception()));
+                problem -> CompletableFuture.failedFuture(
+                        problem.reason() == Reason.POOL_EXHAUSTED || problem.reason() == Reason.POOL_DRAINING
+                                ? LineLeaseService.REPLICA_BEHIND.exception()
+                                : problem.exception()));
     }
 
     private void disconnectReplaced(LeaseSource source, CallContext context) {
@@ -248,10 +256,7 @@ record LineLogin(
                     result,
                     CompletableFuture::completedFuture,
                     problem -> problem.equals(LineLeaseService.REPLICA_BEHIND)
-                            ? leases.login(
-                                    plan.ask(source, own.pool().spec().id()),
-                                    List.of(own.row().holder()),
-                                    context)
+                            ? askPoolOf(own, source, context)
                             : CompletableFuture.failedFuture(problem.exception()));
         }
         return result;
