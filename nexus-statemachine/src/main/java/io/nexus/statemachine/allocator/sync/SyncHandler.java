@@ -21,7 +21,6 @@ import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.command.SyncCommand.PageResult;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Invariant;
-import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.TableToken;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.LearningRow;
@@ -35,7 +34,6 @@ import io.nexus.statemachine.storage.Rows;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -185,7 +183,7 @@ public final class SyncHandler {
                         pool -> !pool.lostWrites().isLearning()
                                 && completeAt(row) >= pool.lostWrites().endedMillis()));
         // The next call asks again if need be, so that a BNG which answers every response cannot spin.
-        Set<Prefix> answered = page == null ? Set.of() : Set.copyOf(page.asked());
+        boolean isAnswer = page != null && !page.asked().isEmpty();
         // While two processes call, a change of process makes no table due.
         boolean namesEndings =
                 row.caller().hasRival() ? page != null && page.isLast() && result == PageResult.TAKEN : hasListed(row);
@@ -197,7 +195,7 @@ public final class SyncHandler {
                 Stream.concat(namesEndings ? open.endings().stream() : Stream.empty(), listed.conflicts().stream())
                         .distinct()
                         .toList(),
-                filter(open.asked(), address -> !answered.contains(address)),
+                isAnswer ? List.of() : open.asked(),
                 listed.conflicts());
     }
 

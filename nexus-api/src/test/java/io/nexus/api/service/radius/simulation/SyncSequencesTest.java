@@ -65,6 +65,18 @@ class SyncSequencesTest {
     }
 
     @Test
+    void responseToAnAnswer_leavesOtherQuestionsToTheNextCall() {
+        TablePage crossing = read("b", allocate("a"));
+        call(ApiRequest.releaseGateway("a", pool));
+        sync("b", crossing);
+
+        TablePage answer = read("b").toBuilder().addAsked("10.0.1.1").build();
+
+        assertThat(sync("b", answer).getAskedList()).isEmpty();
+        assertThat(sync("b", null).getAskedList()).hasSize(1);
+    }
+
+    @Test
     void releaseOfAnUnusedOffer_sparesTheSessionAtThatBng() {
         allocate("a");
 
