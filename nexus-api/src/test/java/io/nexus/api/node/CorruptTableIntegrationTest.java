@@ -36,7 +36,9 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.Options;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileReader;
 import org.rocksdb.Status;
 
 /** Flips bits in the table files of real nodes. */
@@ -119,6 +121,24 @@ final class CorruptTableIntegrationTest {
     }
 
     @Test
+    void singleNode_rebuildsACorruptIndex() throws IOException {
+        Path data = dir.resolve("node-0");
+        try (LocalNodes nodes = new LocalNodes(1, 1, dir, ONE_SEGMENT);
+                NexusClient client = new NexusClient(nodes.grpcAddresses(), TIMEOUT)) {
+            client.createPool(pool("homes", "10.0.0.0/22").build()).join();
+            List<String> taken = many(i -> allocate(client, "homes", "s" + i));
+            nodes.stop(0);
+            flipBit(data.resolve("store"), true, 0);
+
+            nodes.start(0);
+            nodes.awaitReady();
+
+            assertThat(data.resolve("store.corrupt-1")).exists();
+            assertThat(many(i -> allocate(client, "homes", "s" + i))).isEqualTo(taken);
+        }
+    }
+
+    @Test
     void onlyCorruption_makesTheNextStartVerifyALargeStore() {
         DataDirectory data = new DataDirectory(dir);
 
@@ -132,10 +152,24 @@ final class CorruptTableIntegrationTest {
         return new StorageFailure("cannot read", new RocksDBException(new Status(code, Status.SubCode.None, "test")));
     }
 
-    /** Flips one bit of the largest table file, at a fraction of its length. */
     private static void flipBit(Path store, double fraction) throws IOException {
+        flipBit(store, false, fraction);
+    }
+
+    private static boolean isIndex(Path table) {
+        try (Options options = new Options();
+                SstFileReader reader = new SstFileReader(options)) {
+            reader.open(table.toString());
+            return reader.getTableProperties().getPrefixExtractorName().contains("FixedPrefix");
+        } catch (RocksDBException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    /** Flips one bit of the largest table file of the rows or of the subscriber index, at a fraction of its length. */
+    private static void flipBit(Path store, boolean inIndex, double fraction) throws IOException {
         Path table = Directories.list(store).stream()
-                .filter(file -> file.toString().endsWith(".sst"))
+                .filter(file -> file.toString().endsWith(".sst") && isIndex(file) == inIndex)
                 .max(Comparator.comparingLong(file -> file.toFile().length()))
                 .orElseThrow();
         byte[] bytes = Files.readAllBytes(table);
