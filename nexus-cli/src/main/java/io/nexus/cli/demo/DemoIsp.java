@@ -69,6 +69,8 @@ public final class DemoIsp {
     /** Creates the ISP, and returns lines that describe it. */
     List<String> create() {
         createCatalogue();
+        // Logins find their realm in the local replica, which this linearizable read brings up to date.
+        http.send("GET", "isps?owner=true", Map.of());
         List<DemoSession> homes = connectHomes();
         // These sessions came last, so their holds lie in the second pool and the first stays full.
         homes.subList(HOMES - DISCONNECTED_HOMES, HOMES).forEach(home -> home.report("Stop"));
