@@ -5,6 +5,7 @@ import io.nexus.api.common.concurrent.Scheduler;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
 import io.nexus.api.error.StatusTable;
+import io.nexus.api.service.Requests;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.allocation.AllocationService;
@@ -110,12 +111,26 @@ public final class RadiusAccess {
             Predicate<Map<String, List<String>>> fitsPacket,
             CallContext context) {
         Attempt attempt = new Attempt(packet, options.poolIds(), context);
-        return Futures.guarded(() -> accept(attempt, options, fitsPacket, context))
+        return Futures.guarded(() -> awaitRealm(packet, options, context)
+                        .thenCompose(caughtUp -> accept(attempt, options, fitsPacket, context)))
                 .whenComplete((attributes, thrown) -> {
                     if (thrown != null) {
                         attempt.record(attempt.blamedPoolId, Problems.of(thrown), "");
                     }
                 });
+    }
+
+    /** An unknown realm would fail the login, so the replica first catches up with an ISP that may be new. */
+    private CompletableFuture<?> awaitRealm(RadiusPacket packet, LoginOptions options, CallContext context) {
+        if (options.acceptsUnmanaged()
+                || !options.poolIds().isEmpty()
+                || packet.realm().isEmpty()
+                || catalogue.isps().hasRealm(packet.realm())) {
+            return CompletableFuture.completedFuture(true);
+        }
+        leases.requireAvailable(context);
+        catalogue.replicaFreshness().requireRecentCatalogue();
+        return catalogue.replicaFreshness().awaitCatalogue(Requests.Freshness.LINEARIZABLE, context.deadlineNanos());
     }
 
     /** One login, with what its refusal needs to be recorded. */

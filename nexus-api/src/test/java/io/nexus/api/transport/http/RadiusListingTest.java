@@ -112,6 +112,19 @@ class RadiusListingTest extends RadiusSessionTestBase {
         assertThat(fill()).containsExactly(FREE);
     }
 
+    @Test
+    void replayedReportAndStop_leaveAListedAddressProtectedForALeaseTime() {
+        new Listing("bng-1").apply("PROTECT", FREE);
+        unknown(FREE)
+                .report("Start", "Event-Timestamp", inSeconds(-600))
+                .report(UPDATE, "Event-Timestamp", inSeconds(-600))
+                .report("Stop", "Event-Timestamp", inSeconds(-590));
+        assertThat(fill()).hasSize(4).doesNotContain(FREE);
+
+        http.cluster.passSeconds(3_601);
+        assertThat(fill()).contains(FREE);
+    }
+
     private String inSeconds(long seconds) {
         return Long.toString(http.cluster.clockMillis.get() / 1_000 + seconds);
     }

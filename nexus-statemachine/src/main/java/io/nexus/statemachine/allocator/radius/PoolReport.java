@@ -22,6 +22,7 @@ import io.nexus.statemachine.model.SessionReport.Flag;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.RecentRow;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** One accounting report to one pool, with what the pool remembers of its session's Stop. Lives for one command. */
@@ -120,6 +121,16 @@ final class PoolReport {
                 && lost.isUnverified(unit.currentRow())
                 && command.report().beganAtMillis() < lost.endedMillis()
                 && timer.sentAtMillis() >= lost.row().loss().beganMillis();
+    }
+
+    /** Dates the report by its Event-Timestamp too. The lease's logins at the same BNG show how slow that clock is. */
+    long latestMillis(AllocationRow lease) {
+        SessionReport report = command.report();
+        long offset = lease.usage().sessions().stream()
+                .filter(session -> session.loginAtMillis() != 0 && session.bng().mayBe(report.bng()))
+                .mapToLong(session -> session.timing().clockOffsetMillis())
+                .reduce(0, Math::min);
+        return Objects.requireNonNull(report.timing()).latestMillis(transaction.clockMillis(), offset);
     }
 
     long leaseMillis() {

@@ -48,6 +48,7 @@ import io.nexus.statemachine.rows.UnitRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -164,15 +165,17 @@ public final class ReportHandler {
     }
 
     private void applyToUnit(long commandId, long unit, Reference reference) {
-        if (!pool.bngs().marked().contains((int) unit)) {
-            applyAndRecord(commandId, transaction.unit(pool, unit), reference);
-            return;
-        }
         int earlierMatches = matches.size();
-        MarkedReport.apply(input, unit, reference == Reference.NAMED, () -> {
+        BooleanSupplier rules = () -> {
             applyAndRecord(commandId, transaction.unit(pool, unit), reference);
             return matches.size() > earlierMatches;
-        });
+        };
+        boolean hasMatched = pool.bngs().marked().contains((int) unit)
+                ? MarkedReport.apply(input, unit, reference == Reference.NAMED, rules)
+                : rules.getAsBoolean();
+        if (reference == Reference.TAGGED && !hasMatched && !candidates.isSessionOpen) {
+            MarkedReport.markIfForgotten(input, transaction.unit(pool, unit));
+        }
     }
 
     /** Applies the report to a unit. If the packet names the address, the history then shows the session's use of it. */
@@ -390,6 +393,7 @@ public final class ReportHandler {
     /** True if lost writes have given the address to the reporting session. A permanent or reserved one is in conflict. */
     private boolean supersedes(UnitState lease) {
         AllocationRow row = lease.row();
+        long knownUntil = Math.min(row.renewedAtMillis(), pool.lostWrites().endedMillis());
         return pool.lostWrites().isUnverified(row)
                 && ReportCandidates.isLineLease(lease)
                 && row.type() != AllocType.PERMANENT
@@ -400,8 +404,8 @@ public final class ReportHandler {
                 && input.named.contains(pool.plan().prefix(lease.unit()))
                 && !report.is(Flag.STOP)
                 && input.showsUse(lease)
-                && input.timer.sentAtMillis()
-                        >= Math.min(row.renewedAtMillis(), pool.lostWrites().endedMillis());
+                && input.timer.sentAtMillis() >= knownUntil
+                && (!input.rules.revealsLostWrites() || input.latestMillis(row) >= knownUntil);
     }
 
     /** Without a Class, another port may show a service of the holder's running session, whose lease must stay. */

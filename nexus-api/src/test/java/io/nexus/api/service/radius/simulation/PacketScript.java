@@ -78,8 +78,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code
  * lag NODE [POOL...]          The replica stands still, except when a read waits for it.
+ * lag-catalogue NODE          The same for its pools and ISPs.
  * cut-off NODE                The node reaches no leader. The others notice after 10 s.
- * heal NODE                   Ends both.
+ * heal NODE                   Ends all three.
  * leader-down|leader-up [POOL...]
  * command POOL fails|unanswered|slow after=0 node=n1 [type=RollBackLogin]
  *                             Hits the node's next such command. The last two are applied "after" that time.

@@ -95,6 +95,7 @@ final class ScriptedCluster implements AutoCloseable {
             case "isp" -> putIsp(step);
             case "silence-limit" -> simulated.limitSilence(ScriptStep.millis(step.word()));
             case "lag" -> node(step.word()).stalledSegments.addAll(segments(step));
+            case "lag-catalogue" -> node(step.word()).stalledSegments.add(0);
             case "cut-off" -> {
                 node(step.word()).cutOff();
                 run.loop().after(DETECTION_MILLIS, simulated::detectFailures);
