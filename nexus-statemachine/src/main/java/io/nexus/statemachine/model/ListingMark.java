@@ -5,33 +5,26 @@ import io.nexus.crdt.Internal;
 /**
  * A <em>mark</em> says that a RADIUS BNG's session listing has shown the address. It keeps the lease or the suspect address from
  * other lines, even in a full pool. The row stores it as an INHERITED session with an attempt number. Needs feature level 4.
- *
- * <p>After lost writes, the Class of a report can mark an address too.
  */
 @Internal
 public final class ListingMark {
     private static final long OF_HOLDER = 1;
     private static final long OF_ANY_LINE = 2;
-    private static final long OF_CLASS = 3;
 
     private ListingMark() {}
 
     /** Returns a mark. Unless the listed session is known to be the holder's, even the holder's redial gets another address. */
     public static AccountingSession of(Bng bng, boolean isOfHolder, long atMillis, long untilMillis) {
-        return of(bng, isOfHolder ? OF_HOLDER : OF_ANY_LINE, atMillis, untilMillis);
-    }
-
-    private static AccountingSession of(Bng bng, long kind, long atMillis, long untilMillis) {
-        return new AccountingSession(AccountingSession.State.INHERITED, bng, "", "", 0, kind, 0, atMillis, untilMillis);
-    }
-
-    /** Returns the mark of an address that only the Class of a forgotten session names. */
-    public static AccountingSession ofClass(Bng bng, long atMillis, long untilMillis) {
-        return of(bng, OF_CLASS, atMillis, untilMillis);
-    }
-
-    public static boolean isOfClass(AccountingSession entry) {
-        return isMark(entry) && entry.attempt() == OF_CLASS;
+        return new AccountingSession(
+                AccountingSession.State.INHERITED,
+                bng,
+                "",
+                "",
+                0,
+                isOfHolder ? OF_HOLDER : OF_ANY_LINE,
+                0,
+                atMillis,
+                untilMillis);
     }
 
     public static boolean isMark(AccountingSession entry) {

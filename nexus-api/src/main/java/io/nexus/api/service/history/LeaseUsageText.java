@@ -71,11 +71,7 @@ final class LeaseUsageText {
             case PENDING, PENDING_CREATOR, PENDING_ADOPTER -> "login" + id + where + " has not reported yet";
             case INHERITED ->
                 ListingMark.isMark(session)
-                        ? "protected by "
-                                + (ListingMark.isOfClass(session)
-                                        ? "the Class of a forgotten session"
-                                        : "a session listing")
-                                + where
+                        ? "protected by a session listing" + where
                         : "sessions from before the first report may exist";
             case OVERFLOW -> "further sessions are not listed";
             case FOREIGN -> "CONFLICT: session" + id + " of " + session.related() + where + " reports it too";

@@ -345,10 +345,7 @@ public final class UnitReader {
                     former.holder(),
                     former.endedAtMillis(),
                     former.freeAtMillis(),
-                    (suspicion.lease().usage().sessions().stream().anyMatch(ListingMark::isOfClass)
-                                    ? "in the Class of a forgotten session at "
-                                    : "in the session listing of ")
-                            + listedAt
+                    "in the session listing of " + listedAt
                             + "; protected until a report or `nexus bng sync --apply --complete` settles it, at most until "
                             + formatTime(suspicion.listedUntilMillis()),
                     new UnitView.Suspect(suspicion.cause(), listedAt, suspicion.listedUntilMillis()));

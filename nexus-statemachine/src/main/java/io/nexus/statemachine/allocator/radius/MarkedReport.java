@@ -5,7 +5,6 @@ import static io.nexus.statemachine.allocator.session.Loops.filter;
 
 import io.nexus.statemachine.allocator.session.SessionTracker;
 import io.nexus.statemachine.allocator.state.ListingMarks;
-import io.nexus.statemachine.allocator.state.LostWrites;
 import io.nexus.statemachine.allocator.state.UnitState;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.ListingMark;
@@ -23,8 +22,8 @@ import java.util.function.BooleanSupplier;
 final class MarkedReport {
     private MarkedReport() {}
 
-    /** Runs the rules and returns their result, which is true if the report has matched the lease. */
-    static boolean apply(PoolReport input, long unit, boolean isNamed, BooleanSupplier rules) {
+    /** Runs the rules, which return true if the report has matched the lease. */
+    static void apply(PoolReport input, long unit, boolean isNamed, BooleanSupplier rules) {
         ListingMarks marks = new ListingMarks(input.transaction);
         UnitState state = input.transaction.unit(input.pool, unit);
         AllocationRow before = Objects.requireNonNull(ListingMarks.leaseOf(state));
@@ -45,7 +44,7 @@ final class MarkedReport {
             long now = input.transaction.clockMillis();
             long until = mark.expiresAtMillis();
             if (isOfAddress && settles(input, mark, after, own)) {
-                // An older Event-Timestamp shows a replay or a slow clock. The marked session reports within a lease
+                // An older Event-Timestamp shows a replay or a slow clock. The listed session reports within a lease
                 // time.
                 boolean mayBeReplay = !input.command.report().is(SessionReport.Flag.STOP)
                         && input.latestMillis(before) + SessionTracker.CLOCK_SLACK_MILLIS < mark.seenAtMillis();
@@ -55,36 +54,8 @@ final class MarkedReport {
                 AllocationRow lease = ListingMarks.leaseOf(after);
                 boolean isOfHolder =
                         ListingMark.isOfHolder(mark) && lease != null && lease.generation() == before.generation();
-                marks.add(
-                        after,
-                        ListingMark.isOfClass(mark)
-                                ? ListingMark.ofClass(mark.bng(), mark.seenAtMillis(), until)
-                                : ListingMark.of(mark.bng(), isOfHolder, mark.seenAtMillis(), until),
-                        "");
+                marks.add(after, ListingMark.of(mark.bng(), isOfHolder, mark.seenAtMillis(), until), "");
             }
-        }
-        return hasMatched;
-    }
-
-    /**
-     * Marks an address that the report's Class names, and that lost writes may have leased to its session. The report is too weak
-     * for a lease: it may be a replay, or the address has another line's restored lease. Each report renews the mark for a lease time.
-     */
-    static void markIfForgotten(PoolReport input, UnitState unit) {
-        SessionReport report = input.command.report();
-        AllocationRow lease = ListingMarks.leaseOf(unit);
-        LostWrites lost = input.pool.lostWrites();
-        boolean isRenewal = lease != null && any(lease.usage().sessions(), ListingMark::isOfClass);
-        if (input.rules.revealsLostWrites()
-                && !report.is(SessionReport.Flag.STOP)
-                && input.showsUse(unit)
-                && (isRenewal
-                        || input.mayBeForgotten(unit)
-                        || (lost.isLearning() && lost.isUnverified(unit.currentRow())))) {
-            long now = input.transaction.clockMillis();
-            ListingMarks marks = new ListingMarks(input.transaction);
-            marks.remove(unit, ListingMark::isOfClass);
-            marks.add(unit, ListingMark.ofClass(report.bng(), now, now + input.leaseMillis()), "");
         }
     }
 

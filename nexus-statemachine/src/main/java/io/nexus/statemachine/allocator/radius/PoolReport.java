@@ -17,12 +17,12 @@ import io.nexus.statemachine.allocator.state.UnitState;
 import io.nexus.statemachine.command.SessionCommand.Report;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.ReportTiming;
 import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionReport.Flag;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.RecentRow;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** One accounting report to one pool, with what the pool remembers of its session's Stop. Lives for one command. */
@@ -130,7 +130,8 @@ final class PoolReport {
                 .filter(session -> session.loginAtMillis() != 0 && session.bng().mayBe(report.bng()))
                 .mapToLong(session -> session.timing().clockOffsetMillis())
                 .reduce(0, Math::min);
-        return Objects.requireNonNull(report.timing()).latestMillis(transaction.clockMillis(), offset);
+        ReportTiming timing = report.timing();
+        return timing == null ? timer.sentAtMillis() : timing.latestMillis(transaction.clockMillis(), offset);
     }
 
     long leaseMillis() {

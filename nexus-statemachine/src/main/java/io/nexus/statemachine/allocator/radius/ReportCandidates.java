@@ -129,7 +129,7 @@ final class ReportCandidates {
         return unitState.isAllocated() && UnboundLeases.isOpenToRadius(unitState.row());
     }
 
-    private boolean isOfSession(UnitState unitState, Reference reference) {
+    boolean isOfSession(UnitState unitState, Reference reference) {
         return isLineLease(unitState) && match(unitState, reference).matches();
     }
 

@@ -8,6 +8,7 @@ import io.nexus.statemachine.allocator.lease.BngReleaseHandler;
 import io.nexus.statemachine.allocator.lease.RenewHandler;
 import io.nexus.statemachine.allocator.lease.RequestedLease;
 import io.nexus.statemachine.allocator.recovery.LearningHandler;
+import io.nexus.statemachine.allocator.session.ReportInterval;
 import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.allocator.session.ReportMatcher.Reference;
 import io.nexus.statemachine.allocator.session.ReportRule;
@@ -48,7 +49,6 @@ import io.nexus.statemachine.rows.UnitRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -165,17 +165,15 @@ public final class ReportHandler {
     }
 
     private void applyToUnit(long commandId, long unit, Reference reference) {
+        if (!pool.bngs().marked().contains((int) unit)) {
+            applyAndRecord(commandId, transaction.unit(pool, unit), reference);
+            return;
+        }
         int earlierMatches = matches.size();
-        BooleanSupplier rules = () -> {
+        MarkedReport.apply(input, unit, reference == Reference.NAMED, () -> {
             applyAndRecord(commandId, transaction.unit(pool, unit), reference);
             return matches.size() > earlierMatches;
-        };
-        boolean hasMatched = pool.bngs().marked().contains((int) unit)
-                ? MarkedReport.apply(input, unit, reference == Reference.NAMED, rules)
-                : rules.getAsBoolean();
-        if (reference == Reference.TAGGED && !hasMatched && !candidates.isSessionOpen) {
-            MarkedReport.markIfForgotten(input, transaction.unit(pool, unit));
-        }
+        });
     }
 
     /** Applies the report to a unit. If the packet names the address, the history then shows the session's use of it. */
@@ -184,7 +182,7 @@ public final class ReportHandler {
         boolean isNamed =
                 reference == Reference.NAMED || (reference == Reference.TAGGED && isOnlyShownByClass(unitState));
         int earlierMatches = matches.size();
-        apply(commandId, unitState, reference);
+        apply(commandId, unitState, reference, isNamed);
         // After a takeover, the lease's entries may name the other line, so a report without the address counts too.
         boolean isOfSharedLease = matches.size() > earlierMatches
                 && reference != Reference.REPLACED
@@ -208,7 +206,7 @@ public final class ReportHandler {
         }
     }
 
-    private void apply(long commandId, UnitState unitState, Reference reference) {
+    private void apply(long commandId, UnitState unitState, Reference reference, boolean isNamed) {
         ReportRule rule = ReportCandidates.isLineLease(unitState) ? candidates.match(unitState, reference) : null;
         if (rule != null) {
             context.listener.decided(
@@ -225,16 +223,14 @@ public final class ReportHandler {
             } else {
                 resumeSuspect(commandId, unitState, reference);
             }
-        } else if (reference == Reference.TAGGED && isOnlyShownByClass(unitState)) {
-            reclaim(commandId, unitState, reference);
-        } else if (reference != Reference.NAMED && rule != null) {
+        } else if (!isNamed && rule != null) {
             suspects.notePossibleSession(unitState, reference, context.writer);
-        } else if (reference != Reference.NAMED) {
+        } else if (!isNamed) {
             suspects.noteFurtherSession(unitState, reference);
         } else if (!unitState.isAllocated()) {
             reclaim(commandId, unitState, reference);
-        } else if (supersedes(unitState)) {
-            supersede(commandId, unitState);
+        } else if (isWholeUnit(unitState, reference) && supersedes(unitState)) {
+            supersede(commandId, unitState, reference);
         } else if (ReportCandidates.isLineLease(unitState)
                 || !ReportMatcher.areRelated(unitState.row().holder().subscriber(), report.subscriber())) {
             trackForeign(unitState);
@@ -360,17 +356,31 @@ public final class ReportHandler {
     /* --------------- an address that is not the line's --------------- */
 
     /**
-     * True if a report that was sent after the loss tags a unit whose lease may be lost. A link does not count, because it
-     * uses the lease of its bundle.
+     * True if the Class counts as naming the unit, because lost writes may have had the session's lease. A link may use its bundle's
+     * lease instead of its own, so it counts only against a restored lease that precedes its login.
      */
     private boolean isOnlyShownByClass(UnitState unit) {
-        return !unit.isAllocated()
-                && !candidates.isSessionOpen
-                && !report.is(Flag.STOP)
-                && report.links() == 0
-                && input.mayBeForgotten(unit)
-                && Objects.requireNonNull(report.timing()).latestMillis(transaction.clockMillis(), 0)
-                        >= pool.lostWrites().endedMillis();
+        LostWrites lost = pool.lostWrites();
+        if (!input.rules.revealsLostWrites() || !lost.isAvoiding() || candidates.isOfSession(unit, Reference.TAGGED)) {
+            return false;
+        }
+        if (report.is(Flag.STOP)) {
+            return unit.isAllocated() && any(unit.row().usage().sessions(), input.rules.matcher()::isForeignEntry);
+        }
+        boolean isUnverified = lost.isUnverified(unit.currentRow());
+        return !candidates.isSessionOpen
+                && !beganAfterLoss()
+                && input.timer.sentAtMillis() >= lost.endedMillis()
+                && (unit.isAllocated()
+                        ? report.links() == 0
+                                || (isUnverified
+                                        && unit.row().renewedAtMillis() < report.beganAtMillis()
+                                        && input.mayBeForgotten(unit))
+                        : isUnverified);
+    }
+
+    private boolean isWholeUnit(UnitState unit, Reference reference) {
+        return reference == Reference.TAGGED || input.named.contains(pool.plan().prefix(unit.unit()));
     }
 
     /** Allocates the reported address, whose lease ended during the session or never existed. */
@@ -382,9 +392,8 @@ public final class ReportHandler {
             context.reclaimer.stopped(unit, report, input.command.leaseSeconds());
         }
         FormerRow former = unit.former();
-        boolean isWholeUnit = reference == Reference.TAGGED
-                || input.named.contains(pool.plan().prefix(unit.unit()));
-        UnitState lease = isWholeUnit && !report.is(Flag.STOP) ? allocate(commandId, unit, report) : null;
+        UnitState lease =
+                isWholeUnit(unit, reference) && !report.is(Flag.STOP) ? allocate(commandId, unit, report) : null;
         if (lease != null) {
             trackReclaimed(lease, former, false, reference);
         }
@@ -393,7 +402,6 @@ public final class ReportHandler {
     /** True if lost writes have given the address to the reporting session. A permanent or reserved one is in conflict. */
     private boolean supersedes(UnitState lease) {
         AllocationRow row = lease.row();
-        long knownUntil = Math.min(row.renewedAtMillis(), pool.lostWrites().endedMillis());
         return pool.lostWrites().isUnverified(row)
                 && ReportCandidates.isLineLease(lease)
                 && row.type() != AllocType.PERMANENT
@@ -401,11 +409,22 @@ public final class ReportHandler {
                 && !mayBeServiceOf(row)
                 && !input.command.isOutdated()
                 && !pool.reservations().isConfigured(lease.unit())
-                && input.named.contains(pool.plan().prefix(lease.unit()))
                 && !report.is(Flag.STOP)
                 && input.showsUse(lease)
-                && input.timer.sentAtMillis() >= knownUntil
-                && (!input.rules.revealsLostWrites() || input.latestMillis(row) >= knownUntil);
+                && follows(row);
+    }
+
+    /** An older Event-Timestamp shows a replay or a slow clock. Only a running session goes on reporting, so it needs a second report. */
+    private boolean follows(AllocationRow restored) {
+        long knownUntil = Math.min(restored.renewedAtMillis(), pool.lostWrites().endedMillis());
+        return input.timer.sentAtMillis() >= knownUntil
+                && (!input.rules.revealsLostWrites()
+                        || input.latestMillis(restored) >= knownUntil
+                        || any(
+                                restored.usage().sessions(),
+                                session -> input.rules.matcher().isForeignEntry(session)
+                                        && session.seenAtMillis() + ReportInterval.MILLIS_MIN / 2
+                                                <= transaction.clockMillis()));
     }
 
     /** Without a Class, another port may show a service of the holder's running session, whose lease must stay. */
@@ -421,7 +440,7 @@ public final class ReportHandler {
                 && !(input.rules.revealsLostWrites() && input.rules.matcher().isForeignEntry(session));
     }
 
-    private void supersede(long commandId, UnitState lease) {
+    private void supersede(long commandId, UnitState lease, Reference reference) {
         long now = transaction.clockMillis();
         // The lease lasted until the loss, even if a slow clock dates the session earlier.
         long knownUntil = Math.max(
@@ -430,7 +449,7 @@ public final class ReportHandler {
         long endedAt = Math.min(now, Math.max(knownUntil, report.beganAtMillis()));
         context.deduplicator.rememberEnd(lease, now);
         transaction.end(lease, null, EndReason.SUPERSEDED, endedAt);
-        reclaim(commandId, lease, Reference.NAMED);
+        reclaim(commandId, lease, reference);
     }
 
     /** Returns the new lease, or null if the report shows no use, or the pool leaves the address out or refuses it. */
