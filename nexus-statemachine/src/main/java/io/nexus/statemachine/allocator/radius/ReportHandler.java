@@ -8,7 +8,6 @@ import io.nexus.statemachine.allocator.lease.BngReleaseHandler;
 import io.nexus.statemachine.allocator.lease.RenewHandler;
 import io.nexus.statemachine.allocator.lease.RequestedLease;
 import io.nexus.statemachine.allocator.recovery.LearningHandler;
-import io.nexus.statemachine.allocator.session.ReportInterval;
 import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.allocator.session.ReportMatcher.Reference;
 import io.nexus.statemachine.allocator.session.ReportRule;
@@ -411,20 +410,8 @@ public final class ReportHandler {
                 && !pool.reservations().isConfigured(lease.unit())
                 && !report.is(Flag.STOP)
                 && input.showsUse(lease)
-                && follows(row);
-    }
-
-    /** An older Event-Timestamp shows a replay or a slow clock. Only a running session goes on reporting, so it needs a second report. */
-    private boolean follows(AllocationRow restored) {
-        long knownUntil = Math.min(restored.renewedAtMillis(), pool.lostWrites().endedMillis());
-        return input.timer.sentAtMillis() >= knownUntil
-                && (!input.rules.revealsLostWrites()
-                        || input.latestMillis(restored) >= knownUntil
-                        || any(
-                                restored.usage().sessions(),
-                                session -> input.rules.matcher().isForeignEntry(session)
-                                        && session.seenAtMillis() + ReportInterval.MILLIS_MIN / 2
-                                                <= transaction.clockMillis()));
+                && input.timer.sentAtMillis()
+                        >= Math.min(row.renewedAtMillis(), pool.lostWrites().endedMillis());
     }
 
     /** Without a Class, another port may show a service of the holder's running session, whose lease must stay. */
