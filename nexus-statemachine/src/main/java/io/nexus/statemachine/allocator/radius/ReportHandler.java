@@ -368,6 +368,7 @@ public final class ReportHandler {
         }
         boolean isUnverified = lost.isUnverified(unit.currentRow());
         return !candidates.isSessionOpen
+                && Objects.requireNonNull(report.timing()).isUpdate()
                 && !beganAfterLoss()
                 && input.timer.sentAtMillis() >= lost.endedMillis()
                 && (unit.isAllocated()
