@@ -8,6 +8,7 @@ import io.nexus.statemachine.allocator.session.SessionLiveness;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.SessionReport.Flag;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.Suspicion;
 
 /** What feature level 3 does differently with a report. It has no probable ends, and a Stop without Class is usually proof. */
 class Level3ReportRules extends ReportRules {
@@ -53,6 +54,11 @@ class Level3ReportRules extends ReportRules {
 
     @Override
     public boolean claimsInOneLease() {
+        return false;
+    }
+
+    @Override
+    public boolean isNextUser(Suspicion suspicion, long endedAtMillis, Reference reference, long sentAtMillis) {
         return false;
     }
 }

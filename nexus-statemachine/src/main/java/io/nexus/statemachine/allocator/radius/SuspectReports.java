@@ -44,6 +44,8 @@ final class SuspectReports {
     boolean isOfEndedLease(@Nullable FormerRow former, Reference reference) {
         return former != null
                 && former.suspicion() != null
+                && !input.rules.isNextUser(
+                        former.suspicion(), former.endedAtMillis(), reference, input.timer.sentAtMillis())
                 && !candidates.mayBeOfForgottenUser(former, former.suspicion().lease(), reference)
                 && input.rules.isOfEndedLease(
                         former.suspicion().lease(), former.endedAtMillis(), reference, candidates.isKnown);

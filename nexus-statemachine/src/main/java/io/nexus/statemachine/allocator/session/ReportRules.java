@@ -11,6 +11,7 @@ import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionReport.Flag;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.BngRow;
+import io.nexus.statemachine.rows.Suspicion;
 import java.util.Objects;
 import java.util.function.Function;
 
@@ -120,6 +121,25 @@ public class ReportRules {
                 || rule == ReportRule.SAME_SESSION_ID
                 || report.beganAtMillis() + SessionTracker.CLOCK_SLACK_MILLIS < endedAtMillis;
         return rule.matches() && (refined.isNamed() || (refined != Reference.REPLACED && isOld && !hasOtherLease));
+    }
+
+    /**
+     * True if a new session names the address of an ended lease, as in shadow mode, where no login announces it. It gets a lease of its
+     * own if it follows an everyday Stop, or may be another user's on the same port.
+     */
+    public boolean isNextUser(Suspicion suspicion, long endedAtMillis, Reference reference, long sentAtMillis) {
+        boolean isStart = !report.is(Flag.STOP)
+                && !Objects.requireNonNull(report.timing()).isUpdate();
+        boolean statesBeginning = isStart || report.beganAtMillis() + SessionTracker.CLOCK_SLACK_MILLIS < sentAtMillis;
+        if (reference != Reference.NAMED
+                || report.subscriber().isEmpty()
+                || !statesBeginning
+                || report.beganAtMillis() + SessionTracker.CLOCK_SLACK_MILLIS < endedAtMillis) {
+            return false;
+        }
+        ReportRule rule = matcher.match(suspicion.lease(), reference);
+        return (rule == ReportRule.SAME_LINE || rule == ReportRule.SAME_NAME)
+                && (suspicion.isFromUnprovenStop() || matcher.mayBeOfOtherUser(suspicion.lease()));
     }
 
     /**

@@ -166,7 +166,10 @@ final class SafetyChecker implements Observer {
                         displaced.contains(connection) && !connection.wasAcknowledgedBefore(login.sentMillis()))
                 .unless(
                         Exemption.APPARENT_MOVE,
-                        login.visible().sessionId().isEmpty()
+                        // Until a session has reported on time, a late duplicate of an earlier login supersedes its id.
+                        (login.visible().sessionId().isEmpty()
+                                        || login.sentMillis() - connection.sinceMillis()
+                                                < login.bng().longestIntervalMillis())
                                 && own.stream().anyMatch(lease -> lease.seemsAtAnotherBng(line, login)))
                 .unless(
                         Exemption.UNREPLICATED_LOGIN,
