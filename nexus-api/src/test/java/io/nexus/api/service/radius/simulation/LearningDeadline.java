@@ -83,7 +83,11 @@ final class LearningDeadline implements Observer {
         long interval = bngs.get(pool).stream()
                 .mapToLong(Bng::longestIntervalMillis)
                 .reduce(run.isp().longestLeaseMillis() / 3, Math::max);
-        long since = loop.now() - 3 * interval - SLACK_MILLIS;
+        // A BNG with few sessions can pause for 1.5 intervals, which the pool must take for the interval of unmeasured
+        // ones.
+        long assumed =
+                row.bngs().stream().mapToLong(each -> each.intervalMillis()).reduce(interval, Math::max);
+        long since = loop.now() - 3 * Math.min(assumed, interval * 3 / 2) - SLACK_MILLIS;
         if (learningSinceMillis.computeIfAbsent(pool, first -> loop.now()) <= since
                 && bngs.get(pool).stream().allMatch(bng -> heard.get(pool).isHeardSince(bng, since + SLACK_MILLIS))
                 && cluster.isLearning(pool)) {
