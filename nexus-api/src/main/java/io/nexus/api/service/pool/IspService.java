@@ -268,10 +268,6 @@ public final class IspService {
         return isp;
     }
 
-    public boolean hasRealm(String realm) {
-        return directory.ispOfRealm(realm) != null;
-    }
-
     private static IspSpec spec(Request request) {
         List<Prefix> dns = new ArrayList<>();
         for (String server : request.dns) {

@@ -111,26 +111,12 @@ public final class RadiusAccess {
             Predicate<Map<String, List<String>>> fitsPacket,
             CallContext context) {
         Attempt attempt = new Attempt(packet, options.poolIds(), context);
-        return Futures.guarded(() -> awaitRealm(packet, options, context)
-                        .thenCompose(caughtUp -> accept(attempt, options, fitsPacket, context)))
+        return Futures.guarded(() -> accept(attempt, options, fitsPacket, context))
                 .whenComplete((attributes, thrown) -> {
                     if (thrown != null) {
                         attempt.record(attempt.blamedPoolId, Problems.of(thrown), "");
                     }
                 });
-    }
-
-    /** An unknown realm would fail the login, so the replica first catches up with an ISP that may be new. */
-    private CompletableFuture<?> awaitRealm(RadiusPacket packet, LoginOptions options, CallContext context) {
-        if (options.acceptsUnmanaged()
-                || !options.poolIds().isEmpty()
-                || packet.realm().isEmpty()
-                || catalogue.isps().hasRealm(packet.realm())) {
-            return CompletableFuture.completedFuture(true);
-        }
-        leases.requireAvailable(context);
-        catalogue.replicaFreshness().requireRecentCatalogue();
-        return catalogue.replicaFreshness().awaitCatalogue(Requests.Freshness.LINEARIZABLE, context.deadlineNanos());
     }
 
     /** One login, with what its refusal needs to be recorded. */
@@ -140,6 +126,9 @@ public final class RadiusAccess {
         final List<String> poolIds;
         /** The pool or pool group that has failed, or else the login's first one. */
         volatile String blamedPoolId;
+
+        /** The login has waited for the replica of the catalogue. */
+        volatile boolean hasCaughtUp;
 
         Attempt(RadiusPacket packet, List<String> poolIds, CallContext context) {
             this.packet = packet;
@@ -190,6 +179,13 @@ public final class RadiusAccess {
                     observer().passedWithoutPool(packet);
                 }
                 return CompletableFuture.completedFuture(Map.of());
+            }
+            if (!packet.realm().isEmpty() && !attempt.hasCaughtUp) { // the ISP may be new
+                attempt.hasCaughtUp = true;
+                return catalogue
+                        .replicaFreshness()
+                        .awaitCatalogue(Requests.Freshness.LINEARIZABLE, context.deadlineNanos())
+                        .thenCompose(replicas -> accept(attempt, options, fitsPacket, context));
             }
             if (!packet.realm().isEmpty() && !context.scope().isUnlimited()) {
                 throw Scope.outside("Realm " + packet.realm()); // the same error as for another tenant's realm

@@ -131,15 +131,20 @@ public class ReportRules {
         boolean isStart = !report.is(Flag.STOP)
                 && !Objects.requireNonNull(report.timing()).isUpdate();
         boolean statesBeginning = isStart || report.beganAtMillis() + SessionTracker.CLOCK_SLACK_MILLIS < sentAtMillis;
-        if (reference != Reference.NAMED
-                || report.subscriber().isEmpty()
-                || !statesBeginning
-                || report.beganAtMillis() + SessionTracker.CLOCK_SLACK_MILLIS < endedAtMillis) {
+        boolean beganLater =
+                statesBeginning && report.beganAtMillis() + SessionTracker.CLOCK_SLACK_MILLIS >= endedAtMillis;
+        if (reference != Reference.NAMED || report.subscriber().isEmpty()) {
             return false;
         }
-        ReportRule rule = matcher.match(suspicion.lease(), reference);
-        return (rule == ReportRule.SAME_LINE || rule == ReportRule.SAME_NAME)
-                && (suspicion.isFromUnprovenStop() || matcher.mayBeOfOtherUser(suspicion.lease()));
+        boolean hasStopped = suspicion.cause().isStop();
+        return switch (matcher.match(suspicion.lease(), reference)) {
+            case SAME_SESSION_ID -> hasStopped && matcher.mayBeOfOtherUser(suspicion.lease());
+            case SAME_LINE, SAME_NAME ->
+                matcher.mayBeOfOtherUser(suspicion.lease())
+                        ? hasStopped || beganLater
+                        : suspicion.isFromUnprovenStop() && beganLater;
+            default -> false;
+        };
     }
 
     /**
