@@ -70,7 +70,13 @@ public record ClaimReclaims(
         // Without a generation, only its own claim tells an earlier session from a standby.
         boolean isEarlier =
                 command.generation() == 0 && claims.has(claim -> claim.isAt(gateway) && claim.is(State.DISPLACED));
+        // A reclaim in the last second of the loss seems lost itself, but the claim shows that a newer session has
+        // followed it.
+        boolean isDisplaced = claims.has(claim -> claim.isAt(gateway)
+                && claim.is(State.DISPLACED)
+                && claim.grant().generation() == command.generation());
         if (mayBeLost
+                && !isDisplaced
                 && !claims.has(isRestoredHere.and(claim -> claim.is(State.ACTIVE)))
                 && (newest == null
                         ? target.pool().lostWrites().isUnverified(target.row())

@@ -19,6 +19,11 @@ record ApiRecovery(Run run, SimulatedCluster cluster, ApiTopology topology, Spar
         cluster.run(REDIAL_MILLIS); // each session renews once
         topology.sessions().filter(ApiSession::isStale).toList().forEach(stale -> stale.bng.hangUp(stale));
         runWhile(() -> !cluster.learningPools().isEmpty(), 2 * LEASE_MILLIS);
+        // A BNG without a session in a pool begins its period only when a subscriber dials there.
+        runWhile(
+                () -> cluster.learningPools().stream()
+                        .anyMatch(pool -> cluster.learning(pool).bngs().stream().allMatch(bng -> bng.isDone())),
+                LEASE_MILLIS / 2);
         resumeStalledPools();
 
         // A lease whose release was lost has to expire, and a strict hold and a quarantine may follow.

@@ -107,6 +107,22 @@ class ApiSequencesTest {
     }
 
     @Test
+    void reclaimInTheLastSecondOfALoss_doesNotOutrankTheNewerSession() {
+        Map<Integer, SegmentImage> backup = backUp();
+        Allocation stale = allocate("a");
+        Allocation running = allocate("b");
+        cluster.run(5_000);
+        repairs.restore(backup);
+        long lossEnded =
+                cluster.learning(cluster.pools().iterator().next()).loss().endedMillis() / 1_000;
+        Allocation reclaimed = call(ApiRequest.reclaim(stale, "a")).allocation();
+
+        assertThat(reclaim(running, "b")).isNull();
+        assertThat(reclaim(reclaimed.toBuilder().setLastRenewed(lossEnded).build(), "a"))
+                .isEqualTo(Reason.GENERATION_CHANGED);
+    }
+
+    @Test
     void lostMove_outlastsTheRestartOfTheEarlierBng() {
         allocate("a");
         Map<Integer, SegmentImage> backup = backUp();
