@@ -109,7 +109,7 @@ describe("status page", () => {
 
     await visitor.signIn(keys.reader);
     await visitor.sees("#identity", "noc (reader)");
-    assert.match(await visitor.results(), /100\.64\.1\.5/, "the search in the URL survives the sign-in");
+    assert.match(await visitor.results(), /100\.64\.128\.5/, "the search in the URL survives the sign-in");
     await visitor.page.reload();
     await visitor.sees("#identity", "noc (reader)");
     const stored = JSON.stringify(await visitor.page.context().storageState());
