@@ -98,7 +98,11 @@ final class PoolReport {
 
     void rememberIfStop() {
         if (command.report().is(Flag.STOP) && command.report().sessionKey() != 0 && !hasStopped) {
-            deduplicator.remember(new RecentRow.Refused(stopKey, seconds(transaction.clockMillis())));
+            // A forgotten session may have reused the id of a Stop from the lost period.
+            boolean precedesLoss = rules.revealsLostWrites()
+                    && timer.sentAtMillis() < pool.lostWrites().endedMillis();
+            deduplicator.remember(new RecentRow.Refused(
+                    stopKey, seconds(precedesLoss ? timer.sentAtMillis() : transaction.clockMillis())));
         }
     }
 
