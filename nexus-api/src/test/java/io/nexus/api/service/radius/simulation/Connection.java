@@ -216,7 +216,11 @@ final class Connection {
         keepAliveSent();
         line.request(bng(), again.accessRequest(), Packet.Delivery.UNRELIABLE, 0, answer -> {
             keepAliveFinished();
-            if (addresses.size() < run.isp().families()) {
+            if (addresses.size() < run.isp().families()
+                    || (answer != null
+                            && !addresses
+                                    .values()
+                                    .containsAll(answer.addresses().values()))) {
                 line.doubt(Exemption.UNUSED_GRANT);
             }
             if (up && answer != null && sessions.get(0).id().equals(login.sessionId())) {

@@ -238,7 +238,14 @@ final class DisasterLimits implements Limits {
             }
         }
         BngProfile profile = login.bng().profile;
-        boolean isKnown = profile.sessionIdInLogin()
+        // Under a slow clock, an adopted lease seems newer than a report from the time of the recovery, and replaces
+        // it.
+        boolean awaitsNextReport =
+                login.sentMillis() < repairedMillis + login.bng().longestIntervalMillis()
+                        && tables.usesOf(connection)
+                                .anyMatch(use -> use.forgottenMillis != 0 && use.knownMillis <= repairedMillis);
+        boolean isKnown = !awaitsNextReport
+                && profile.sessionIdInLogin()
                 && profile.userName() == BngProfile.UserName.AS_LOGIN
                 && !connection.line().hasTakenSecondProxySince(connection.sinceMillis())
                 && connection.addresses().size() == run.isp().families();

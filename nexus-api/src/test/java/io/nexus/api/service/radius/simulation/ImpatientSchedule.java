@@ -137,8 +137,15 @@ final class ImpatientSchedule implements FaultSchedule {
                 boolean isPassedOn = seen.leases()
                         .active()
                         .anyMatch(lease -> lease.address.equals(line.staticAddress()) && lease.line == null);
+                // A lost Stop at another BNG keeps the lease, and a new remote id makes the line look like a second
+                // one.
+                boolean isRelabelled = seen.leases()
+                        .active()
+                        .anyMatch(lease -> line.equals(lease.line)
+                                && lease.bngs.size() > 1
+                                && line.hasChangedPlanSince(lease.beganMillis));
                 run.finding(Kind.REFUSED_AFTER_RESTART, line, line.staticAddress())
-                        .unless(Exemption.LINE_AWAITS_EVIDENCE, isPassedOn || isRelearnt)
+                        .unless(Exemption.LINE_AWAITS_EVIDENCE, isPassedOn || isRelearnt || isRelabelled)
                         .report(line + " is not back");
             }
         });

@@ -62,7 +62,8 @@ final class TrueHistory implements Observer {
     /** A link of a bundle that reports before the first link looks like a second line. A session whose lease has gone to another line is one. */
     @Override
     public void answered(Packet packet, Answer answer) {
-        if (answer.refusesAddress()
+        // A report that is older than a lease time gets no refusal.
+        if ((answer.refusesAddress() || packet.delayMillis() > run.isp().shortestLeaseMillis())
                 && (packet.bng().profile.sessions() == BngProfile.Sessions.MULTILINK
                         || packet.addresses().values().stream()
                                 .flatMap(address -> tables.all().stream()
