@@ -67,7 +67,10 @@ final class ApiLimits implements ApiObserver {
             return;
         }
         if (attempt.request().beginsSession()) {
-            grants.add(new Grant(attempt, loop.now() - attempt.ageMillis()));
+            // An Access-Request has no retry age.
+            boolean isRadius = topology.bngs.stream()
+                    .anyMatch(bng -> bng.id.equals(attempt.gateway()) && bng.protocol == ApiBng.Protocol.RADIUS);
+            grants.add(new Grant(attempt, loop.now() - (isRadius ? 0 : attempt.ageMillis())));
         }
         if (!(before instanceof AllocationRow) || !before.holder().equals(row.holder())) {
             boolean wasSuspect = before instanceof AllocationRow lease

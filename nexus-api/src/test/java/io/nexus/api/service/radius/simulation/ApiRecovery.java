@@ -2,6 +2,7 @@ package io.nexus.api.service.radius.simulation;
 
 import io.nexus.api.service.radius.simulation.Violation.Kind;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.rows.LearningRow;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -50,9 +51,7 @@ record ApiRecovery(Run run, SimulatedCluster cluster, ApiTopology topology, Spar
                     .unless(
                             Exemption.LEARNING_AWAITS_SILENT_BNG,
                             cluster.learning(pool).bngs().stream()
-                                    .anyMatch(bng -> !bng.isDone()
-                                            && !bng.awaitsTable()
-                                            && !renewsIn(pool, bng.bng().name())))
+                                    .anyMatch(bng -> !bng.isDone() && !bng.awaitsTable() && !renewsIn(pool, bng)))
                     .unless(
                             Exemption.LEARNING_AWAITS_SILENT_BNG,
                             hasRadius() && cluster.learning(pool).untilMillis() > loop().now())
@@ -68,11 +67,19 @@ record ApiRecovery(Run run, SimulatedCluster cluster, ApiTopology topology, Spar
         return topology.bngs.stream().anyMatch(bng -> bng.protocol == ApiBng.Protocol.RADIUS);
     }
 
-    private boolean renewsIn(PoolEntry pool, String gateway) {
-        return topology.sessions()
-                .anyMatch(session -> !session.isPermanent()
-                        && session.allocation().getGatewayId().equals(gateway)
-                        && session.allocation().getPoolId().equals(pool.spec().id()));
+    /** A lease that RADIUS has begun in a pool without a lease time lasts a day, so its BNG need not renew it during the run. */
+    private boolean renewsIn(PoolEntry pool, LearningRow.BngProgress awaited) {
+        boolean hasLongLease = hasRadius() && awaited.bng().isOnApi() && awaited.intervalMillis() > LEASE_MILLIS;
+        return !hasLongLease
+                && topology.sessions()
+                        .anyMatch(session -> !session.isPermanent()
+                                && awaited.bng().isOnApi() == (session.bng.protocol != ApiBng.Protocol.RADIUS)
+                                && session.allocation()
+                                        .getGatewayId()
+                                        .equals(awaited.bng().name())
+                                && session.allocation()
+                                        .getPoolId()
+                                        .equals(pool.spec().id()));
     }
 
     /** The tables decide. Without a lease time, or at a silent RADIUS BNG, a lost release keeps its address, so the rows decide there. */
