@@ -2,11 +2,16 @@ package io.nexus.api.service.radius.simulation;
 
 import io.nexus.api.service.radius.simulation.Violation.Kind;
 import io.nexus.statemachine.model.Reason;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Checks that no answer shows an internal error or contradicts the ISP's configuration, whatever the packets leave open. */
 final class AnswerChecker implements Observer {
+    private final Map<Object, Long> delayedAtMillis = new HashMap<>();
+    private final Map<Bng, List<Long>> gapsAfterDelay = new HashMap<>();
     private final Run run;
     private final SimulatedCluster cluster;
 
@@ -51,7 +56,32 @@ final class AnswerChecker implements Observer {
         if (intervalMillis < Math.min(60_000, login.bng().shortestIntervalMillis() * 2 / 3)) {
             run.finding(Kind.SHORT_INTERVAL, login.line(), null)
                     .unless(Exemption.OWN_INTERVAL, login.bng().profile.ownIntervalSeconds() != 0)
+                    // Slow clocks hide an outage from the lease clock, which shortens the gap around it.
+                    .unless(
+                            Exemption.WRONG_CLOCK,
+                            run.loop().now()
+                                    < cluster.clocks.wrongUntilMillis()
+                                            + login.bng().longestIntervalMillis())
+                    .unless(
+                            Exemption.FAULT,
+                            gapsAfterDelay.getOrDefault(login.bng(), List.of()).stream()
+                                    .anyMatch(gap -> Math.abs(gap - intervalMillis) <= 2_000))
                     .report(login.line() + " is asked to report every " + intervalMillis + " ms");
+        }
+    }
+
+    /** A delayed report shortens the gap to its session's next one. */
+    @Override
+    public void received(Packet packet) {
+        if (packet.isInterimUpdate()) {
+            Long delayedAt = delayedAtMillis.remove(packet.session());
+            if (packet.delayMillis() > 0) {
+                delayedAtMillis.put(packet.session(), run.loop().now());
+            } else if (delayedAt != null) {
+                gapsAfterDelay
+                        .computeIfAbsent(packet.bng(), bng -> new ArrayList<>())
+                        .add(run.loop().now() - delayedAt);
+            }
         }
     }
 

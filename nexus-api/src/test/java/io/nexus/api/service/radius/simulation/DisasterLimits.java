@@ -240,10 +240,13 @@ final class DisasterLimits implements Limits {
         BngProfile profile = login.bng().profile;
         // Under a slow clock, an adopted lease seems newer than a report from the time of the recovery, and replaces
         // it.
+        // A service that has stopped does not show its parent either.
         boolean awaitsNextReport =
                 login.sentMillis() < repairedMillis + login.bng().longestIntervalMillis()
                         && tables.usesOf(connection)
-                                .anyMatch(use -> use.forgottenMillis != 0 && use.knownMillis <= repairedMillis);
+                                .anyMatch(use -> use.forgottenMillis != 0
+                                        && (use.knownMillis <= repairedMillis
+                                                || profile.sessions() == BngProfile.Sessions.SERVICES));
         boolean isKnown = !awaitsNextReport
                 && profile.sessionIdInLogin()
                 && profile.userName() == BngProfile.UserName.AS_LOGIN

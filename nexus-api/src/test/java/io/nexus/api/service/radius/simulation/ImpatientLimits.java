@@ -212,6 +212,7 @@ final class ImpatientLimits implements Limits {
         Connection connection = line.connection();
         return connection != null
                 && connection.addresses().size() == run.isp().families()
+                && seen.tables().usesOf(connection).noneMatch(this::isShared)
                 && whyUnprotected(connection) == null;
     }
 
@@ -230,5 +231,13 @@ final class ImpatientLimits implements Limits {
                 .usesOf(line.connection())
                 .anyMatch(use -> use.whyLeaseEnded != null
                         && (use.connection.links() > 1 || seen.leases().latest(use.address).hasReportedName));
+    }
+
+    /** A restart can pass the lease of a duplicate address to the other line. */
+    private boolean isShared(AddressUse use) {
+        return seen.tables().all().stream()
+                .anyMatch(other -> other.address.equals(use.address)
+                        && !other.line.equals(use.line)
+                        && other.untilMillis > use.fromMillis);
     }
 }

@@ -118,7 +118,7 @@ final class TrueHistory implements Observer {
             Exemption exemption = null;
             if (answer.entries().stream().anyMatch(entry -> hasReportedIdentity(entry, use, millis))) {
                 exemption = Exemption.REPORTED_IDENTITY;
-            } else if (hasEndedUnnoticed(use)) {
+            } else if (hasEndedUnnoticed(use) || mayBeTakenByLateStart(use)) {
                 exemption = use.whyLeaseEnded;
             } else if (use.forgottenMillis != 0
                     && millis >= use.forgottenMillis
@@ -143,6 +143,13 @@ final class TrueHistory implements Observer {
                     .filter(doubt -> doubt.fromMillis() <= millis - slack && millis + slack < doubt.toMillis())
                     .forEach(doubt -> report(Kind.NEEDLESS_WARNING, exemptionOf(doubt, use), use, millis, doubt));
         }
+    }
+
+    /** Without Acct-Delay-Time, the previous user's retransmitted Start looks like a new session after an Accounting-On. */
+    private boolean mayBeTakenByLateStart(AddressUse use) {
+        return use.whyLeaseEnded == Exemption.FALSE_RESTART
+                && disputed.contains(use.address)
+                && !use.login.bng().profile.delayTime();
     }
 
     /** True if a Stop has ended the lease before the session's first report, or before its leader knew of an outage. */
