@@ -238,6 +238,6 @@ final class ImpatientLimits implements Limits {
         return seen.tables().all().stream()
                 .anyMatch(other -> other.address.equals(use.address)
                         && !other.line.equals(use.line)
-                        && other.untilMillis > use.fromMillis);
+                        && other.untilMillis >= use.fromMillis);
     }
 }
