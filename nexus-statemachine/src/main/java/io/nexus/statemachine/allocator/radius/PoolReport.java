@@ -101,8 +101,10 @@ final class PoolReport {
             // A forgotten session may have reused the id of a Stop from the lost period.
             boolean precedesLoss = rules.revealsLostWrites()
                     && timer.sentAtMillis() < pool.lostWrites().endedMillis();
-            deduplicator.remember(new RecentRow.Refused(
-                    stopKey, seconds(precedesLoss ? timer.sentAtMillis() : transaction.clockMillis())));
+            long now = transaction.clockMillis();
+            long stoppedAt =
+                    precedesLoss ? Math.max(timer.sentAtMillis(), now - RecentCommands.RETENTION_MILLIS / 2) : now;
+            deduplicator.remember(new RecentRow.Refused(stopKey, seconds(stoppedAt)));
         }
     }
 

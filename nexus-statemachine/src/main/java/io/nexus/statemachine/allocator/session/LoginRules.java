@@ -165,19 +165,20 @@ public class LoginRules {
 
     /**
      * A login without a session id may belong to any session at its BNG that is within its lease time. One with the id of
-     * an overdue session, or of a login whose age or remote id rules out a retransmission,
-     * continues it unless another line sends updates.
+     * an overdue session, or of a login whose age or remote id rules out a retransmission, continues it unless
+     * another line sends updates.
      */
     private boolean mayContinue(AccountingSession session, LeaseUsage usage, long nowMillis) {
         if (session.state() == AccountingSession.State.OPEN && !session.hasLapsed(nowMillis)) {
             return login.sessionId().isEmpty() ? session.isAt(login.bng()) : hasOwnId(session);
         }
+        boolean hasNewRemoteId = any(
+                        usage.lines(),
+                        line -> AccessLine.differ(
+                                line.agentRemote(), login.line().agentRemote()))
+                && !any(usage.sessions(), AccountingSession::reportsFromOtherLine);
         return hasOwnId(session)
-                && (nowMillis - session.seenAtMillis() >= LineMatcher.START_MILLIS_MAX
-                        || any(
-                                usage.lines(),
-                                line -> AccessLine.differ(
-                                        line.agentRemote(), login.line().agentRemote())))
+                && (nowMillis - session.seenAtMillis() >= LineMatcher.START_MILLIS_MAX || hasNewRemoteId)
                 && !any(
                         usage.sessions(),
                         other -> other.reportsFromOtherLine()

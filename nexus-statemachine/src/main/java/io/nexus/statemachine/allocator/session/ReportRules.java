@@ -136,12 +136,12 @@ public class ReportRules {
         if (reference != Reference.NAMED || report.subscriber().isEmpty()) {
             return false;
         }
-        boolean hasStopped = suspicion.cause().isStop();
+        boolean followsStop = suspicion.cause().isStop() && (beganLater || !statesBeginning);
         return switch (matcher.match(suspicion.lease(), reference)) {
-            case SAME_SESSION_ID -> hasStopped && matcher.mayBeOfOtherUser(suspicion.lease());
+            case SAME_SESSION_ID -> followsStop && matcher.mayBeOfOtherUser(suspicion.lease());
             case SAME_LINE, SAME_NAME ->
                 matcher.mayBeOfOtherUser(suspicion.lease())
-                        ? hasStopped || beganLater
+                        ? followsStop || beganLater
                         : suspicion.isFromUnprovenStop() && beganLater;
             default -> false;
         };
