@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A build of Nexus with one mistake in it: a copy of the built distribution in which one class is compiled from changed
@@ -24,15 +25,32 @@ import javax.tools.ToolProvider;
  * @param source below the module's sources
  * @param right the text as it is, which must be there once; so a mistake cannot get lost when the source changes
  * @param wrong the text instead
+ * @param companion a change to a second class that the mistake needs
  */
-record BrokenBuild(String name, String module, String source, String right, String wrong) {
+record BrokenBuild(
+        String name,
+        String module,
+        String source,
+        String right,
+        String wrong,
+        @Nullable BrokenBuild companion) {
+    /** A cut-off leader steps down at about the time of the next election. This change makes it go on answering. */
+    static final BrokenBuild ASKS_ITSELF = new BrokenBuild(
+            "asks itself if it knows no leader",
+            "nexus-api",
+            "io/nexus/api/service/read/LeaderReads.java",
+            "leader = raftGroups.leader(segment);",
+            "leader = java.util.Objects.requireNonNullElse(raftGroups.leader(segment), peers.selfId());",
+            null);
+
     /** An owner that does not prove that it is one before it answers as owner. */
     static final BrokenBuild STALE_OWNER = new BrokenBuild(
             "answers as owner without proof",
             "nexus-api",
             "io/nexus/api/service/read/LinearizableReader.java",
-            "? leadershipCheck.confirm(segment)",
-            "? CompletableFuture.completedFuture(true)");
+            "confirmLeadership(segment)",
+            "CompletableFuture.completedFuture(true)",
+            ASKS_ITSELF);
 
     /** An allocator that does not know a release again that was proposed twice, by its command's id. */
     static final BrokenBuild FORGETS_REPEATS = new BrokenBuild(
@@ -40,7 +58,8 @@ record BrokenBuild(String name, String module, String source, String right, Stri
             "nexus-statemachine",
             "io/nexus/statemachine/allocator/lease/ReleaseHandler.java",
             "RecentRow.Entry recorded = deduplicator.find(commandId);",
-            "RecentRow.Entry recorded = null;");
+            "RecentRow.Entry recorded = null;",
+            null);
 
     /**
      * @param project the directory with the modules
@@ -50,12 +69,19 @@ record BrokenBuild(String name, String module, String source, String right, Stri
         Path built = project.resolve("nexus-cli/target/nexus");
         Path copy = Files.createDirectories(dir).resolve("nexus");
         copy(built, copy);
+        install(project, dir, copy);
+        if (companion != null) {
+            companion.install(project, dir.resolve("companion"), copy);
+        }
+        return copy.resolve("bin/nexus");
+    }
+
+    private void install(Path project, Path dir, Path copy) throws IOException {
         Path classes = Files.createDirectories(dir.resolve("classes"));
         Path changed = dir.resolve("source").resolve(source);
         Files.createDirectories(changed.getParent());
         compile(Files.writeString(changed, changed(project)), copy.resolve("lib"), classes);
         replace(jar(copy.resolve("lib")), classes);
-        return copy.resolve("bin/nexus");
     }
 
     /** The source with the mistake. */

@@ -17,6 +17,6 @@ class BrokenBuildTest {
     }
 
     static BrokenBuild[] builds() {
-        return new BrokenBuild[] {BrokenBuild.STALE_OWNER, BrokenBuild.FORGETS_REPEATS};
+        return new BrokenBuild[] {BrokenBuild.STALE_OWNER, BrokenBuild.ASKS_ITSELF, BrokenBuild.FORGETS_REPEATS};
     }
 }

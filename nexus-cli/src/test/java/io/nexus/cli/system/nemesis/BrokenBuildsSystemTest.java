@@ -28,7 +28,7 @@ class BrokenBuildsSystemTest {
     void ownerThatProvesNothing_isCaught() throws Exception {
         assertCaught(
                 BrokenBuild.STALE_OWNER,
-                "pause",
+                "partition: one alone",
                 "'not found' was said of a holder|did not see the latest write",
                 "not linearizable");
     }
