@@ -499,7 +499,7 @@ class RadiusLearningHttpTest extends RadiusHttpTestBase {
 
         for (int interval = 0; interval < 3; interval++) {
             idle(60);
-            elsewhere.report(UPDATE);
+            pass(1, 0, elsewhere);
         }
 
         assertThat(user(3).access().status()).isEqualTo(200);
@@ -526,5 +526,22 @@ class RadiusLearningHttpTest extends RadiusHttpTestBase {
         assertThat(user(2).access().text("reason")).isEqualTo(WAITS);
         pass(1, 60, lost);
         assertThat(user(2).access().status()).isEqualTo(200);
+    }
+
+    /** A pool that is restored or created after its deletion has a new instance number, and may number its units anew. */
+    @ParameterizedTest
+    @ValueSource(strings = {"2001:db8:1:100::/56", "2001:db8:1::/55"})
+    void classFromADeletedPool_leadsToThePrefixInItsSuccessor(String range) {
+        http.pool("q", "10.1.0.0/28", "\"ttl\":180");
+        http.pool("p", "2001:db8:1:100::/56", "\"ttl\":180", "\"prefix\":56");
+        RadiusLine ann = user(1).query("pool_id=q,p").up();
+        assertThat(http.delete("/api/v1/allocations/user1?pool_id=p").status()).isEqualTo(204);
+        assertThat(http.delete("/api/v1/pools/p").status()).isEqualTo(204);
+        http.pool("p", range, "\"ttl\":180", "\"prefix\":56");
+        loseWrites(0);
+
+        ann.report(UPDATE, "Class", ann.classValue(), "Delegated-IPv6-Prefix", "", "Acct-Session-Time", "11");
+
+        assertThat(RadiusLine.holder(http, ann.prefix())).isEqualTo("user1");
     }
 }

@@ -115,11 +115,11 @@ public final class NamedLeases {
         for (ClassAttribute.Lease lease : packet.classAttribute().leases()) {
             PoolEntry pool = context.directory().byInstance(lease.instance());
             if (pool != null && lease.unit() < AddressPlan.unitCount(pool.spec())) {
+                Prefix prefix = AddressPlan.prefix(pool.spec(), lease.unit());
                 classUnitByInstance.put(lease.instance(), lease.unit());
+                tagInSuccessor(pool, prefix);
                 classKinds.add(RadiusAttribute.of(pool.spec()));
-                known.put(
-                        AddressPlan.prefix(pool.spec(), lease.unit()),
-                        pool.spec().id());
+                known.put(prefix, pool.spec().id());
             }
         }
         List<String> classPoolIds = List.copyOf(known.values());
@@ -143,6 +143,17 @@ public final class NamedLeases {
                 .orElse(space);
         packet.addresses().routes().forEach(route -> addToPools(route, known.get(route.prefix()), routedSpace));
         return classPoolIds;
+    }
+
+    /** A deleted pool that is restored or created again has a new instance number, which no earlier Class contains. */
+    private void tagInSuccessor(PoolEntry pool, Prefix prefix) {
+        PoolEntry successor = context.directory().byId(pool.spec().id());
+        if (successor != null
+                && successor.instance() != pool.instance()
+                && successor.spec().space().equals(pool.spec().space())) {
+            AddressPlan.unitContaining(successor.spec(), prefix)
+                    .ifPresent(unit -> classUnitByInstance.put(successor.instance(), unit));
+        }
     }
 
     /** Names the address in its pools, and returns false if it has none. */
