@@ -7,6 +7,7 @@ import io.grpc.StatusRuntimeException;
 import io.nexus.api.admin.backup.PoolRestorer;
 import io.nexus.api.v1.BackupServiceGrpc.BackupServiceBlockingStub;
 import io.nexus.api.v1.DescribeBackupRequest;
+import io.nexus.api.v1.DescribeBackupResponse;
 import io.nexus.api.v1.RestoreCatalogueRequest;
 import io.nexus.api.v1.RestoreCatalogueResponse;
 import io.nexus.api.v1.RestoreConflict;
@@ -19,6 +20,7 @@ import io.nexus.cli.backup.BackupSegment.PoolSummary;
 import io.nexus.cli.backup.BackupSegment.RowConsumer;
 import io.nexus.cli.common.Plurals;
 import io.nexus.crdt.RowChange;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.PoolEntry;
 import java.io.IOException;
@@ -117,7 +119,7 @@ public final class RestoreRun {
     /** Restores the selected pools and, in a full restore, everything else. Returns the number of restored records. */
     private long restore(RestoreTarget target) throws IOException {
         BackupCatalogue catalogue = readCatalogue();
-        requireEmpty();
+        requireSuitableCluster();
         List<BackupSegment> segments = new ArrayList<>();
         for (Manifest.SegmentPart part : backup.manifest().segments()) {
             if (part.segment() != META_SEGMENT) {
@@ -152,9 +154,15 @@ public final class RestoreRun {
         return new Result(poolCount, rows, records, earlierConflicts, alreadyRestored, credentials);
     }
 
-    private void requireEmpty() {
-        int poolCount =
-                node.describeBackup(DescribeBackupRequest.getDefaultInstance()).getPools();
+    private void requireSuitableCluster() {
+        DescribeBackupResponse cluster = node.describeBackup(DescribeBackupRequest.getDefaultInstance());
+        int level = Objects.requireNonNullElse(backup.manifest().featureLevel(), FeatureLevel.BASE);
+        // Up to level 3, the form of each row shows its level, and the cluster refuses only those that it cannot store.
+        if (level > Math.max(FeatureLevel.LEVEL_3, cluster.getFeatureLevel())) {
+            throw new BackupException("The backup has feature level " + level + ", but the cluster has level "
+                    + cluster.getFeatureLevel() + ". Upgrade all nodes, and run `nexus upgrade finalize`.");
+        }
+        int poolCount = cluster.getPools();
         if (options.pool == null && poolCount > 0 && !options.merge) {
             throw new BackupException("The cluster already has " + Plurals.count(poolCount, "pool")
                     + ", and a full restore needs an empty cluster. Select one pool with --pool, or resume an"

@@ -55,16 +55,18 @@ public sealed interface RestoreCommand extends Command.Further {
         private static final int RESERVATION_VERSION_STATIC = 3;
         private static final int ROW_VERSION_WITH_SESSIONS = 5;
         private static final int ROW_VERSION_WITH_DISPLACED = 7;
+        private static final int ROW_VERSION_WITH_CLAIMS = 9;
 
         public RestoreRows {
             rows = List.copyOf(rows);
         }
 
-        /** A replica of an earlier release cannot decode a block, a history note, a static address, or the later forms of a lease with RADIUS sessions. */
+        /** A replica of an earlier release cannot decode a block, a history note, a static address, or the later forms of a lease. */
         @Override
         public int requiredFeatureLevel() {
             int version = 0;
             boolean hasBlock = false;
+            boolean hasNoteOrStatic = false;
             for (RowChange row : rows) {
                 byte[] key = row.key();
                 byte[] value = row.value();
@@ -72,16 +74,17 @@ public sealed interface RestoreCommand extends Command.Further {
                         key.length > 0 && (key[0] == RESERVATION_KEY_KIND || key[0] == PAST_RESERVATION_KEY_KIND);
                 boolean isStatic =
                         isReservation && value != null && value.length > 0 && value[0] == RESERVATION_VERSION_STATIC;
-                if (isStatic || (key.length > 0 && key[0] == HISTORY_NOTE_KEY_KIND)) {
-                    return FeatureLevel.LEVEL_3;
-                }
+                hasNoteOrStatic |= isStatic || (key.length > 0 && key[0] == HISTORY_NOTE_KEY_KIND);
                 hasBlock |= key.length > 0 && key[0] == BLOCK_KEY_KIND;
                 boolean isAllocation = key.length == ALLOCATION_KEY_BYTES && key[0] == ALLOCATION_KEY_KIND;
                 if (isAllocation && value != null && value.length > 0) {
                     version = Math.max(version, value[0]);
                 }
             }
-            if (version >= ROW_VERSION_WITH_DISPLACED) {
+            if (version == ROW_VERSION_WITH_CLAIMS) {
+                return FeatureLevel.LEVEL_4;
+            }
+            if (hasNoteOrStatic || version >= ROW_VERSION_WITH_DISPLACED) {
                 return FeatureLevel.LEVEL_3;
             }
             if (hasBlock || version > ROW_VERSION_WITH_SESSIONS) {

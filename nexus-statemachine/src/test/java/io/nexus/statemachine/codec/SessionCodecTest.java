@@ -24,6 +24,7 @@ import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.Claims;
 import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Heartbeat;
@@ -179,6 +180,12 @@ final class SessionCodecTest {
         assertThat(HEX.formatHex(row.encode())).startsWith("07").endsWith("80" + "00000400" + LINE_BYTES);
         assertThat(AllocationRow.decode(row.encode()).usage()).isEqualTo(row.usage());
         assertThat(restore(row).requiredFeatureLevel()).isEqualTo(FeatureLevel.LEVEL_3);
+    }
+
+    @Test
+    void rowWithClaims_needsFeatureLevelFour() {
+        assertThat(restore(PLAIN.withClaims(new Claims(List.of(), 1, true))).requiredFeatureLevel())
+                .isEqualTo(FeatureLevel.LEVEL_4);
     }
 
     private static Command restore(AllocationRow row) {

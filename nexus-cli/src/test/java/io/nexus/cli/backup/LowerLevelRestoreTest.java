@@ -1,0 +1,64 @@
+package io.nexus.cli.backup;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.nexus.api.v1.DescribeBackupResponse;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Restores into a cluster whose upgrade is not finalized, so that its nodes may be unable to read the backup's rows. */
+final class LowerLevelRestoreTest {
+    @Test
+    void backupOfLevelFour_isRefused(@TempDir Path dir) throws IOException {
+        Path backup = dir.resolve("backup");
+        try (OneNodeCluster node = new OneNodeCluster(dir.resolve("node"))) {
+            node.pool("homes", "100.70.0.0/30");
+            new BackupRun(node.stub, backup, null, new AgeLimit(Duration.ofMinutes(1)), (rows, all, what) -> {}).run();
+            RestoreRun restore = new RestoreRun(
+                    node.stub.withInterceptors(new LevelThree()),
+                    BackupChain.open(backup),
+                    new RestoreRun.Options(null, true, false),
+                    (rows, all, what) -> {},
+                    conflict -> {});
+
+            assertThatThrownBy(restore::run)
+                    .hasMessageContainingAll("the cluster has level 3", "nexus upgrade finalize");
+        }
+    }
+
+    private static final class LevelThree implements ClientInterceptor {
+        @Override
+        public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+            return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+                @Override
+                public void start(Listener<R> listener, Metadata headers) {
+                    super.start(
+                            new SimpleForwardingClientCallListener<>(listener) {
+                                @Override
+                                @SuppressWarnings("unchecked")
+                                public void onMessage(R message) {
+                                    super.onMessage(
+                                            message instanceof DescribeBackupResponse cluster
+                                                    ? (R) cluster.toBuilder()
+                                                            .setFeatureLevel(3)
+                                                            .build()
+                                                    : message);
+                                }
+                            },
+                            headers);
+                }
+            };
+        }
+    }
+}
