@@ -184,7 +184,7 @@ final class ReportTimer implements SessionTimer {
         // A session without a login, such as a service, has only its Start.
         boolean followsLogin = (previous == null || !timing.isUpdate())
                 && loginAt > before.loginAtMillis()
-                && nowMillis - loginAt < LineMatcher.START_MILLIS_MAX;
+                && (nowMillis - loginAt < LineMatcher.START_MILLIS_MAX || hasUnusableTimestamp());
         boolean startsWithoutLogin = loginAt == 0 && previous == null && !timing.isUpdate();
         boolean showsClock = timing.eventMillis() != 0 && (followsLogin || startsWithoutLogin);
         long waitMillis = Objects.requireNonNull(bngs.get(bng)).heard().longestWaitMillis();
@@ -204,6 +204,13 @@ final class ReportTimer implements SessionTimer {
                         isMeasured ? SessionTiming.pathId(timing.path()) : SessionTiming.UNMEASURED,
                         timing.names().or(before.names()),
                         null));
+    }
+
+    /** A clock that is ahead or not set dates no report without an offset, so even that of a late report is better than none. */
+    private boolean hasUnusableTimestamp() {
+        return rules.detectsHiddenDelays()
+                && Math.abs(timing.eventMillis() - sentAtMillis()) > TRANSIT_MILLIS_MAX
+                && timing.latestMillis(nowMillis, 0) > sentAtMillis();
     }
 
     /** A Start that is dated between its login and its arrival shows a retransmission, and no slow clock. */
