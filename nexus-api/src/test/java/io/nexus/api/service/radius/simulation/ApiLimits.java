@@ -44,7 +44,7 @@ final class ApiLimits implements ApiObserver {
     /** Those of them that have not renewed since. */
     private final Set<ApiSession> forgotten = new HashSet<>();
 
-    /** The sessions that a full pool gave an address in use. A restore may return that address to its earlier user. */
+    /** The sessions that a full pool gave an address in use. A restore, or a reclaim after a release, may return that address to its earlier user. */
     private final Set<ApiSession> doubled = new HashSet<>();
 
     /** When a standby's renewal last counted as a call of each BNG. */
@@ -52,6 +52,7 @@ final class ApiLimits implements ApiObserver {
 
     private Map<String, UnitRow> backup = Map.of();
     private boolean hasEndedWait;
+    private long lostMillis;
 
     ApiLimits(Run run, SimulatedCluster cluster, ApiTopology topology, SpareAddresses spare) {
         this.loop = run.loop();
@@ -134,6 +135,7 @@ final class ApiLimits implements ApiObserver {
                                 .equals(session.allocation().getGatewayId())))
                 .forEach(withLostGrant::add);
         forgotten.addAll(withLostGrant);
+        lostMillis = loop.now();
     }
 
     @Override
@@ -163,7 +165,9 @@ final class ApiLimits implements ApiObserver {
     @Nullable
     Exemption ofRefusal(ApiSession session) {
         if (lastResortsOf(session).findAny().isPresent()
-                || (doubled.contains(session) && forgotten.contains(session))) {
+                || (doubled.contains(session)
+                        && (forgotten.contains(session)
+                                || reusesOf(session).anyMatch(reuse -> hasEndedClaim(session, reuse))))) {
             return Exemption.FULL_POOL;
         }
         if (isForgottenAndNotAwaited(session)
@@ -189,7 +193,9 @@ final class ApiLimits implements ApiObserver {
         boolean sharesId = isOnUnnamedStandby(session)
                 || renewedByStandbyMillis.getOrDefault(session.bng.id, 0L) > session.deadlineMillis();
         boolean isOverdue = sharesId && loop.now() - session.deadlineMillis() >= ApiSimulation.LEASE_SECONDS * 1_000;
-        return isOverdue || mistaken.contains(session) ? Exemption.UNNAMED_STANDBY : null;
+        boolean seemsHeard =
+                forgotten.contains(session) && renewedByStandbyMillis.getOrDefault(session.bng.id, 0L) > lostMillis;
+        return isOverdue || seemsHeard || mistaken.contains(session) ? Exemption.UNNAMED_STANDBY : null;
     }
 
     /** Returns the grants of the session's address to others since its last renewal. */
@@ -206,12 +212,15 @@ final class ApiLimits implements ApiObserver {
                 .filter(reuse -> reuse.isLastResort
                         && (reuse.atMillis >= session.deadlineMillis()
                                 || forgotten.contains(session)
-                                || reuse.before
-                                        .claims()
-                                        .has(claim -> claim.end() != Claim.End.NONE
-                                                && claim.gateway()
-                                                        .equals(session.allocation()
-                                                                .getGatewayId()))));
+                                || hasEndedClaim(session, reuse)));
+    }
+
+    private static boolean hasEndedClaim(ApiSession session, Reuse reuse) {
+        return reuse.before != null
+                && reuse.before
+                        .claims()
+                        .has(claim -> claim.end() != Claim.End.NONE
+                                && claim.gateway().equals(session.allocation().getGatewayId()));
     }
 
     /** A RADIUS session has no claim that the next lease of its address could inherit. */
