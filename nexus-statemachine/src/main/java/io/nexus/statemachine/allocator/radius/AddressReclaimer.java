@@ -6,6 +6,7 @@ import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.allocator.session.ReportRules;
 import io.nexus.statemachine.allocator.session.SessionStates;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
+import io.nexus.statemachine.allocator.state.LeaseClaims;
 import io.nexus.statemachine.allocator.state.PoolState;
 import io.nexus.statemachine.allocator.state.StrictQuarantine;
 import io.nexus.statemachine.allocator.state.UnitState;
@@ -23,6 +24,7 @@ import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.rows.FormerRow;
+import io.nexus.statemachine.rows.UnitRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -119,14 +121,7 @@ public record AddressReclaimer(BatchTransaction transaction, AllocateHandler all
         }
         UnitState lease = transaction.unit(pool, unit.unit());
         if (overridden != null && lease.isAllocated()) {
-            transaction
-                    .claims()
-                    .write(
-                            lease,
-                            transaction
-                                    .claims()
-                                    .inheriting(pool, lease.row(), overridden)
-                                    .claims());
+            inheritClaims(lease, overridden);
         }
         return lease.isAllocated()
                 ? null
@@ -172,6 +167,12 @@ public record AddressReclaimer(BatchTransaction transaction, AllocateHandler all
         transaction.replace(
                 lease,
                 lease.row().withUsage(new LeaseUsage(binding, sessions), transaction.incarnation(), transaction.seq()));
+        inheritClaims(lease, disputed.ended());
+    }
+
+    private void inheritClaims(UnitState lease, UnitRow former) {
+        LeaseClaims claims = transaction.claims();
+        claims.write(lease, claims.inheriting(lease.pool(), lease.row(), former).claims());
     }
 
     /** The last holder if the report may be its own; otherwise the first identity of the user name without a lease. */

@@ -80,7 +80,8 @@ public record ClaimReclaims(
                 && !claims.has(isRestoredHere.and(claim -> claim.is(State.ACTIVE)))
                 && (newest == null
                         ? target.pool().lostWrites().isUnverified(target.row())
-                        : newest.is(State.ACTIVE) && isAfter(newest, claims))) {
+                                || target.row().attachment().gateway().isEmpty()
+                        : newest.is(State.ACTIVE) && (isAfter(newest, claims) || isOfEarlierListedSession(newest)))) {
             renewHandler.grants().begin(target, terms, inUse.attachment(), Claim.macOf(inUse.mac()), renewedMillis());
             return Accepted.of(true, target.allocation());
         }
@@ -116,6 +117,18 @@ public record ClaimReclaims(
                 : command.renewedAtSeconds() >= grantedSeconds;
     }
 
+    /** A claim that a table has added has no time of its grant. While the pool learns, its generation is one of the lost log. */
+    private boolean isOfEarlierListedSession(Claim claim) {
+        return target.pool().lostWrites().isLearning()
+                && claim.grant().seq() == 0
+                && claim.grant().atMillis() >= target.pool().lostWrites().endedMillis()
+                && hasEarlierGeneration(claim);
+    }
+
+    private boolean hasEarlierGeneration(Claim claim) {
+        return claim.grant().generation() != 0 && claim.grant().generation() < command.generation();
+    }
+
     /** True if the address is suspect for another session of the holder, which began after the lost writes. */
     boolean hasSessionSinceLoss() {
         FormerRow former = target.former();
@@ -124,6 +137,7 @@ public record ClaimReclaims(
                 && former.claims()
                         .has(claim -> claim.is(State.ACTIVE)
                                 && !claim.mayKnow(command.generation())
+                                && !isOfEarlierListedSession(claim)
                                 && claim.grant().atMillis()
                                         > target.pool().lostWrites().endedMillis());
     }
@@ -141,7 +155,10 @@ public record ClaimReclaims(
                 && each.mayKnow(command.generation())
                 && (command.generation() != 0 || each.isAt(inUse.attachment().gateway())));
         HistoryUpdates.Entry last = lastOwnEntry();
-        if (claim == null && (claims.has(each -> each.otherHolder() == null) || !hasEndedWithoutProof(last))) {
+        if (claim == null
+                && (claims.has(each ->
+                                each.otherHolder() == null && !(each.is(State.DISPLACED) && hasEarlierGeneration(each)))
+                        || !hasEndedWithoutProof(last))) {
             return Rejections.noAllocation(pool, inUse.holder(), inUse.requested());
         }
         ClaimLiveness liveness = transaction.claims().liveness(pool);

@@ -45,15 +45,19 @@ public record ClaimLiveness(long nowMillis, long silenceMillis, Function<Bng, @N
         return claim.state() == Claim.State.OFFERED
                 || lapsedMillis >= silenceMillis
                 || (claim.end() == Claim.End.UNLISTED && lapsedMillis >= leaseMillis(claim))
-                || (mayBeProbable && lapsedMillis >= leaseMillis(claim) + leadMillis && couldReclaim(claim));
+                || (mayBeProbable
+                        && lapsedMillis >= leaseMillis(claim) + leadMillis
+                        && hasCalledFor(claim, (leaseMillis(claim) + leadMillis) / 2));
     }
 
-    /** True if the BNG has called without an outage for half a lease time since the lapse, in which a renewal falls due. */
-    private boolean couldReclaim(Claim claim) {
+    /**
+     * True if the BNG has called without an outage for this long since the lapse. A renewal falls due within half a lease time.
+     * After a release, only that renewal tells the BNG of the lapse, so its reclaim needs further time.
+     */
+    private boolean hasCalledFor(Claim claim, long millis) {
         BngRow bng = bngs.apply(Bng.ofApi(claim.gateway()));
         return bng != null
-                && bng.heard().untilMillis() - Math.max(bng.heard().sinceMillis(), claim.expiresAtMillis())
-                        >= leaseMillis(claim) / 2;
+                && bng.heard().untilMillis() - Math.max(bng.heard().sinceMillis(), claim.expiresAtMillis()) >= millis;
     }
 
     /** True if the BNG has called within half a lease time, which for an expiring lease is after its renewal fell due. */

@@ -236,7 +236,12 @@ public final class BatchTransaction implements AutoCloseable {
     public void end(UnitState unitState, @Nullable FormerRow former, EndReason reason, long endedAtMillis) {
         List<AccountingSession> foreign = guard.foreignSessions(unitState.pool(), unitState.row());
         if (!foreign.isEmpty()) {
-            disputed.add(new DisputedUnit(unitState.pool(), unitState.unit(), unitState.row(), foreign));
+            AllocationRow row = unitState.row();
+            AllocationRow ended = reason == EndReason.GATEWAY_RELEASED
+                    ? row.withClaims(claims().afterGatewayRelease(
+                                    row.claims(), row.attachment().gateway()))
+                    : row;
+            disputed.add(new DisputedUnit(unitState.pool(), unitState.unit(), ended, foreign));
         }
         FormerRow left = claims().protect(unitState, former, reason, endedAtMillis);
         Suspicion suspicion = left == null ? null : left.suspicion();

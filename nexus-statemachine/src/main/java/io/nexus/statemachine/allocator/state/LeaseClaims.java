@@ -21,6 +21,7 @@ import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.HistoryRow;
 import io.nexus.statemachine.rows.Suspicion;
+import io.nexus.statemachine.rows.UnitRow;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -156,7 +157,9 @@ public record LeaseClaims(BatchTransaction transaction) {
                 row.usage().withClaims(fitted(lease.pool(), claims)),
                 transaction.incarnation(),
                 transaction.seq()));
-        if (!next.claims().equals(row.claims()) || next.expiresAtMillis() != row.expiresAtMillis()) {
+        if (!next.claims().equals(row.claims())
+                || generation != row.generation()
+                || next.expiresAtMillis() != row.expiresAtMillis()) {
             transaction.replace(lease, next);
         }
     }
@@ -218,8 +221,8 @@ public record LeaseClaims(BatchTransaction transaction) {
         return rest.withAll(all);
     }
 
-    /** Returns a new lease with the claims of its suspect address. An operator's release concerns no later holder. */
-    public AllocationRow inheriting(PoolState pool, AllocationRow row, @Nullable FormerRow former) {
+    /** Returns a new lease with the claims of its address's former row. An operator's release concerns no later holder. */
+    public AllocationRow inheriting(PoolState pool, AllocationRow row, @Nullable UnitRow former) {
         if (former == null || former.claims().all().isEmpty()) {
             return row;
         }

@@ -168,6 +168,65 @@ class ApiSequencesTest {
         assertThat(cluster.await(redial).refusal()).isEqualTo(Reason.SEGMENT_RECOVERING);
     }
 
+    @Test
+    void lateRelease_sparesTheThirdSession_ofALeaseThatAnOfferHasKept() {
+        ApiReply first = call(ApiRequest.allocate("ann", pool, "a"));
+        ApiReply second = call(ApiRequest.allocate("ann", pool, "a"));
+        call(ApiRequest.offer("ann", pool, "b"));
+        call(ApiRequest.release(second.allocation(), pool, "a", second.token()));
+        Allocation running = allocate("a");
+
+        call(ApiRequest.release(first.allocation(), pool, "a", first.token()));
+        cluster.run(120_000);
+
+        assertThat(call(ApiRequest.renew(running, pool, "a")).refusal()).isNull();
+    }
+
+    @Test
+    void claimOfAnEarlierSession_preventsNoReclaim() {
+        allocate("a");
+        Allocation running = allocate("b");
+        keepCalling("b", 30);
+
+        call(ApiRequest.releaseGateway("a", pool));
+
+        assertThat(reclaim(running, "b")).isNull();
+    }
+
+    @Test
+    void unprovenRelease_staysSuspect_ifItsBngIsCutOffAsTheRenewalFallsDue() {
+        Allocation earlier = allocate("a");
+        Allocation running = allocate("a");
+        call(ApiRequest.release(earlier, pool, "a", ""));
+
+        keepCalling("a", 8);
+        cluster.run(7_200_000);
+
+        assertThat(reclaim(running, "a")).isNull();
+    }
+
+    @Test
+    void lostSessionOnAPermanentAddress_outlastsTheReclaimAndEndOfAnEarlierOne() {
+        call(ApiRequest.provision("ann", pool));
+        allocate("a");
+        Map<Integer, SegmentImage> backup = backUp();
+        Allocation stale = allocate("b");
+        Allocation running = allocate("a");
+        repairs.restore(backup);
+        ApiReply reclaimed = call(ApiRequest.reclaim(stale, "b"));
+        call(ApiRequest.release(reclaimed.allocation(), pool, "b", reclaimed.token()));
+
+        assertThat(reclaim(running, "a")).isNull();
+    }
+
+    /** Lets the BNG call for another subscriber about once a minute. */
+    private void keepCalling(String gateway, int minutes) {
+        for (int minute = 0; minute < minutes; minute++) {
+            cluster.run(55_000);
+            call(ApiRequest.allocate("bob", pool, gateway));
+        }
+    }
+
     private Allocation allocate(String gateway) {
         return call(ApiRequest.allocate("ann", pool, gateway)).allocation();
     }

@@ -1,6 +1,7 @@
 package io.nexus.api.service.radius.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexus.api.v1.SessionEnd;
 import io.nexus.api.v1.SyncGatewayResponse;
@@ -16,6 +17,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Fixed sequences of calls of BNGs that synchronize, each for one way to harm a session. The pool has one address. */
 class SyncSequencesTest {
@@ -220,6 +223,51 @@ class SyncSequencesTest {
         assertThat(cluster.learningPools()).isEmpty();
         assertThat(sync("a", null).getAskedList()).isEmpty();
         assertThat(allocate("c").refusal()).isEqualTo(Reason.POOL_EXHAUSTED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void lostMoveToABngThatRenews_outranksTheEarlierSessionInATable(boolean hasEarlierEnded) {
+        Map<Integer, SegmentImage> backup = backUp();
+        ApiReply stale = allocate("a");
+        ApiReply running = call(ApiRequest.allocate("ann", pool, "b"));
+        repairs.restore(backup);
+        cluster.run(5_000);
+        table("a", stale);
+        if (hasEarlierEnded) {
+            release("a", stale);
+        }
+
+        assertThat(call(ApiRequest.reclaim(running.allocation(), "b")).refusal())
+                .isNull();
+    }
+
+    @Test
+    void claim_outlastsTheRadiusSessionThatInheritsADisputedAddress() {
+        String address = allocate("a").address();
+        assertThatThrownBy(() -> reportIntruder("Interim-Update", address)).hasMessageContaining("ADDRESS_TAKEN");
+        release("a", call(ApiRequest.offer("ann", pool, "a", true)));
+        reportIntruder("Stop", address);
+
+        assertThat(newcomer()).isEqualTo(Reason.POOL_EXHAUSTED);
+        table("a");
+        assertThat(newcomer()).isNull();
+    }
+
+    private void reportIntruder(String status, String address) {
+        Map<String, List<String>> report = Map.of(
+                "Acct-Status-Type",
+                List.of(status),
+                "User-Name",
+                List.of("eve"),
+                "NAS-Identifier",
+                List.of("radius"),
+                "Acct-Session-Id",
+                List.of("1"),
+                Answer.IPV4,
+                List.of(address));
+        cluster.await(new RadiusEndpoint(run.loop(), cluster.nodes().get(0), run.isp(), "0", false)
+                .overHttp(new HashMap<>(report), false, run.loop().now()));
     }
 
     private ApiReply allocate(String gateway) {
