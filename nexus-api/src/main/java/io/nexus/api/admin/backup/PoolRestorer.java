@@ -30,6 +30,7 @@ import io.nexus.statemachine.rows.CountersRow;
 import io.nexus.statemachine.rows.HistoryRow;
 import io.nexus.statemachine.rows.ReservationRow;
 import io.nexus.statemachine.rows.RowKeys;
+import io.nexus.statemachine.rows.Suspicion;
 import io.nexus.statemachine.rows.UnitRow;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -40,7 +41,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Restores pools and their rows from a backup through Raft commands. A restored pool gets a new instance number, so
+ * Restores pools and their rows from a backup through Raft commands. A restored pool may get a new instance number, so
  * each unit is located again by its prefix. The commands are idempotent and keep newer allocations, so a restore can be
  * repeated from the start. Thread-safe and non-blocking.
  */
@@ -233,6 +234,11 @@ public final class PoolRestorer {
      */
     public CompletableFuture<RowsResult> restoreRows(
             PoolMapping mapping, long first, List<RowChange> rows, Restoration.Stage nextStage, CallContext context) {
+        if (router.featureLevel() < FeatureLevel.LEVEL_4 && rows.stream().anyMatch(PoolRestorer::isSuspectOfLevel4)) {
+            return CompletableFuture.failedFuture(
+                    Problem.upgradeRequired("This backup", FeatureLevel.LEVEL_4, router.featureLevel())
+                            .exception());
+        }
         PoolEntry target = mapping.target();
         RowTranslator translator = new RowTranslator(mapping.source(), target);
         rows.forEach(translator::add);
@@ -244,6 +250,20 @@ public final class PoolRestorer {
             restored.leftOut().forEach(translator::addSkipped);
             return new RowsResult(restored.restoration().entered(), translator.conflicts);
         });
+    }
+
+    /** The command cannot state the level of such a row, because it has the same version as at level 3. */
+    private static boolean isSuspectOfLevel4(RowChange row) {
+        try {
+            Suspicion suspicion = RowKeys.kind(row.key()) == RowKeys.ALLOCATION
+                    ? UnitRow.decode(Objects.requireNonNull(row.value())).suspicion()
+                    : null;
+            return suspicion != null
+                    && (suspicion.cause().compareTo(Suspicion.Cause.RELEASED) > 0
+                            || suspicion.lease().usage().requiredFeatureLevel() > FeatureLevel.LEVEL_3);
+        } catch (RuntimeException e) {
+            return false; // the segment reports an unreadable row
+        }
     }
 
     /** Translates a batch of rows to the instance and units of the target pool, and collects the conflicts. */
