@@ -193,7 +193,7 @@ final class ReportTimer implements SessionTimer {
                 .lastingUntil(nowMillis + SessionLiveness.REPORTS_PER_LEASE * ownMillis)
                 .withTiming(new SessionTiming(
                         loginAt,
-                        showsClock ? clockOffsetMillis(loginAt) : before.clockOffsetMillis(),
+                        showsClock ? clockOffsetMillis(loginAt) : corrected(before.clockOffsetMillis()),
                         measuredAt,
                         interval,
                         namesAddress || before.namesAddress(),
@@ -211,6 +211,12 @@ final class ReportTimer implements SessionTimer {
         return rules.detectsHiddenDelays()
                 && Math.abs(timing.eventMillis() - sentAtMillis()) > TRANSIT_MILLIS_MAX
                 && timing.latestMillis(nowMillis, 0) > sentAtMillis();
+    }
+
+    /** No report comes from the future, so one that seems to shows that a slow clock has been set. */
+    private long corrected(long offsetMillis) {
+        long shown = Math.min(0, timing.eventMillis() - sentAtMillis());
+        return rules.detectsHiddenDelays() && shown > offsetMillis + TRANSIT_MILLIS_MAX ? shown : offsetMillis;
     }
 
     /** A Start that is dated between its login and its arrival shows a retransmission, and no slow clock. */
