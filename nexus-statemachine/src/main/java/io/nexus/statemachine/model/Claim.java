@@ -85,6 +85,11 @@ public record Claim(
             return new Grant(first, last, incarnation, seq, atMillis, true);
         }
 
+        /** Returns the grant with a time that is at least this one. */
+        public Grant notBefore(long millis) {
+            return new Grant(firstGeneration, generation, incarnation, seq, Math.max(atMillis, millis), isRepeat);
+        }
+
         public Grant withGeneration(int next) {
             return new Grant(Math.min(firstGeneration, next), next, incarnation, seq, atMillis, isRepeat);
         }

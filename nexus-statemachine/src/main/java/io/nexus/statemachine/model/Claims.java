@@ -72,6 +72,10 @@ public record Claims(List<Claim> all, int firstGeneration, boolean isProvisioned
         return changing(claim -> claim.is(Claim.State.CONTESTED), claim -> claim.in(Claim.State.DISPLACED));
     }
 
+    public boolean hasRepeat(int generation) {
+        return has(claim -> claim.grant().isRepeat() && claim.grant().generation() == generation);
+    }
+
     public boolean mayHaveNewestSession() {
         return has(claim -> claim.is(Claim.State.ACTIVE) && claim.end() != Claim.End.UNLISTED);
     }

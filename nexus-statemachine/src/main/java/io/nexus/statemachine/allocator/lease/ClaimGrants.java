@@ -58,7 +58,7 @@ public record ClaimGrants(BatchTransaction transaction, RenewHandler renewHandle
         } else {
             renewHandler.noteUse(lease);
         }
-        Claim.Grant grant = grant(lease.row().generation(), earlier, earlier != null);
+        Claim.Grant grant = grant(lease.row().generation(), earlier, earlier != null || mayHaveReleased(lease));
         Claim next = earlier != null
                 ? earlier.on(at, mac).with(grant)
                 : new Claim(State.OFFERED, at, mac, null, grant, 0, 0, Claim.End.NONE);
@@ -102,9 +102,10 @@ public record ClaimGrants(BatchTransaction transaction, RenewHandler renewHandle
                 && others.has(
                         claim -> claim.mayContinue() || claim.is(State.DISCONNECTED) || claim.is(State.CONTESTED));
         int generation = moves ? claims().nextGeneration(lease) : lease.row().generation();
-        boolean isRepeat = claims.has(claim -> claim.isAt(gateway)
-                && claim.grant().generation() == generation
-                && (claim.grant().isRepeat() || !claim.is(State.OFFERED)));
+        boolean isRepeat = (latest == null && !moves && mayHaveReleased(lease))
+                || claims.has(claim -> claim.isAt(gateway)
+                        && claim.grant().generation() == generation
+                        && (claim.grant().isRepeat() || !claim.is(State.OFFERED)));
         Claim.Grant grant = new Claim.Grant(
                 session == null ? generation : session.grant().firstGeneration(),
                 generation,
@@ -126,6 +127,13 @@ public record ClaimGrants(BatchTransaction transaction, RenewHandler renewHandle
                         lease,
                         (moves ? claims().displaced(others) : others).plus(LeaseClaims.claimOf(lease.row(), grant)),
                         generation);
+    }
+
+    /** True if a BNG without a claim may have had this generation twice, while an offer or a RADIUS session has kept the lease. */
+    private static boolean mayHaveReleased(UnitState lease) {
+        AllocationRow row = lease.row();
+        return row.claims().hasRepeat(row.generation())
+                || (row.usage().binding() != null && !row.claims().isNone());
     }
 
     /** Ends the history entry of the earlier device. The lease keeps a MAC address for which its address is reserved. */

@@ -80,19 +80,22 @@ public record ClaimReleases(BatchTransaction transaction) {
         }
         boolean hadOffer = claims.has(claim -> (claim.is(State.OFFERED) || claim.is(State.ACTIVE))
                 && !rest.all().contains(claim));
-        if (!stays(lease, declines && isOwner ? rest.without(claim -> claim.is(State.OFFERED)) : rest, gateway)) {
-            return Result.LEASE_ENDS;
-        }
-        // After a repeat, an earlier session's release may still be under way. No claim shows that any more,
-        // so the next session needs another generation.
-        if (claims.has(claim -> claim.isAt(gateway) && claim.grant().isRepeat())
-                && !rest.isProvisioned()
-                && !rest.has(Claim::mayContinue)) {
-            transaction
-                    .claims()
-                    .write(lease, lease.row().claims(), transaction.claims().nextGeneration(lease));
-        }
-        return isOwner || hadOffer ? Result.LEASE_STAYS : Result.NOT_OWNER;
+        Claims marked = keepingRepeat(claims, rest, row.generation());
+        return !stays(lease, declines && isOwner ? marked.without(claim -> claim.is(State.OFFERED)) : marked, gateway)
+                ? Result.LEASE_ENDS
+                : isOwner || hadOffer ? Result.LEASE_STAYS : Result.NOT_OWNER;
+    }
+
+    /**
+     * After a repeat, an earlier session's release may still be under way. The remaining claims keep that fact for
+     * the next grant with this generation.
+     */
+    private static Claims keepingRepeat(Claims before, Claims rest, int generation) {
+        return before.hasRepeat(generation) && !rest.hasRepeat(generation)
+                ? rest.changing(
+                        claim -> claim.grant().generation() == generation,
+                        claim -> claim.with(claim.grant().repeated(claim.grant().firstGeneration(), generation)))
+                : rest;
     }
 
     /** Applies a release to the holder's suspect addresses. Without a gateway id, it prevents their reclaim. */

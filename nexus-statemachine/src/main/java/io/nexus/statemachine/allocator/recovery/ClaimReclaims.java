@@ -10,6 +10,7 @@ import io.nexus.statemachine.allocator.state.CommandDeduplicator;
 import io.nexus.statemachine.allocator.state.HistoryNotes;
 import io.nexus.statemachine.allocator.state.HistoryUpdates;
 import io.nexus.statemachine.allocator.state.LeaseClaims;
+import io.nexus.statemachine.allocator.state.LostWrites;
 import io.nexus.statemachine.allocator.state.PoolState;
 import io.nexus.statemachine.allocator.state.Rejections;
 import io.nexus.statemachine.allocator.state.ReleasePolicy;
@@ -99,14 +100,7 @@ public record ClaimReclaims(
 
     /** Lost writes may have moved the subscriber away and back. The session in between must not seem newer than the caller's. */
     private Claim redated(Claim claim) {
-        Claim.Grant old = claim.grant();
-        return claim.with(new Claim.Grant(
-                old.firstGeneration(),
-                old.generation(),
-                old.incarnation(),
-                old.seq(),
-                Math.max(old.atMillis(), renewedMillis()),
-                old.isRepeat()));
+        return claim.with(claim.grant().notBefore(renewedMillis()));
     }
 
     /** True if the caller's last renewal followed the grant of this claim, so that the move to the caller was lost. */
@@ -117,12 +111,19 @@ public record ClaimReclaims(
                 : command.renewedAtSeconds() >= grantedSeconds;
     }
 
-    /** A claim that a table has added has no time of its grant. While the pool learns, its generation is one of the lost log. */
+    /**
+     * A claim that a table has added has no time of its grant. Its generation is one of the lost log if the pool still learns,
+     * and has granted the address to nobody since the loss.
+     */
     private boolean isOfEarlierListedSession(Claim claim) {
-        return target.pool().lostWrites().isLearning()
-                && claim.grant().seq() == 0
-                && claim.grant().atMillis() >= target.pool().lostWrites().endedMillis()
-                && hasEarlierGeneration(claim);
+        LostWrites lost = target.pool().lostWrites();
+        return lost.isLearning()
+                && claim.grant().atMillis() >= lost.endedMillis()
+                && hasEarlierGeneration(claim)
+                && !transaction
+                        .claims()
+                        .ofAny(target)
+                        .has(each -> each.grant().seq() != 0 && each.grant().atMillis() >= lost.endedMillis());
     }
 
     private boolean hasEarlierGeneration(Claim claim) {

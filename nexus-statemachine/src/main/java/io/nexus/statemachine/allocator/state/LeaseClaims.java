@@ -157,9 +157,8 @@ public record LeaseClaims(BatchTransaction transaction) {
                 row.usage().withClaims(fitted(lease.pool(), claims)),
                 transaction.incarnation(),
                 transaction.seq()));
-        if (!next.claims().equals(row.claims())
-                || generation != row.generation()
-                || next.expiresAtMillis() != row.expiresAtMillis()) {
+        if (!next.claims().equals(row.claims()) || next.expiresAtMillis() != row.expiresAtMillis()) {
+
             transaction.replace(lease, next);
         }
     }
@@ -290,6 +289,11 @@ public record LeaseClaims(BatchTransaction transaction) {
                 .mapToLong(AccountingSession::loginAtMillis)
                 .max()
                 .orElse(0);
+        if (hasRepeatedLogin(
+                row.usage().sessions(), loginAt)) { // so that the next report does not take it for a move either
+            others = others.changing(
+                    Claim::mayContinue, claim -> claim.with(claim.grant().notBefore(loginAt + 1)));
+        }
         boolean isNewest =
                 !others.has(claim -> claim.mayContinue() && claim.grant().atMillis() > loginAt);
         Claims next = !isNewest ? others : hasStarted ? displaced(others).afterSessionCameUp() : displaced(others);
@@ -297,6 +301,21 @@ public record LeaseClaims(BatchTransaction transaction) {
                 lease,
                 kept == null ? next : next.plus(kept),
                 isNewest && others.has(Claim::mayContinue) ? nextGeneration(lease) : row.generation());
+    }
+
+    /** True if the login of this time has the id of an earlier entry, as a retransmission or a re-authentication has. */
+    private static boolean hasRepeatedLogin(List<AccountingSession> sessions, long loginAtMillis) {
+        return any(
+                sessions,
+                login -> login.isPending()
+                        && login.loginAtMillis() == loginAtMillis
+                        && !login.id().isEmpty()
+                        && any(
+                                sessions,
+                                earlier -> earlier.isUser()
+                                        && earlier.loginAtMillis() < loginAtMillis
+                                        && earlier.id().equals(login.id())
+                                        && earlier.isAt(login.bng())));
     }
 
     /** Returns what the end of a lease leaves behind, given what it would leave without claims. This changes nothing. */

@@ -219,6 +219,16 @@ class ApiSequencesTest {
         assertThat(reclaim(running, "a")).isNull();
     }
 
+    @Test
+    void offer_outlastsTheReleaseOfAnotherBngsRepeatedOffer() {
+        call(ApiRequest.offer("ann", pool, "a"));
+        ApiReply unused = call(ApiRequest.offer("ann", pool, "a"));
+        Allocation chosen = call(ApiRequest.offer("ann", pool, "b")).allocation();
+        call(ApiRequest.release(unused.allocation(), pool, "a", unused.token()));
+
+        assertThat(call(ApiRequest.renew(chosen, pool, "b")).refusal()).isNull();
+    }
+
     /** Lets the BNG call for another subscriber about once a minute. */
     private void keepCalling(String gateway, int minutes) {
         for (int minute = 0; minute < minutes; minute++) {

@@ -245,29 +245,54 @@ class SyncSequencesTest {
     @Test
     void claim_outlastsTheRadiusSessionThatInheritsADisputedAddress() {
         String address = allocate("a").address();
-        assertThatThrownBy(() -> reportIntruder("Interim-Update", address)).hasMessageContaining("ADDRESS_TAKEN");
+        assertThatThrownBy(() -> report("eve", "Interim-Update", address)).hasMessageContaining("ADDRESS_TAKEN");
         release("a", call(ApiRequest.offer("ann", pool, "a", true)));
-        reportIntruder("Stop", address);
+        report("eve", "Stop", address);
 
         assertThat(newcomer()).isEqualTo(Reason.POOL_EXHAUSTED);
         table("a");
         assertThat(newcomer()).isNull();
     }
 
-    private void reportIntruder(String status, String address) {
-        Map<String, List<String>> report = Map.of(
-                "Acct-Status-Type",
-                List.of(status),
-                "User-Name",
-                List.of("eve"),
-                "NAS-Identifier",
-                List.of("radius"),
-                "Acct-Session-Id",
-                List.of("1"),
-                Answer.IPV4,
-                List.of(address));
+    @Test
+    void repeatedLoginOfAnEarlierRadiusSession_endsNoNewerSession() {
+        cluster.await(RadiusEndpoint.putIsp(cluster.nodes().get(0), run.isp(), List.of(pool)));
+        String user = "ann@" + Isp.REALM;
+        radius(user, Map.of());
+        report(user, "Start", "10.0.0.2");
+        ApiReply running = call(ApiRequest.allocate(user, pool, "a", true));
+
+        radius(user, Map.of());
+        report(user, "Interim-Update", running.address());
+
+        assertThat(table("a", running)).isEmpty();
+    }
+
+    @Test
+    void lostSession_doesNotOutrankTheStandbyOfOneThatBeganAfterTheRestore() {
+        ApiReply first = allocate("a");
+        Map<Integer, SegmentImage> backup = backUp();
+        ApiReply stale = call(ApiRequest.allocate("ann", pool, "b"));
+        repairs.restore(backup);
+        cluster.run(5_000);
+        table("a", first);
+        table("standby", allocate("a"));
+
+        assertThat(call(ApiRequest.reclaim(stale.allocation(), "b")).refusal()).isEqualTo(Reason.GENERATION_CHANGED);
+    }
+
+    private void report(String user, String status, String address) {
+        radius(user, Map.of("Acct-Status-Type", List.of(status), Answer.IPV4, List.of(address)));
+    }
+
+    /** Sends a packet of the user's only RADIUS session. Without further attributes, that is its login. */
+    private void radius(String user, Map<String, List<String>> further) {
+        Map<String, List<String>> packet = new HashMap<>(further);
+        packet.put("User-Name", List.of(user));
+        packet.put("NAS-Identifier", List.of("radius"));
+        packet.put("Acct-Session-Id", List.of("1"));
         cluster.await(new RadiusEndpoint(run.loop(), cluster.nodes().get(0), run.isp(), "0", false)
-                .overHttp(new HashMap<>(report), false, run.loop().now()));
+                .overHttp(packet, further.isEmpty(), run.loop().now()));
     }
 
     private ApiReply allocate(String gateway) {
