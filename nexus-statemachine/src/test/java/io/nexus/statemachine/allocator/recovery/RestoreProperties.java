@@ -49,6 +49,8 @@ class RestoreProperties {
     void whatComesBack_isWhatItWas_howeverItIsSentAndRepeated() {
         Seeded.forAll(Rounds.scaled(300), random -> {
             TestSegment source = used(new RandomCommands(random));
+            // Expiry works in whole seconds. A restore omits a decline that has run out within the current one.
+            source.clock += ExpiryIndex.BUCKET_MILLIS - source.clock % ExpiryIndex.BUCKET_MILLIS;
             endWhatIsDue(source);
             Backed backed = Backed.of(source);
             TestSegment target = new TestSegment();
