@@ -3,6 +3,7 @@ package io.nexus.api.service.radius.simulation;
 import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.UnitRow;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -176,7 +177,10 @@ final class ApiLimits implements ApiObserver {
                                 && !lease.holder().subscriber().equals(session.subscriber.name)))) {
             return Exemption.FORGOTTEN_ADDRESS;
         }
-        if (ofStandby(session) != null && reusesOf(session).findAny().isPresent()) {
+        UnitRow row = rows.get(session.address);
+        boolean isSettled = row == null || (row instanceof FormerRow && row.suspicion() == null);
+        if (ofStandby(session) != null
+                && (isSettled || reusesOf(session).findAny().isPresent())) {
             return Exemption.UNNAMED_STANDBY;
         }
         return isOvertaken(session) ? Exemption.LATE_REQUEST : null;
