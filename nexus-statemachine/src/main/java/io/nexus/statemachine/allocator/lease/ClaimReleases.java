@@ -80,22 +80,20 @@ public record ClaimReleases(BatchTransaction transaction) {
         }
         boolean hadOffer = claims.has(claim -> (claim.is(State.OFFERED) || claim.is(State.ACTIVE))
                 && !rest.all().contains(claim));
-        Claims marked = keepingRepeat(claims, rest, row.generation());
+        boolean mayRecur =
+                claims.hasRepeat(row.generation()) || (isOwner && !row.stage().isOffer());
+        Claims marked = mayRecur ? withRepeatedOffers(rest) : rest;
         return !stays(lease, declines && isOwner ? marked.without(claim -> claim.is(State.OFFERED)) : marked, gateway)
                 ? Result.LEASE_ENDS
                 : isOwner || hadOffer ? Result.LEASE_STAYS : Result.NOT_OWNER;
     }
 
-    /**
-     * After a repeat, an earlier session's release may still be under way. The remaining claims keep that fact for
-     * the next grant with this generation.
-     */
-    private static Claims keepingRepeat(Claims before, Claims rest, int generation) {
-        return before.hasRepeat(generation) && !rest.hasRepeat(generation)
-                ? rest.changing(
-                        claim -> claim.grant().generation() == generation,
-                        claim -> claim.with(claim.grant().repeated(claim.grant().firstGeneration(), generation)))
-                : rest;
+    /** An offer keeps the generation for the next session, while a release with that generation may still be under way. */
+    private static Claims withRepeatedOffers(Claims claims) {
+        return claims.changing(
+                claim -> claim.is(State.OFFERED),
+                claim -> claim.with(claim.grant()
+                        .repeated(claim.grant().firstGeneration(), claim.grant().generation())));
     }
 
     /** Applies a release to the holder's suspect addresses. Without a gateway id, it prevents their reclaim. */

@@ -83,7 +83,7 @@ final class ReportTimer implements SessionTimer {
         SessionTiming before = result.previous() == null
                 ? SessionTiming.NONE
                 : result.previous().timing();
-        long latest = timing.latestMillis(nowMillis, before.clockOffsetMillis());
+        long latest = timing.latestMillis(nowMillis, corrected(before.clockOffsetMillis()));
         long loginAt = loginAtMillis(result);
         // A clock that was set back during the session should not delay the release. Acct-Session-Time then fits the
         // login.
@@ -193,7 +193,7 @@ final class ReportTimer implements SessionTimer {
                 .lastingUntil(nowMillis + SessionLiveness.REPORTS_PER_LEASE * ownMillis)
                 .withTiming(new SessionTiming(
                         loginAt,
-                        showsClock ? clockOffsetMillis(loginAt) : corrected(before.clockOffsetMillis()),
+                        showsClock ? clockOffsetMillis(loginAt) : before.clockOffsetMillis(),
                         measuredAt,
                         interval,
                         namesAddress || before.namesAddress(),
@@ -213,10 +213,10 @@ final class ReportTimer implements SessionTimer {
                 && timing.latestMillis(nowMillis, 0) > sentAtMillis();
     }
 
-    /** No report comes from the future, so one that seems to shows that a slow clock has been set. */
+    /** No report comes from the future, so the offset of a slow clock is outdated if it puts the report there. */
     private long corrected(long offsetMillis) {
         long shown = Math.min(0, timing.eventMillis() - sentAtMillis());
-        return rules.detectsHiddenDelays() && shown > offsetMillis + TRANSIT_MILLIS_MAX ? shown : offsetMillis;
+        return rules.detectsHiddenDelays() && shown > offsetMillis + TRANSIT_MILLIS_MAX ? 0 : offsetMillis;
     }
 
     /** A Start that is dated between its login and its arrival shows a retransmission, and no slow clock. */

@@ -123,7 +123,9 @@ public record ClaimReclaims(
                 && !transaction
                         .claims()
                         .ofAny(target)
-                        .has(each -> each.grant().seq() != 0 && each.grant().atMillis() >= lost.endedMillis());
+                        .has(each -> !each.is(State.OFFERED)
+                                && each.grant().seq() != 0
+                                && each.grant().atMillis() >= lost.endedMillis());
     }
 
     private boolean hasEarlierGeneration(Claim claim) {

@@ -158,7 +158,6 @@ public record LeaseClaims(BatchTransaction transaction) {
                 transaction.incarnation(),
                 transaction.seq()));
         if (!next.claims().equals(row.claims()) || next.expiresAtMillis() != row.expiresAtMillis()) {
-
             transaction.replace(lease, next);
         }
     }
@@ -289,8 +288,8 @@ public record LeaseClaims(BatchTransaction transaction) {
                 .mapToLong(AccountingSession::loginAtMillis)
                 .max()
                 .orElse(0);
-        if (hasRepeatedLogin(
-                row.usage().sessions(), loginAt)) { // so that the next report does not take it for a move either
+        if (hasRepeatedLogin(row.usage().sessions(), loginAt)) {
+            // The later time also keeps the next report from displacing these claims.
             others = others.changing(
                     Claim::mayContinue, claim -> claim.with(claim.grant().notBefore(loginAt + 1)));
         }

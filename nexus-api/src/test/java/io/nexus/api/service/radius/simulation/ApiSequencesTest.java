@@ -229,6 +229,21 @@ class ApiSequencesTest {
         assertThat(call(ApiRequest.renew(chosen, pool, "b")).refusal()).isNull();
     }
 
+    @Test
+    void lateReleaseOfAnOffer_sparesTheSessionThatFollowsAnotherBngs() {
+        ApiReply earlier = call(ApiRequest.allocate("ann", pool, "b"));
+        ApiReply first = call(ApiRequest.offer("ann", pool, "a"));
+        ApiReply second = call(ApiRequest.offer("ann", pool, "a"));
+        call(ApiRequest.release(second.allocation(), pool, "a", second.token()));
+        call(ApiRequest.offer("ann", pool, "a"));
+        call(ApiRequest.release(earlier.allocation(), pool, "b", earlier.token()));
+        Allocation running = allocate("a");
+
+        call(ApiRequest.release(first.allocation(), pool, "a", first.token()));
+
+        assertThat(call(ApiRequest.renew(running, pool, "a")).refusal()).isNull();
+    }
+
     /** Lets the BNG call for another subscriber about once a minute. */
     private void keepCalling(String gateway, int minutes) {
         for (int minute = 0; minute < minutes; minute++) {

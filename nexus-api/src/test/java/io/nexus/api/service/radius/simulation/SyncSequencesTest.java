@@ -236,6 +236,8 @@ class SyncSequencesTest {
         table("a", stale);
         if (hasEarlierEnded) {
             release("a", stale);
+        } else {
+            call(ApiRequest.offer("ann", pool, "unused"));
         }
 
         assertThat(call(ApiRequest.reclaim(running.allocation(), "b")).refusal())
