@@ -31,19 +31,23 @@ record SyncRecovery(Run run, SimulatedCluster cluster, ApiTopology topology, Map
                             .report(pool.spec().cidr() + " still learns: " + cluster.learning(pool)));
         }
         topology.sessions().filter(ApiSession::isStale).toList().forEach(stale -> stale.bng.hangUp(stale));
-        requestTables();
+        awaitTables();
     }
 
     /** Only a table shows a lost release. Few runs wait for the periodic one, because that doubles their time. */
-    private void requestTables() {
+    private void awaitTables() {
         if (run.random("operator").chance(0.03)) {
             run.trace().reached(SyncScenario.PERIODIC_TABLE);
             cluster.run(TimeUnit.MINUTES.toMillis(15));
         } else {
-            cluster.pools()
-                    .forEach(pool -> topology.bngs.forEach(
-                            bng -> cluster.commit(pool.segment(), new SyncCommand.RequestTable(bng.id, 0))));
+            requestTables();
         }
+    }
+
+    private void requestTables() {
+        cluster.pools()
+                .forEach(pool -> topology.bngs.forEach(
+                        bng -> cluster.commit(pool.segment(), new SyncCommand.RequestTable(bng.id, 0))));
     }
 
     private boolean isLeasedToUnaskedBng(ApiSubscriber subscriber) {
@@ -58,6 +62,10 @@ record SyncRecovery(Run run, SimulatedCluster cluster, ApiTopology topology, Map
 
     /** A subscriber may just have moved, so its former BNG first gets time to call. */
     void compare() {
+        // A mixed pool may have learnt until now. Its subscribers kept dialling, so each table spared them as pending.
+        if (run.model().hasDisasters() && !topology.bngs.stream().allMatch(ApiBng::synchronizes)) {
+            requestTables();
+        }
         cluster.run(SyncCommand.OUTAGE_MILLIS);
         topology.sessions().filter(session -> session.bng.synchronizes()).forEach(session -> {
             if (!(rows.get(session.address) instanceof AllocationRow lease
