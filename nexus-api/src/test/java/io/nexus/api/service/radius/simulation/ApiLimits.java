@@ -109,14 +109,14 @@ final class ApiLimits implements ApiObserver {
     @Override
     public void renewed(ApiSession session) {
         forgotten.remove(session);
-        if (isOnUnnamedStandby(session)) {
+        if (!session.bng.profile.namesItself() && isOnUnnamedStandby(session)) {
             renewedByStandbyMillis.put(session.allocation().getGatewayId(), loop.now());
         }
     }
 
+    /** The standby renews without its id, or has been cut off since its takeover. */
     private static boolean isOnUnnamedStandby(ApiSession session) {
-        return !session.bng.profile.namesItself()
-                && !session.allocation().getGatewayId().equals(session.bng.id);
+        return !session.allocation().getGatewayId().equals(session.bng.id);
     }
 
     @Override
