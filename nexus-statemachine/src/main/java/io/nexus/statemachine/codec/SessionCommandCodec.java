@@ -112,16 +112,23 @@ final class SessionCommandCodec {
                         reader.bool(),
                         reader.vint());
             case FIND_BNGS -> new FindBngs(reader.vint31(), LeaseUsageCodec.readBng(reader));
-            default ->
-                new EndBngSessions(
-                        reader.vint31(),
-                        LeaseUsageCodec.readBng(reader),
-                        reader.bool(),
-                        reader.vint(),
-                        reader.vint(),
-                        type == END_BNG_SESSIONS ? 0 : reader.vint(),
-                        type == END_BNG_SESSIONS_3);
+            default -> readEnd(type, reader);
         };
+    }
+
+    private static EndBngSessions readEnd(int type, ByteReader reader) {
+        EndBngSessions end = new EndBngSessions(
+                reader.vint31(),
+                LeaseUsageCodec.readBng(reader),
+                reader.bool(),
+                reader.vint(),
+                reader.vint(),
+                type == END_BNG_SESSIONS ? 0 : reader.vint(),
+                type == END_BNG_SESSIONS_3);
+        if (type == END_BNG_SESSIONS_2 && end.eventMillis() == 0) {
+            throw reader.malformed("a restart without an event time has the type of feature level 2");
+        }
+        return end;
     }
 
     private static void writeAttempt(ByteWriter writer, LoginAttempt attempt) {

@@ -188,6 +188,15 @@ final class SessionCodecTest {
                 .isEqualTo(FeatureLevel.LEVEL_4);
     }
 
+    @Test
+    void restartOfLevelTwo_needsAnEventTime() {
+        ByteBuffer bytes = ByteBuffer.wrap(HEX.parseHex("026b01" + BNG_BYTES + "00020300"));
+
+        assertThatThrownBy(() -> CommandCodec.decode(bytes))
+                .isInstanceOf(MalformedBytes.class)
+                .hasMessageContaining("event time");
+    }
+
     private static Command restore(AllocationRow row) {
         RowChange change = new RowChange(RowKeys.allocation(1, 2), row.encode());
         return new RestoreCommand.RestoreRows(1, 1, 0, 1, List.of(change), Restoration.Stage.SERVING);
