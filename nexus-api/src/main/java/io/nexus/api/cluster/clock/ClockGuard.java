@@ -137,6 +137,11 @@ public final class ClockGuard {
         return OptionalLong.of(Math.abs(local - median) <= settings.max.toMillis() ? local : median);
     }
 
+    /** Returns the median of the wall clocks, which is the same on all nodes that hear each other. */
+    long medianMillis() {
+        return median(wall.millis(), nanos.getAsLong());
+    }
+
     /** Returns the local clock minus the median, in milliseconds; 0 while no other clock is known. */
     public long offsetMillis() {
         long local = wall.millis();
@@ -171,7 +176,12 @@ public final class ClockGuard {
 
     /** Whether the wall clocks of a majority of the nodes are known, this node's included. */
     boolean knowsMajority() {
-        return (readings.size() + 1) * 2 > peerCount + 1;
+        return readings.size() + 1 >= majority();
+    }
+
+    /** The smallest number of nodes that is a majority. */
+    int majority() {
+        return (peerCount + 1) / 2 + 1;
     }
 
     /** Whether the wall clocks of all nodes are known. */

@@ -5,6 +5,7 @@ import io.nexus.statemachine.rows.ClockRow;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -27,19 +28,25 @@ import org.slf4j.LoggerFactory;
  * <p>A wall time more than seven days after the last log entry is <em>implausible</em>. The clock then starts from that
  * entry instead, so the node serves, and the missing time ends no lease and deletes no history.
  *
- * <p>Afterwards the clock steps only to a time that two sources support ({@link #reconcile}), or that the operator
- * confirms.
+ * <p>Afterwards the clock follows the median of the lease clocks. It steps further forward only to a time that two sources
+ * support ({@link #reconcile}), or that the operator confirms.
  *
  * <p>Thread-safe.
  */
 public final class LeaseClock implements TimestampSource {
     private static final Logger LOG = LoggerFactory.getLogger(LeaseClock.class);
 
-    /** An older reading is ignored, because the peer's clock may have slewed since. */
-    private static final long READING_TTL_NANOS = TimeUnit.SECONDS.toNanos(2);
+    /** A reading lasts until the next heartbeat is overdue, because the peer's clock may be slewing. */
+    private static final long READING_TTL_NANOS = TimeUnit.MILLISECONDS.toNanos(750);
+
+    /** A peer that returns after so long a silence may change the wall time. The leaders report the new offset within this time. */
+    private static final long RETURN_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /** How long a starting node waits for the rest once a majority responded: one of them may have a lease clock. */
     private static final long STRAGGLER_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** How far this clock may be ahead of the median of the lease clocks. A change of leader shifts leases by such differences. */
+    private static final long DEVIATION_MILLIS_MAX = 100;
 
     private final ClockGuard wall;
     private final LongSupplier nanos;
@@ -57,10 +64,19 @@ public final class LeaseClock implements TimestampSource {
     /** The wall time was implausible at the start, and this clock has not reached it since. */
     private boolean startedFromLog;
 
-    /** A peer's lease clock. The peer read it before {@code receivedNanos}, so the reading errs on the early side. */
-    private record Reading(long millis, long receivedNanos) {
-        long at(long nowNanos) {
+    /**
+     * A peer's lease clock, which the peer read at an unknown point of the round trip.
+     *
+     * @param returnedNanos when the peer's latest silence ended
+     */
+    private record Reading(long millis, long sentNanos, long receivedNanos, long returnedNanos) {
+        /** The earliest time that the peer can have now, unless its clock is slowing down. */
+        long earliest(long nowNanos) {
             return millis + TimeUnit.NANOSECONDS.toMillis(nowNanos - receivedNanos);
+        }
+
+        long latest(long nowNanos) {
+            return millis + TimeUnit.NANOSECONDS.toMillis(nowNanos - sentNanos);
         }
     }
 
@@ -190,7 +206,11 @@ public final class LeaseClock implements TimestampSource {
         if (leaseMillis <= 0) {
             peers.remove(nodeId);
         } else if (!established || receivedNanos - sentNanos <= tolerance.toNanos()) {
-            peers.put(nodeId, new Reading(leaseMillis, receivedNanos));
+            Reading last = peers.get(nodeId);
+            long returned = last == null || receivedNanos - last.receivedNanos > RETURN_NANOS
+                    ? receivedNanos
+                    : last.returnedNanos;
+            peers.put(nodeId, new Reading(leaseMillis, sentNanos, receivedNanos, returned));
         }
         reconcile();
     }
@@ -219,15 +239,8 @@ public final class LeaseClock implements TimestampSource {
     }
 
     /**
-     * Steps the clock where slewing would be wrong.
-     *
-     * <ul>
-     *   <li>Forward, to a time that the wall time has reached and a peer or the log has reached too. A clock that
-     *       stayed behind the log would slow expiry, because the state machine's clock never goes back. This covers a
-     *       node that was suspended, a node that started with a slow wall clock, and a leader that has no lease clock.
-     *   <li>To the median of the lease clocks, if this one is beyond the tolerance: the monotonic clock of this node is
-     *       wrong. A step back stops at the wall time, in case the median is a node that was suspended.
-     * </ul>
+     * Establishes the clock, or keeps it with those of the peers. It also steps forward to a time that both the wall time and the
+     * log have reached, as after a start with a slow wall clock. A clock that stayed behind the log would slow expiry.
      */
     private void reconcile() {
         OptionalLong wallTime = wall.millis();
@@ -238,34 +251,63 @@ public final class LeaseClock implements TimestampSource {
         long now = nanos.getAsLong();
         SlewingClock running = getOrStartClock(target, now);
         long before = running.advance(target, now);
-        long[] others = peers.values().stream()
+        List<Reading> others = peers.values().stream()
                 .filter(reading -> !established || now - reading.receivedNanos <= READING_TTL_NANOS)
-                .mapToLong(reading -> reading.at(now))
-                .toArray();
+                .toList();
 
         long time = before;
-        if (!established && others.length > 0) {
+        if (established) {
+            time = followPeers(before, others, now);
+        } else if (!others.isEmpty()) {
             established = true;
-            time = lowerMedian(LongStream.of(others));
-        } else if (!established && enoughPeersReplied(now) && (hasSeenLog || !checksStart.getAsBoolean())) {
+            long earliest = lowerMedian(others.stream().mapToLong(peer -> peer.earliest(now)));
+            long latest = lowerMedian(others.stream().mapToLong(peer -> peer.latest(now)));
+            time = earliest <= target && target <= latest + DEVIATION_MILLIS_MAX ? target : earliest;
+        } else if (enoughPeersReplied(now) && (hasSeenLog || !checksStart.getAsBoolean())) {
             established = true;
             startedFromLog = isImplausible(target);
             time = startedFromLog ? before : target;
         }
-        long reached = LongStream.of(others).reduce(loggedMillis.getAsLong(), Math::max);
-        time = Math.max(time, Math.min(target, reached));
-
-        long median = lowerMedian(LongStream.concat(LongStream.of(time), LongStream.of(others)));
-        long ceiling = Math.max(target, median);
-        if (median - time > tolerance.toMillis()) {
-            time = median;
-        } else if (time - ceiling > tolerance.toMillis()) {
-            time = ceiling;
+        long reached = Math.min(target, loggedMillis.getAsLong());
+        // A smaller lead may come from this node's own entries, which must not keep it from following its peers.
+        if (reached - time > SegmentClocks.OFFSET_MILLIS_MIN) {
+            time = reached;
         }
         startedFromLog &= target - time > tolerance.toMillis();
         if (time != before) {
             running.stepTo(time);
         }
+    }
+
+    /**
+     * Returns the time nearest to {@code own} that agrees with the median of the lease clocks. The nodes slew at different times
+     * and rates, so each heartbeat corrects them before their difference can shorten a lease.
+     *
+     * <p>One clock outvotes a median that is far behind the wall time, if that clock has the wall time. The other nodes were
+     * suspended then, or the operator has confirmed the time. {@link SegmentClocks} reports so large an offset to the log, which
+     * gives leases back the time that the step skips.
+     */
+    private long followPeers(long own, List<Reading> others, long now) {
+        // A peer that is slowing down has hardly advanced since its reading.
+        long low = reachedByMajority(own, others.stream().mapToLong(Reading::millis));
+        long high = reachedByMajority(own, others.stream().mapToLong(peer -> peer.latest(now)));
+        long agreed = Math.max(low, Math.min(own, high + DEVIATION_MILLIS_MAX));
+        long wallTime = wall.medianMillis();
+        if (wallTime - high <= SegmentClocks.OFFSET_MILLIS_MIN) {
+            return agreed;
+        }
+        LongStream settled = others.stream()
+                .filter(peer -> now - peer.returnedNanos > RETURN_NANOS)
+                .mapToLong(Reading::millis);
+        return LongStream.concat(LongStream.of(own), settled)
+                .filter(time -> Math.abs(time - wallTime) <= tolerance.toMillis())
+                .reduce(agreed, Math::max);
+    }
+
+    /** Returns the lower median of all nodes' clocks, where an unknown clock counts as the earliest known one. */
+    private long reachedByMajority(long own, LongStream others) {
+        long[] sorted = LongStream.concat(LongStream.of(own), others).sorted().toArray();
+        return sorted[Math.max(0, sorted.length - wall.majority())];
     }
 
     private boolean enoughPeersReplied(long now) {

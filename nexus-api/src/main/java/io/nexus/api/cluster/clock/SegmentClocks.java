@@ -66,8 +66,8 @@ public final class SegmentClocks implements TimestampSource {
         if (time.isEmpty() || logged <= time.getAsLong()) {
             return time;
         }
-        return OptionalLong.of(
-                ahead.computeIfAbsent(segment, unused -> new HalfSpeedClock()).advance(logged, nanos.getAsLong()));
+        return OptionalLong.of(ahead.computeIfAbsent(segment, unused -> new HalfSpeedClock())
+                .advance(logged, time.getAsLong(), nanos.getAsLong()));
     }
 
     /** Blocks for at most two point reads. */
@@ -114,17 +114,23 @@ public final class SegmentClocks implements TimestampSource {
                 + "; see \"Wrong clocks\" in docs/operations/troubleshooting.md.");
     }
 
+    /** Runs at half the speed of the lease clock, so that one that is slowing down also reaches it. */
     private static final class HalfSpeedClock {
         private long baseMillis;
+        private long baseLeaseMillis;
         private long baseNanos;
         private long latestMillis;
 
-        long advance(long loggedMillis, long nowNanos) {
+        long advance(long loggedMillis, long leaseMillis, long nowNanos) {
             if (loggedMillis > latestMillis) { // another clock stamped that entry
                 baseMillis = loggedMillis;
+                baseLeaseMillis = leaseMillis;
                 baseNanos = nowNanos;
             }
-            latestMillis = baseMillis + TimeUnit.NANOSECONDS.toMillis(nowNanos - baseNanos) / 2;
+            long elapsed = TimeUnit.NANOSECONDS.toMillis(nowNanos - baseNanos);
+            // The lease clock may have stepped.
+            long advanced = Math.max(elapsed / 10, Math.min(elapsed, leaseMillis - baseLeaseMillis));
+            latestMillis = Math.max(latestMillis, baseMillis + advanced / 2);
             return latestMillis;
         }
     }

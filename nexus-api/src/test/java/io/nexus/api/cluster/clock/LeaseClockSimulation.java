@@ -9,10 +9,12 @@ import java.util.concurrent.TimeUnit;
 /** Nodes with real {@link LeaseClock}s and simulated time. They exchange heartbeats, and a leader stamps one shared log. */
 final class LeaseClockSimulation {
     static final long HEARTBEAT_MILLIS = 500;
+    static final int SEGMENTS = 2;
 
     private final List<Node> nodes = new ArrayList<>();
     private long realMillis = 1_800_000_000_000L;
     private long logMillis;
+    private final long[] segmentMillis = new long[SEGMENTS];
     private int leader;
     boolean isAtLevel3 = true;
 
@@ -20,6 +22,7 @@ final class LeaseClockSimulation {
     final class Node {
         long wallOffsetMillis;
         long monotonicOffsetMillis;
+        long requestMillis;
         boolean reachable = true;
         boolean hasLog = true;
         /** Stamps by the wall time and publishes no lease clock. */
@@ -28,11 +31,11 @@ final class LeaseClockSimulation {
         private final String id;
         private ClockGuard guard;
         private LeaseClock clock;
+        private SegmentClocks segments;
 
         private Node(String id) {
             this.id = id;
-            guard = newGuard();
-            clock = newClock(guard);
+            restart();
         }
 
         LeaseClock clock() {
@@ -42,6 +45,7 @@ final class LeaseClockSimulation {
         void restart() {
             guard = newGuard();
             clock = newClock(guard);
+            segments = new SegmentClocks(clock, this::nanos, segment -> segmentMillis[segment], (segment, key) -> null);
         }
 
         private ClockGuard newGuard() {
@@ -64,14 +68,27 @@ final class LeaseClockSimulation {
             return TimeUnit.MILLISECONDS.toNanos(realMillis + monotonicOffsetMillis);
         }
 
-        private void sendHeartbeats() {
+        /** Appends an entry to a segment's log, as its leader does, and returns the log's time. */
+        long stamp(int segment) {
+            segmentMillis[segment] =
+                    Math.max(segmentMillis[segment], segments.millis(segment).orElse(0));
+            logMillis = Math.max(logMillis, segmentMillis[segment]);
+            return segmentMillis[segment];
+        }
+
+        void sendHeartbeats() {
             List<Node> others =
                     nodes.stream().filter(node -> !node.id.equals(id)).toList();
             clock.setPeers(others.stream().map(node -> node.id).toList());
             for (Node other : others) {
                 if (reachable && other.reachable) {
                     long lease = other.oldVersion ? 0 : other.clock.publishedMillis();
-                    clock.record(other.id, other.clock.wallMillis(), lease, nanos(), nanos());
+                    clock.record(
+                            other.id,
+                            other.clock.wallMillis(),
+                            lease,
+                            nanos() - TimeUnit.MILLISECONDS.toNanos(requestMillis),
+                            nanos());
                 }
             }
         }

@@ -208,8 +208,7 @@ final class LeaseClockTest {
     @Test
     void anyStepsRestartsAndLeaders_logClockKeepsItsRateLimits() {
         long first = Long.getLong("seed", BaseSeed.get());
-        // Two leaders may lie on opposite sides of the median, each by the maximum and a heartbeat of drift.
-        long tolerance = 2 * (ClockGuard.Settings.DEFAULT.max().toMillis() + LeaseClockSimulation.HEARTBEAT_MILLIS);
+        long tolerance = ClockGuard.Settings.DEFAULT.max().toMillis();
         for (long seed = first; seed < first + 10; seed++) {
             Random random = new Random(seed);
             int size = 1 + random.nextInt(4);

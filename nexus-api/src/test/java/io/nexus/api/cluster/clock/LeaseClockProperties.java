@@ -1,0 +1,139 @@
+package io.nexus.api.cluster.clock;
+
+import static io.nexus.api.cluster.clock.LeaseClockSimulation.HEARTBEAT_MILLIS;
+import static io.nexus.api.cluster.clock.LeaseClockSimulation.SEGMENTS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexus.crdt.BaseSeed;
+import java.time.Duration;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Measures after every entry how early a lease can end. Two segments change their leaders, while wall clocks step by seconds or
+ * by minutes, nodes restart, and a follower is cut off. Repeat a failure with {@code -Dseed=<n>}.
+ */
+final class LeaseClockProperties {
+    /** A BNG's deadline has a margin of two seconds, and rounding can take one of them. */
+    private static final long EARLY_MILLIS_MAX = 1_000;
+
+    @Test
+    void wrongWallClocks_endNoLeaseBeforeItsBngsDeadline() {
+        long first = Long.getLong("seed", BaseSeed.get());
+        for (long seed = first; seed < first + Integer.getInteger("nexus.seeds", 10); seed++) {
+            check(seed);
+        }
+    }
+
+    /** A returning node changes the wall time (432, 2577), or one of four is missing while the others slow down (873, 1001). */
+    @ParameterizedTest
+    @ValueSource(longs = {432, 2577, 873, 1001})
+    void cutOffNode_endsNoLeaseBeforeItsBngsDeadline(long seed) {
+        check(seed);
+    }
+
+    private static void check(long seed) {
+        Run run = new Run(seed);
+        for (int step = 0; step < 30; step++) {
+            run.injectFault();
+            run.passTime();
+            assertThat(run.earlyMillis).as("seed %d, step %d", seed, step).isLessThanOrEqualTo(EARLY_MILLIS_MAX);
+        }
+    }
+
+    private static final class Run {
+        private final Random random;
+        private final int size;
+        private final LeaseClockSimulation cluster;
+        private final Log[] logs = new Log[SEGMENTS];
+        private long earlyMillis;
+
+        Run(long seed) {
+            random = new Random(seed);
+            size = 1 + random.nextInt(5);
+            cluster = new LeaseClockSimulation(size);
+            cluster.run(Duration.ofSeconds(5));
+            for (int segment = 0; segment < SEGMENTS; segment++) {
+                logs[segment] = new Log(cluster.node(0).stamp(segment));
+            }
+        }
+
+        void injectFault() {
+            long range = new long[] {0, 2_000, 10_000, 3_600_000}[random.nextInt(4)];
+            long offset = random.nextLong(-range, range + 1);
+            LeaseClockSimulation.Node node = cluster.node(random.nextInt(size));
+            LeaseClockSimulation.Node last = cluster.node(size - 1);
+            switch (random.nextInt(5)) {
+                case 0 -> cluster.setAllWallOffsets(Duration.ofMillis(offset));
+                case 1 -> node.wallOffsetMillis = offset;
+                case 2 -> node.requestMillis = random.nextInt(100);
+                case 3 -> {
+                    last.reachable = size < 3 || !last.reachable;
+                    for (Log log : logs) {
+                        log.leader = 0;
+                    }
+                }
+                default -> {
+                    if (size > 1) {
+                        node.restart();
+                    }
+                }
+            }
+        }
+
+        /** The nodes send their heartbeats in turn. A node can lead once it has sent a round. */
+        void passTime() {
+            long turnMillis = HEARTBEAT_MILLIS / size;
+            int turns = size * (4 + random.nextInt(480));
+            for (int turn = 0; turn < turns; turn++) {
+                cluster.skip(Duration.ofMillis(turnMillis));
+                int candidate = random.nextInt(size);
+                if (turn >= size && random.nextInt(50) == 0 && cluster.node(candidate).reachable) {
+                    logs[random.nextInt(SEGMENTS)].leader = candidate;
+                }
+                stampAll(turnMillis);
+                cluster.node(turn % size).sendHeartbeats();
+                stampAll(0);
+            }
+        }
+
+        private void stampAll(long elapsedMillis) {
+            for (int segment = 0; segment < SEGMENTS; segment++) {
+                Log log = logs[segment];
+                LeaseClockSimulation.Node leader = cluster.node(log.leader);
+                long stamp = leader.stamp(segment);
+                log.idleMillis += elapsedMillis;
+                leader.clock().clusterWallMillis().ifPresent(wall -> log.append(stamp, wall));
+                earlyMillis = Math.max(earlyMillis, (long) log.gainMillis);
+            }
+        }
+    }
+
+    private static final class Log {
+        int leader;
+        long idleMillis;
+
+        /** How much more than 101 % of real time has passed in the log, for the lease that fares worst. */
+        double gainMillis;
+
+        private long timeMillis;
+        private boolean isReportedBehind;
+
+        Log(long timeMillis) {
+            this.timeMillis = timeMillis;
+        }
+
+        /** A step that ends a reported offset does not count, because leases get that time back ({@code ClockStepsTest}). */
+        void append(long stamp, long wallMillis) {
+            boolean isBehind = wallMillis - stamp > SegmentClocks.OFFSET_MILLIS_MIN / (isReportedBehind ? 2 : 1);
+            if (isBehind || !isReportedBehind) {
+                gainMillis = Math.max(0, gainMillis + (stamp - timeMillis) - 1.01 * idleMillis);
+            }
+            isReportedBehind = isBehind;
+            timeMillis = stamp;
+            idleMillis = 0;
+        }
+    }
+}
