@@ -210,7 +210,7 @@ final class BatchDispatcher {
         ApiCall.Sender sender = call.sender();
         if (sender != null) {
             state.guard.called(sender.pool(), sender.bng(), 0);
-            learning.onUpdate(sender.pool(), sender.bng(), transaction.clockMillis(), 0, false);
+            learning.onCall(sender);
         }
         return outcome;
     }

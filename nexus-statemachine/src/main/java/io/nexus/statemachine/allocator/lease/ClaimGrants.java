@@ -208,7 +208,7 @@ public record ClaimGrants(BatchTransaction transaction, RenewHandler renewHandle
         }
         String owner =
                 gateway.isEmpty() && session != null ? lease.row().attachment().gateway() : gateway;
-        transaction.call().heardFrom(lease.pool(), owner);
+        transaction.call().heardFrom(lease.pool(), owner, gateway.isEmpty());
         renewHandler.extend(lease, terms, Stage.ACTIVE, new Attachment(owner, at.circuit()));
         AllocationRow row = lease.row();
         Predicate<Claim> isSender = claim -> claim.mayContinue()

@@ -8,6 +8,7 @@ import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.session.LoginRules;
 import io.nexus.statemachine.allocator.session.ReportInterval;
 import io.nexus.statemachine.allocator.session.SessionLiveness;
+import io.nexus.statemachine.allocator.state.ApiCall;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.LostWrites;
 import io.nexus.statemachine.allocator.state.PoolState;
@@ -393,6 +394,15 @@ public final class LearningHandler {
      * @param isUnheard the report is the first since the loss to show that its address is in use
      */
     public void onUpdate(PoolState pool, Bng bng, long sentAtMillis, long intervalMillis, boolean isUnheard) {
+        update(pool, bng, sentAtMillis, intervalMillis, isUnheard, false);
+    }
+
+    public void onCall(ApiCall.Sender sender) {
+        update(sender.pool(), sender.bng(), now, 0, false, sender.isInferred());
+    }
+
+    private void update(
+            PoolState pool, Bng bng, long sentAtMillis, long intervalMillis, boolean isUnheard, boolean isInferred) {
         if (!pool.lostWrites().isLearning()
                 || sentAtMillis < pool.lostWrites().endedMillis()
                 || state.recovery.rejectionForPool(pool.instance()) != null) {
@@ -414,7 +424,12 @@ public final class LearningHandler {
                 LongSupplier leases = () -> pool.bngs().unitsOf(each.bng()).getLongCardinality();
                 BngProgress next = periods().afterReport(each, sentAtMillis, interval, isUnheard, leases);
                 until = Math.max(until, periods().earliestEnd(each, next, sentAtMillis, leases));
-                bngs.set(i, next);
+                bngs.set(
+                        i,
+                        isInferred && !each.isDone()
+                                ? ReportingPeriods.outlastingLostLeases(
+                                        next, pool.lostWrites().endedMillis())
+                                : next);
             }
         }
         learn(pool, until, bngs);

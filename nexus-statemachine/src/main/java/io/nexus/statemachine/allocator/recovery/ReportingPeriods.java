@@ -80,6 +80,16 @@ record ReportingPeriods(SegmentRules rules, long outageEndedMillis) {
                 : 0;
     }
 
+    /**
+     * Returns a period that cannot end before a lease time, or two intervals, after the loss. The BNG may be cut off while its
+     * standby renews without an id, and its lost leases are valid until then.
+     */
+    static BngProgress outlastingLostLeases(BngProgress period, long lossEndedMillis) {
+        long earliest = lossEndedMillis + 2 * period.intervalMillis() - period.neededMillis();
+        long first = Math.max(period.firstMillis(), Math.min(earliest, period.lastMillis()));
+        return new BngProgress(period.bng(), period.intervalMillis(), first, period.lastMillis());
+    }
+
     /** Returns the time up to which this BNG's reports or calls can have prolonged the wait. */
     static long latestEnd(BngProgress period) {
         return period.isNewcomer()

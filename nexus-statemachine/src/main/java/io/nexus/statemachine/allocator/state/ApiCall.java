@@ -20,8 +20,12 @@ public final class ApiCall {
     private final BiPredicate<PoolState, String> synchronizes;
     private @Nullable Sender sender;
 
-    /** A BNG, and the pool that it has called. */
-    public record Sender(PoolState pool, Bng bng, boolean synchronizes) {}
+    /**
+     * A BNG, and the pool that it has called.
+     *
+     * @param isInferred the call is a renewal without a gateway id, which the BNG's standby may have sent
+     */
+    public record Sender(PoolState pool, Bng bng, boolean synchronizes, boolean isInferred) {}
 
     public ApiCall(@Nullable Command proposed, BiPredicate<PoolState, String> synchronizes) {
         this.proposed = proposed;
@@ -34,10 +38,14 @@ public final class ApiCall {
 
     /** Notes that the BNG can reach the pool. Returns false if the command makes no claim, or names no BNG. */
     public boolean heardFrom(PoolState pool, String gateway) {
+        return heardFrom(pool, gateway, false);
+    }
+
+    public boolean heardFrom(PoolState pool, String gateway, boolean isInferred) {
         if (proposed == null || gateway.isEmpty() || !new Attachment(gateway, "").isPossible()) {
             return false;
         }
-        sender = new Sender(pool, Bng.ofApi(gateway), synchronizes.test(pool, gateway));
+        sender = new Sender(pool, Bng.ofApi(gateway), synchronizes.test(pool, gateway), isInferred);
         return true;
     }
 

@@ -197,8 +197,9 @@ final class ApiLimits implements ApiObserver {
         boolean sharesId = isOnUnnamedStandby(session)
                 || renewedByStandbyMillis.getOrDefault(session.bng.id, 0L) > session.deadlineMillis();
         boolean isOverdue = sharesId && loop.now() - session.deadlineMillis() >= ApiSimulation.LEASE_SECONDS * 1_000;
-        boolean seemsHeard =
-                forgotten.contains(session) && renewedByStandbyMillis.getOrDefault(session.bng.id, 0L) > lostMillis;
+        boolean seemsHeard = forgotten.contains(session)
+                && renewedByStandbyMillis.getOrDefault(session.bng.id, 0L) > lostMillis
+                && loop.now() >= session.deadlineMillis();
         return isOverdue || seemsHeard || mistaken.contains(session) ? Exemption.UNNAMED_STANDBY : null;
     }
 

@@ -13,6 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Fixed sequences of calls for the faults that the {@link ApiSimulation} has found. A call takes eight seconds. */
 class ApiSequencesTest {
@@ -242,6 +244,24 @@ class ApiSequencesTest {
         call(ApiRequest.release(first.allocation(), pool, "a", first.token()));
 
         assertThat(call(ApiRequest.renew(running, pool, "a")).refusal()).isNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "a"})
+    void standbyWithoutAnId_endsNoWaitBeforeTheDeadlinesOfLostLeases(String firstCaller) {
+        Allocation onStandby = allocate("a");
+        Map<Integer, SegmentImage> backup = backUp();
+        long deadlineMillis = run.loop().now() + 600_000;
+        call(ApiRequest.allocate("bob", pool, "a"));
+        repairs.restore(backup);
+
+        call(ApiRequest.renew(onStandby, pool, firstCaller));
+        while (run.loop().now() < deadlineMillis + 60_000
+                && !cluster.learningPools().isEmpty()) {
+            call(ApiRequest.renew(onStandby, pool, ""));
+        }
+        assertThat(cluster.learningPools()).isEmpty();
+        assertThat(run.loop().now()).isGreaterThan(deadlineMillis);
     }
 
     /** Lets the BNG call for another subscriber about once a minute. */
