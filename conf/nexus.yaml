@@ -94,8 +94,8 @@ limits:
   # Offset from the cluster's median clock above which the node's status shows a warning. (duration
   # from 10ms to 1h; NEXUS_CLOCK_OFFSET_WARN)
   clock_offset_warn: 500ms
-  # Offset from the cluster's median clock above which the node uses the median for lease
-  # timestamps. (duration from 10ms to 1h; NEXUS_CLOCK_OFFSET_MAX)
+  # Offset from the cluster's median clock above which a wall clock counts as wrong. (duration from
+  # 10ms to 1h; NEXUS_CLOCK_OFFSET_MAX)
   clock_offset_max: 2s
   # Maximum concurrent watches, gRPC and HTTP combined. Further watchers must use another node.
   # (whole number from 0 to 100000; NEXUS_WATCHERS)

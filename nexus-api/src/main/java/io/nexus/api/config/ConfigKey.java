@@ -138,7 +138,7 @@ public enum ConfigKey {
             "limits.clock_offset_max",
             ValueKind.duration("10ms", "1h"),
             "2s",
-            "Offset from the cluster's median clock above which the node uses the median for lease" + " timestamps."),
+            "Offset from the cluster's median clock above which a wall clock counts as wrong."),
     WATCHERS(
             "limits.watchers",
             ValueKind.count(0, 100_000),

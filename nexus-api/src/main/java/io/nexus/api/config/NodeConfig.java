@@ -159,7 +159,7 @@ public record NodeConfig(
      * @param requestTimeout the timeout for requests without a deadline
      * @param grpcCalls the maximum number of calls in flight on one connection
      * @param clockOffsetWarn the offset from the cluster's median clock above which the node warns
-     * @param clockOffsetMax the offset above which the node uses the median instead of its own clock
+     * @param clockOffsetMax the offset above which a wall clock counts as wrong
      * @param watchWindowBytes the heap for recent changes of all segments
      */
     public record Limits(

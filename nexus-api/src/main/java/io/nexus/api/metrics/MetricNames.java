@@ -245,7 +245,7 @@ public final class MetricNames {
                     "1 if a leader with a quorum confirmed the local replica in the last 5 seconds; absent for an unused segment",
                     "segment"),
             gauge(CLOCK_OFFSET, "Local wall clock minus the cluster median"),
-            gauge(CLOCK_CORRECTED, "1 while lease timestamps use the cluster median because of clock skew"),
+            gauge(CLOCK_CORRECTED, "1 while the wall clock is beyond the maximum offset from the cluster median"),
             gauge(LEASE_CLOCK_LAG, "Cluster wall time minus the lease clock; far from 0 after a clock step"),
             gauge(LOG_AHEAD, "How far the latest log entry is ahead of the cluster wall time"),
             gauge(DISK_FREE, "Space available to the node on the file system of its data directory"),

@@ -21,8 +21,9 @@ import org.slf4j.LoggerFactory;
  * carries the peer's wall clock, and this class extrapolates each reading with the local monotonic clock. A step of the
  * local wall clock is therefore detected at the next timestamp, without waiting for a heartbeat.
  *
- * <p>The local wall clock is used while it is within {@code max} of the median of all clocks. Otherwise the median is
- * used, and status and metrics report the correction. The node keeps its leaderships: transferring them would rely on
+ * <p>The local wall clock is used while it is within the measurement error of the median of all clocks. Otherwise the median is
+ * used. Beyond {@code max}, status and metrics report the correction.
+ * The node keeps its leaderships: transferring them would rely on
  * the peers' clocks just the same, and a wrong clock impairs nothing else.
  *
  * <p>With an even number of clocks, the lower median is used. Two nodes cannot tell which of them is wrong, and the
@@ -57,7 +58,7 @@ public final class ClockGuard {
      * Limits on the offset between the local clock and the median.
      *
      * @param warn a larger offset produces a status warning
-     * @param max with a larger offset the median replaces the local clock; at least {@code warn}
+     * @param max with a larger offset the local clock counts as wrong; at least {@code warn}
      */
     public record Settings(Duration warn, Duration max) {
         public static final Settings DEFAULT = new Settings(Duration.ofMillis(500), Duration.ofSeconds(2));
@@ -134,7 +135,8 @@ public final class ClockGuard {
         }
         long local = wall.millis();
         long median = median(local, now);
-        return OptionalLong.of(Math.abs(local - median) <= settings.max.toMillis() ? local : median);
+        long error = Math.min(settings.max.toMillis(), TimeUnit.NANOSECONDS.toMillis(MAX_ROUND_TRIP_NANOS) / 2);
+        return OptionalLong.of(Math.abs(local - median) <= error ? local : median);
     }
 
     /** Returns the median of the wall clocks, which is the same on all nodes that hear each other. */
@@ -148,7 +150,7 @@ public final class ClockGuard {
         return local - median(local, nanos.getAsLong());
     }
 
-    /** Returns whether the median is being used instead of the local clock. */
+    /** Returns whether the local clock is more than {@code max} from the median. */
     public boolean corrected() {
         return state(offsetMillis()) == State.CORRECTED;
     }
@@ -160,12 +162,9 @@ public final class ClockGuard {
         if (state == State.AGREES) {
             return Optional.empty();
         }
-        String consequence = state == State.CORRECTED
-                ? "leases use the median instead"
-                : "beyond " + settings.max.toMillis() + " ms, leases use the median instead";
         return Optional.of("this node's clock is " + Math.abs(offset) + " ms " + (offset > 0 ? "ahead of" : "behind")
                 + " the median of the cluster's clocks (other clocks known: " + readings.size() + "): synchronize it; "
-                + consequence);
+                + "leases use the median instead");
     }
 
     private boolean hasEnoughReadings(long now) {

@@ -167,9 +167,10 @@ public final class LeaseClock implements TimestampSource {
                     + " and misdates new history. If the wall clock is wrong, correct it. If it is right, run"
                     + " `nexus clock confirm` with today's date.");
         }
-        String effect = lag > 0
-                ? "Expiry times read that much too early. `nexus clock confirm` adopts the wall time at once."
-                : "Expiry times read that much too late.";
+        String remedy =
+                lag > SegmentClocks.OFFSET_MILLIS_MIN ? " `nexus clock confirm` adopts the wall time at once." : "";
+        String effect =
+                lag > 0 ? "Expiry times read that much too early." + remedy : "Expiry times read that much too late.";
         return Optional.of("The lease clock is " + Math.abs(lag) + " ms " + (lag > 0 ? "behind" : "ahead of")
                 + " the wall clock, because a clock was stepped or the machine was suspended. If the wall clock is wrong,"
                 + " correct it; otherwise the lease clock converges gradually. " + effect);

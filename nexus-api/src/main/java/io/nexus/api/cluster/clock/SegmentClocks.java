@@ -22,20 +22,27 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A timestamp is normally the {@link LeaseClock}. A log's time cannot go back, so a log that is ahead of the lease clock
  * runs on at half speed until the two meet. Its leases still expire and its sessions leave history. For example, a log that
- * is an hour ahead is right after two hours. The other segments do not follow it. Thread-safe.
+ * is an hour ahead is right after two hours. The other segments do not follow it. From feature level 3, a
+ * {@link StepLimiter} delays the forward steps. Thread-safe.
  */
 public final class SegmentClocks implements TimestampSource {
-    /** A smaller offset, or a smaller change of one, is not reported. */
+    /** A smaller offset, or a smaller decrease of one, is not reported. */
     static final long OFFSET_MILLIS_MIN = 5_000;
+
+    /** A log that falls further behind by this much is told so, because it gives back only the offset that it knows. */
+    private static final long INCREASE_MILLIS_MIN = 500;
 
     /** A smaller offset comes from drift or a paused machine, and casts doubt on one day at most. */
     private static final long DRIFT_MILLIS_MAX = 60_000;
+
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final LeaseClock clock;
     private final LongSupplier nanos;
     private final IntToLongFunction loggedMillis;
     private final RowReader rows;
     private final Map<Integer, HalfSpeedClock> ahead = new HashMap<>();
+    private final Map<Integer, StepLimiter> limiters = new HashMap<>();
 
     /** Reads a row of this node's replica. */
     @FunctionalInterface
@@ -62,17 +69,36 @@ public final class SegmentClocks implements TimestampSource {
     @Override
     public synchronized OptionalLong millis(int segment) {
         long logged = loggedMillis.applyAsLong(segment);
-        OptionalLong time = clock.millis();
-        if (time.isEmpty() || logged <= time.getAsLong()) {
+        long now;
+        OptionalLong time;
+        do { // a pause between the two readings would look like a step
+            now = nanos.getAsLong();
+            time = clock.millis();
+        } while (nanos.getAsLong() - now > PAUSE_NANOS);
+        if (time.isEmpty()) {
             return time;
         }
-        return OptionalLong.of(ahead.computeIfAbsent(segment, unused -> new HalfSpeedClock())
-                .advance(logged, time.getAsLong(), nanos.getAsLong()));
+        long wanted = logged <= time.getAsLong()
+                ? time.getAsLong()
+                : ahead.computeIfAbsent(segment, unused -> new HalfSpeedClock()).advance(logged, time.getAsLong(), now);
+        StepLimiter limiter = limiters.get(segment);
+        if (limiter == null) {
+            return OptionalLong.of(wanted);
+        }
+        boolean endsOffset = Math.abs(clock.clusterWallMillis().orElse(0) - wanted) <= OFFSET_MILLIS_MIN / 2;
+        return OptionalLong.of(limiter.limit(wanted, endsOffset, logged, now));
     }
 
     /** Blocks for at most two point reads. */
     @Override
     public Optional<Command> offsetCommand(int segment) {
+        if (!isAtLevel3(segment)) {
+            return Optional.empty();
+        }
+        long known = ClockRow.decode(rows.get(segment, RowKeys.clock())).offsetMillis();
+        synchronized (this) {
+            limiters.computeIfAbsent(segment, unused -> new StepLimiter()).setKnownOffset(known);
+        }
         OptionalLong before = millis(segment);
         OptionalLong wall = clock.clusterWallMillis();
         if (before.isEmpty() || wall.isEmpty()) {
@@ -81,12 +107,11 @@ public final class SegmentClocks implements TimestampSource {
         // Two readings enclose the wall time, so that a pause of this thread does not look like an offset.
         long after = millis(segment).orElse(before.getAsLong());
         long measured = Math.max(0, wall.getAsLong() - after) + Math.min(0, wall.getAsLong() - before.getAsLong());
-        long known = ClockRow.decode(rows.get(segment, RowKeys.clock())).offsetMillis();
         long offset = Math.abs(measured) > (known == 0 ? OFFSET_MILLIS_MIN : OFFSET_MILLIS_MIN / 2) ? measured : 0;
         boolean isNews = Long.signum(offset) != Long.signum(known)
                 || known - offset > OFFSET_MILLIS_MIN
-                || (offset > 0 && offset - known > OFFSET_MILLIS_MIN);
-        if (!isNews || !isAtLevel3(segment)) {
+                || (offset > 0 && offset - known > INCREASE_MILLIS_MIN);
+        if (!isNews) {
             return Optional.empty();
         }
         long ageMax = Math.abs(offset) < DRIFT_MILLIS_MAX ? TimeUnit.DAYS.toMillis(1) : Long.MAX_VALUE;

@@ -13,7 +13,7 @@ final class SlewingClock {
     static final Duration HOLD = Duration.ofMinutes(5);
 
     /** The maximum rate above real time, which bounds how early a lease can end. */
-    private static final long SLEW_PERCENT = 1;
+    static final long SLEW_PERCENT = 1;
 
     /**
      * The clock sheds a large lead much faster. While it is ahead, callers read an expiry time as later than it really

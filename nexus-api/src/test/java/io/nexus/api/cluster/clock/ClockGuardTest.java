@@ -80,12 +80,14 @@ final class ClockGuardTest {
     }
 
     @Test
-    void clockIsALittleOff_isUsedAndSaid() {
+    void clockIsALittleOff_isUsedWithinTheMeasurementError() {
         agree();
+        offMillis = 200;
+        assertThat(guard.millis()).hasValue(now + 200);
         offMillis = 499;
         assertThat(guard.warning()).isEmpty();
         offMillis = 501;
-        assertThat(guard.millis()).hasValue(now + 501);
+        assertThat(guard.millis()).hasValue(now);
         assertThat(guard.warning()).get().asString().contains("501 ms ahead of");
         assertThat(guard.corrected()).isFalse();
     }

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -32,6 +33,30 @@ final class LeaseClockProperties {
     @ValueSource(longs = {432, 2577, 873, 1001})
     void cutOffNode_endsNoLeaseBeforeItsBngsDeadline(long seed) {
         check(seed);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-1900, 0, 0", "0, 4000, 0", "0, 8000, 0", "0, 0, 3000", "0, 0, 60000", "0, 0, 3600000"})
+    void singleReplicaReturnsBehindItsPeers_endsNoLeaseEarly_andCatchesUp(
+            long ownOffset, long othersOffset, long suspended) {
+        LeaseClockSimulation cluster = new LeaseClockSimulation(3);
+        LeaseClockSimulation.Node node = cluster.node(2);
+        cluster.run(Duration.ofSeconds(5));
+        Log log = new Log(node.stamp(0));
+        node.reachable = false;
+        cluster.setAllWallOffsets(Duration.ofMillis(othersOffset));
+        cluster.skip(Duration.ofMillis(suspended));
+        node.monotonicOffsetMillis = -suspended;
+        node.wallOffsetMillis = ownOffset - suspended;
+        node.hasLog = false;
+        for (int second = 0; second < 2_000; second++) {
+            node.reachable = second > 1_200;
+            cluster.run(Duration.ofSeconds(1));
+            log.idleMillis = 1_000;
+            log.append(node.stamp(0), cluster.knownOffsetMillis(0));
+            assertThat(log.gainMillis).isLessThanOrEqualTo(EARLY_MILLIS_MAX);
+        }
+        assertThat(log.timeMillis).isEqualTo(cluster.node(0).clock().wallMillis());
     }
 
     private static void check(long seed) {
@@ -104,8 +129,9 @@ final class LeaseClockProperties {
                 Log log = logs[segment];
                 LeaseClockSimulation.Node leader = cluster.node(log.leader);
                 long stamp = leader.stamp(segment);
+                long offset = cluster.knownOffsetMillis(segment);
                 log.idleMillis += elapsedMillis;
-                leader.clock().clusterWallMillis().ifPresent(wall -> log.append(stamp, wall));
+                leader.clock().clusterWallMillis().ifPresent(wall -> log.append(stamp, offset));
                 earlyMillis = Math.max(earlyMillis, (long) log.gainMillis);
             }
         }
@@ -119,19 +145,20 @@ final class LeaseClockProperties {
         double gainMillis;
 
         private long timeMillis;
-        private boolean isReportedBehind;
+        private long offsetMillis;
 
         Log(long timeMillis) {
             this.timeMillis = timeMillis;
         }
 
-        /** A step that ends a reported offset does not count, because leases get that time back ({@code ClockStepsTest}). */
-        void append(long stamp, long wallMillis) {
-            boolean isBehind = wallMillis - stamp > SegmentClocks.OFFSET_MILLIS_MIN / (isReportedBehind ? 2 : 1);
-            if (isBehind || !isReportedBehind) {
-                gainMillis = Math.max(0, gainMillis + (stamp - timeMillis) - 1.01 * idleMillis);
-            }
-            isReportedBehind = isBehind;
+        /** Leases get back a long gap in a log with an offset, or an offset that ends ({@code ClockStepsTest}). */
+        void append(long stamp, long nextOffsetMillis) {
+            long gap = stamp - timeMillis;
+            long givenBack = offsetMillis != 0 && gap > 90_000
+                    ? gap
+                    : nextOffsetMillis == 0 && offsetMillis <= 100_000 ? Math.max(0, offsetMillis) : 0;
+            gainMillis = Math.max(0, gainMillis + (gap - givenBack) - 1.01 * idleMillis);
+            offsetMillis = nextOffsetMillis;
             timeMillis = stamp;
             idleMillis = 0;
         }

@@ -1,5 +1,11 @@
 package io.nexus.api.cluster.clock;
 
+import io.nexus.statemachine.command.ExpiryCommand;
+import io.nexus.statemachine.model.ExpiryLimits;
+import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.rows.ClockRow;
+import io.nexus.statemachine.rows.ExpiryGuardRow;
+import io.nexus.statemachine.rows.RowKeys;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -10,11 +16,14 @@ import java.util.concurrent.TimeUnit;
 final class LeaseClockSimulation {
     static final long HEARTBEAT_MILLIS = 500;
     static final int SEGMENTS = 2;
+    private static final byte[] GUARD =
+            new ExpiryGuardRow(ExpiryLimits.DEFAULT.at(FeatureLevel.LEVEL_3, false)).encode();
 
     private final List<Node> nodes = new ArrayList<>();
     private long realMillis = 1_800_000_000_000L;
     private long logMillis;
     private final long[] segmentMillis = new long[SEGMENTS];
+    private final long[] knownOffsetMillis = new long[SEGMENTS];
     private int leader;
     boolean isAtLevel3 = true;
 
@@ -45,7 +54,8 @@ final class LeaseClockSimulation {
         void restart() {
             guard = newGuard();
             clock = newClock(guard);
-            segments = new SegmentClocks(clock, this::nanos, segment -> segmentMillis[segment], (segment, key) -> null);
+            segments = new SegmentClocks(
+                    clock, this::nanos, segment -> segmentMillis[segment], LeaseClockSimulation.this::row);
         }
 
         private ClockGuard newGuard() {
@@ -70,6 +80,9 @@ final class LeaseClockSimulation {
 
         /** Appends an entry to a segment's log, as its leader does, and returns the log's time. */
         long stamp(int segment) {
+            if (segments.offsetCommand(segment).orElse(null) instanceof ExpiryCommand.SetClockOffset set) {
+                knownOffsetMillis[segment] = set.offsetMillis();
+            }
             segmentMillis[segment] =
                     Math.max(segmentMillis[segment], segments.millis(segment).orElse(0));
             logMillis = Math.max(logMillis, segmentMillis[segment]);
@@ -98,6 +111,17 @@ final class LeaseClockSimulation {
         for (int i = 0; i < size; i++) {
             nodes.add(new Node("n" + i));
         }
+    }
+
+    private byte[] row(int segment, byte[] key) {
+        return RowKeys.kind(key) == RowKeys.CLOCK
+                ? new ClockRow(knownOffsetMillis[segment], List.of()).encode()
+                : GUARD;
+    }
+
+    /** The offset from the wall time that the segment's leader has last reported. */
+    long knownOffsetMillis(int segment) {
+        return knownOffsetMillis[segment];
     }
 
     Node node(int number) {
