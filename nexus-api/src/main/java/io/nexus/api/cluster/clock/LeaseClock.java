@@ -146,8 +146,9 @@ public final class LeaseClock implements TimestampSource {
      */
     public synchronized long confirm(long wallMillis) {
         long now = nanos.getAsLong();
-        long lag = wallMillis - advance(wallMillis, now);
-        if (lag <= SegmentClocks.OFFSET_MILLIS_MIN) {
+        long time = advance(wallMillis, now);
+        long lag = wallMillis - time;
+        if (Math.min(lag, wall.medianMillis() - time) <= SegmentClocks.OFFSET_MILLIS_MIN) {
             return 0;
         }
         getOrStartClock(wallMillis, now).stepTo(wallMillis);
@@ -285,8 +286,8 @@ public final class LeaseClock implements TimestampSource {
      * and rates, so each heartbeat corrects them before their difference can shorten a lease.
      *
      * <p>One clock outvotes a median that is far behind the wall time, if that clock has the wall time. The other nodes were
-     * suspended then, or the operator has confirmed the time. {@link SegmentClocks} reports so large an offset to the log, which
-     * gives leases back the time that the step skips.
+     * suspended then, or the operator has confirmed the time. {@link StepLimiter} keeps that step from
+     * shortening leases.
      */
     private long followPeers(long own, List<Reading> others, long now) {
         // A peer that is slowing down has hardly advanced since its reading.

@@ -26,11 +26,8 @@ import org.jspecify.annotations.Nullable;
  * {@link StepLimiter} delays the forward steps. Thread-safe.
  */
 public final class SegmentClocks implements TimestampSource {
-    /** A smaller offset, or a smaller decrease of one, is not reported. */
+    /** A smaller offset, or a smaller change of one, is not reported. */
     static final long OFFSET_MILLIS_MIN = 5_000;
-
-    /** A log that falls further behind by this much is told so, because it gives back only the offset that it knows. */
-    private static final long INCREASE_MILLIS_MIN = 500;
 
     /** A smaller offset comes from drift or a paused machine, and casts doubt on one day at most. */
     private static final long DRIFT_MILLIS_MAX = 60_000;
@@ -82,11 +79,7 @@ public final class SegmentClocks implements TimestampSource {
                 ? time.getAsLong()
                 : ahead.computeIfAbsent(segment, unused -> new HalfSpeedClock()).advance(logged, time.getAsLong(), now);
         StepLimiter limiter = limiters.get(segment);
-        if (limiter == null) {
-            return OptionalLong.of(wanted);
-        }
-        boolean endsOffset = Math.abs(clock.clusterWallMillis().orElse(0) - wanted) <= OFFSET_MILLIS_MIN / 2;
-        return OptionalLong.of(limiter.limit(wanted, endsOffset, logged, now));
+        return OptionalLong.of(limiter == null ? wanted : limiter.limit(wanted, logged, now));
     }
 
     /** Blocks for at most two point reads. */
@@ -96,9 +89,12 @@ public final class SegmentClocks implements TimestampSource {
             return Optional.empty();
         }
         long known = ClockRow.decode(rows.get(segment, RowKeys.clock())).offsetMillis();
-        synchronized (this) {
-            limiters.computeIfAbsent(segment, unused -> new StepLimiter()).setKnownOffset(known);
-        }
+        return offsetCommand(segment, known);
+    }
+
+    private synchronized Optional<Command> offsetCommand(int segment, long known) {
+        StepLimiter limiter = limiters.computeIfAbsent(segment, unused -> new StepLimiter());
+        limiter.setKnownOffset(known);
         OptionalLong before = millis(segment);
         OptionalLong wall = clock.clusterWallMillis();
         if (before.isEmpty() || wall.isEmpty()) {
@@ -106,11 +102,15 @@ public final class SegmentClocks implements TimestampSource {
         }
         // Two readings enclose the wall time, so that a pause of this thread does not look like an offset.
         long after = millis(segment).orElse(before.getAsLong());
+        OptionalLong forStep = limiter.offsetToReport();
+        if (forStep.isPresent()) { // casts no doubt on earlier history
+            return Optional.of(new ExpiryCommand.SetClockOffset(forStep.getAsLong(), 0));
+        }
         long measured = Math.max(0, wall.getAsLong() - after) + Math.min(0, wall.getAsLong() - before.getAsLong());
         long offset = Math.abs(measured) > (known == 0 ? OFFSET_MILLIS_MIN : OFFSET_MILLIS_MIN / 2) ? measured : 0;
         boolean isNews = Long.signum(offset) != Long.signum(known)
                 || known - offset > OFFSET_MILLIS_MIN
-                || (offset > 0 && offset - known > INCREASE_MILLIS_MIN);
+                || (offset > 0 && offset - known > OFFSET_MILLIS_MIN);
         if (!isNews) {
             return Optional.empty();
         }

@@ -1,19 +1,20 @@
 package io.nexus.api.cluster.clock;
 
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Keeps a forward step of the lease clock out of one segment's log, until the log can give that time back to its leases.
  *
- * <p>For example, the node of a single-replica pool returns from a partition, and finds its peers a minute ahead. The log first
- * stays a minute behind. The leader reports that offset, and then the log steps. A step that is too small to report reaches the
- * log at 1 % of real time. Not thread-safe.
+ * <p>For example, the node of a single-replica pool returns from a partition, and finds its peers a minute ahead. The leader first
+ * reports an offset of a minute. The log then steps, and the leader reports an offset of 0, which gives the minute back. Not
+ * thread-safe.
  */
 final class StepLimiter {
     /** A BNG's deadline allows for a second. The corrections of a single heartbeat are smaller than this. */
     private static final long STEP_MILLIS_MAX = 900;
 
-    /** A log that has an offset gives back any gap of this length. It gives back a shorter step only if that ends the offset. */
+    /** A log that has an offset gives back any gap of this length. It gives back a smaller offset when that ends. */
     private static final long GAP_MILLIS = 100_000;
 
     /** The timestamp that would shorten no lease, at {@link #baseNanos}. */
@@ -23,24 +24,35 @@ final class StepLimiter {
     private long latestMillis = Long.MIN_VALUE;
     private long knownOffsetMillis;
 
+    /** The step that waits for its report; 0 if there is none. */
+    private long delayedMillis;
+
+    private boolean hasStepped;
+
     /** Records the offset from the wall time that the log has applied. */
     void setKnownOffset(long millis) {
         knownOffsetMillis = millis;
+        hasStepped &= millis != 0;
     }
 
-    /**
-     * Returns the timestamp for the next entry.
-     *
-     * @param endsOffset the wanted timestamp agrees with the wall time
-     */
-    long limit(long wantedMillis, boolean endsOffset, long loggedMillis, long nowNanos) {
+    /** Returns the offset that the leader must report before or after a step. */
+    OptionalLong offsetToReport() {
+        return hasStepped
+                ? OptionalLong.of(0)
+                : delayedMillis > 0 ? OptionalLong.of(delayedMillis) : OptionalLong.empty();
+    }
+
+    /** Returns the timestamp for the next entry. */
+    long limit(long wantedMillis, long loggedMillis, long nowNanos) {
         long elapsed = TimeUnit.NANOSECONDS.toMillis(nowNanos - baseNanos);
         long harmless = baseMillis + elapsed + elapsed * SlewingClock.SLEW_PERCENT / 100;
         long step = wantedMillis - harmless;
-        boolean isGivenBack = knownOffsetMillis > 0
-                && (step > GAP_MILLIS || (endsOffset && step <= knownOffsetMillis + STEP_MILLIS_MAX));
         boolean followsAnotherLeader = loggedMillis > latestMillis;
-        if (step < 0 || isGivenBack || followsAnotherLeader) {
+        boolean isLarge = step > STEP_MILLIS_MAX && !followsAnotherLeader;
+        boolean steps = isLarge && isGivenBack(step);
+        hasStepped |= steps;
+        delayedMillis = isLarge && !steps ? step : 0;
+        if (step < 0 || steps || followsAnotherLeader) {
             baseMillis = wantedMillis;
             baseNanos = nowNanos;
             harmless = wantedMillis;
@@ -48,5 +60,12 @@ final class StepLimiter {
         long stamp = Math.min(wantedMillis, harmless + STEP_MILLIS_MAX);
         latestMillis = Math.max(latestMillis, stamp);
         return stamp;
+    }
+
+    private boolean isGivenBack(long stepMillis) {
+        return !hasStepped
+                && knownOffsetMillis > 0
+                && (stepMillis > GAP_MILLIS
+                        || (stepMillis - STEP_MILLIS_MAX <= knownOffsetMillis && knownOffsetMillis <= GAP_MILLIS));
     }
 }

@@ -76,6 +76,19 @@ final class SegmentClocksTest {
     }
 
     @Test
+    void unannouncedStep_waitsForItsReport_whichCastsNoDoubtOnEarlierHistory() {
+        run(10_000);
+        wallMillis += 70_000;
+        leaseClock.confirm(wallMillis);
+        assertThat(clocks.millis(0).orElseThrow() - logs[0]).isLessThan(1_000);
+        assertThat(clocks.offsetCommand(0)).hasValue(new ExpiryCommand.SetClockOffset(70_000, 0));
+
+        knownOffset = 70_000;
+        assertThat(run(2_000)).containsExactly(0L);
+        assertThat(logs[0]).isEqualTo(wallMillis);
+    }
+
+    @Test
     void stepOfTheWallClock_isReportedUntilTheOperatorConfirmsIt() {
         assertThat(run(10_000)).isEmpty();
         wallMillis += HOUR;
