@@ -27,6 +27,7 @@ public record ClockRow(long offsetMillis, List<Step> steps) {
 
     private static final int VERSION = 1;
     private static final int STEPS_MAX = 32;
+    private static final long SHORT_STEP_MILLIS = 5_000;
 
     /** An advance of the log's time during which no real time may have passed. */
     public record Step(long fromMillis, long millis) {}
@@ -44,6 +45,19 @@ public record ClockRow(long offsetMillis, List<Step> steps) {
         List<Step> more = new ArrayList<>(steps);
         more.add(new Step(fromMillis, millis));
         return new ClockRow(offsetMillis, more);
+    }
+
+    /** Drops the oldest short step of a full row, so that the corrections of a drifting clock do not displace a long step. */
+    public ClockRow withRoomForStep() {
+        if (steps.size() < STEPS_MAX) {
+            return this;
+        }
+        List<Step> fewer = new ArrayList<>(steps);
+        steps.stream()
+                .filter(step -> step.millis < SHORT_STEP_MILLIS)
+                .findFirst()
+                .ifPresent(fewer::remove);
+        return new ClockRow(offsetMillis, fewer);
     }
 
     public byte[] encode() {

@@ -64,7 +64,11 @@ public final class SegmentClocks implements TimestampSource {
     }
 
     @Override
-    public synchronized OptionalLong millis(int segment) {
+    public OptionalLong millis(int segment) {
+        return millis(segment, false);
+    }
+
+    private synchronized OptionalLong millis(int segment, boolean reports) {
         long logged = loggedMillis.applyAsLong(segment);
         long now;
         OptionalLong time;
@@ -79,7 +83,7 @@ public final class SegmentClocks implements TimestampSource {
                 ? time.getAsLong()
                 : ahead.computeIfAbsent(segment, unused -> new HalfSpeedClock()).advance(logged, time.getAsLong(), now);
         StepLimiter limiter = limiters.get(segment);
-        return OptionalLong.of(limiter == null ? wanted : limiter.limit(wanted, logged, now));
+        return OptionalLong.of(limiter == null ? wanted : limiter.limit(wanted, logged, now, reports));
     }
 
     /** Blocks for at most two point reads. */
@@ -95,7 +99,7 @@ public final class SegmentClocks implements TimestampSource {
     private synchronized Optional<Command> offsetCommand(int segment, long known) {
         StepLimiter limiter = limiters.computeIfAbsent(segment, unused -> new StepLimiter());
         limiter.setKnownOffset(known);
-        OptionalLong before = millis(segment);
+        OptionalLong before = millis(segment, true);
         OptionalLong wall = clock.clusterWallMillis();
         if (before.isEmpty() || wall.isEmpty()) {
             return Optional.empty();
@@ -103,7 +107,9 @@ public final class SegmentClocks implements TimestampSource {
         // Two readings enclose the wall time, so that a pause of this thread does not look like an offset.
         long after = millis(segment).orElse(before.getAsLong());
         OptionalLong forStep = limiter.offsetToReport();
-        if (forStep.isPresent()) { // casts no doubt on earlier history
+        // A negative offset must stay, because it delays the deletion of history. An age of 0 casts no doubt on earlier
+        // entries.
+        if (forStep.isPresent() && known >= 0) {
             return Optional.of(new ExpiryCommand.SetClockOffset(forStep.getAsLong(), 0));
         }
         long measured = Math.max(0, wall.getAsLong() - after) + Math.min(0, wall.getAsLong() - before.getAsLong());

@@ -42,15 +42,19 @@ final class StepLimiter {
                 : delayedMillis > 0 ? OptionalLong.of(delayedMillis) : OptionalLong.empty();
     }
 
-    /** Returns the timestamp for the next entry. */
-    long limit(long wantedMillis, long loggedMillis, long nowNanos) {
+    /**
+     * Returns the timestamp for the next entry.
+     *
+     * @param reports the caller proposes {@link #offsetToReport} next, which must closely follow a short step
+     */
+    long limit(long wantedMillis, long loggedMillis, long nowNanos, boolean reports) {
         long elapsed = TimeUnit.NANOSECONDS.toMillis(nowNanos - baseNanos);
         long harmless = baseMillis + elapsed + elapsed * SlewingClock.SLEW_PERCENT / 100;
         long step = wantedMillis - harmless;
         boolean followsAnotherLeader = loggedMillis > latestMillis;
         boolean isLarge = step > STEP_MILLIS_MAX && !followsAnotherLeader;
-        boolean steps = isLarge && isGivenBack(step);
-        hasStepped |= steps;
+        boolean steps = isLarge && (reports || step > GAP_MILLIS) && isGivenBack(step);
+        hasStepped = steps || (hasStepped && !followsAnotherLeader);
         delayedMillis = isLarge && !steps ? step : 0;
         if (step < 0 || steps || followsAnotherLeader) {
             baseMillis = wantedMillis;
@@ -66,6 +70,7 @@ final class StepLimiter {
         return !hasStepped
                 && knownOffsetMillis > 0
                 && (stepMillis > GAP_MILLIS
-                        || (stepMillis - STEP_MILLIS_MAX <= knownOffsetMillis && knownOffsetMillis <= GAP_MILLIS));
+                        || (Math.abs(stepMillis - knownOffsetMillis) <= STEP_MILLIS_MAX
+                                && knownOffsetMillis <= GAP_MILLIS));
     }
 }

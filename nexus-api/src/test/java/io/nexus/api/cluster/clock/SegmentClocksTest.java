@@ -84,8 +84,20 @@ final class SegmentClocksTest {
         assertThat(clocks.offsetCommand(0)).hasValue(new ExpiryCommand.SetClockOffset(70_000, 0));
 
         knownOffset = 70_000;
+        assertThat(clocks.millis(0).orElseThrow() - logs[0])
+                .as("a client's batch does not step")
+                .isLessThan(1_000);
         assertThat(run(2_000)).containsExactly(0L);
         assertThat(logs[0]).isEqualTo(wallMillis);
+    }
+
+    @Test
+    void shortStep_givesBackItsOwnLength_andNotTheWholeOffset() {
+        run(10_000);
+        wallMillis += 90_000;
+        run(2_000);
+        leaseClock.confirm(wallMillis - 80_000);
+        assertThat(run(5_000)).containsExactly(9_990L, 0L, 80_000L);
     }
 
     @Test

@@ -5,6 +5,11 @@ import io.nexus.statemachine.allocator.session.SegmentRules;
 /** What a segment at feature level 3 does differently. */
 class Level3SegmentRules extends SegmentRules {
     @Override
+    public boolean keepsLongClockSteps() {
+        return false;
+    }
+
+    @Override
     public boolean learnsOnlyFromReports() {
         return false;
     }

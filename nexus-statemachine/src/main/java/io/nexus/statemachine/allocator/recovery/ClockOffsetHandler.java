@@ -27,7 +27,7 @@ public record ClockOffsetHandler(SegmentState state, BatchTransaction transactio
                 transaction.notes().doubt(pool, Doubt.Kind.MISDATED, Math.max(0, beganMillis(command)), Doubt.OPEN);
             }
         }
-        steps.setOffset(command.offsetMillis(), now);
+        steps.setOffset(command.offsetMillis(), now, transaction.rules().keepsLongClockSteps());
         return Outcome.Accepted.CHANGED;
     }
 

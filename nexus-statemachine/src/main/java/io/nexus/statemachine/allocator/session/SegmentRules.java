@@ -14,6 +14,11 @@ public class SegmentRules {
         return true;
     }
 
+    /** A full list of clock steps drops a short one first, instead of the oldest. */
+    public boolean keepsLongClockSteps() {
+        return true;
+    }
+
     /** A pool that has lost writes counts no pause in a BNG's reports, and waits while they bring unheard sessions. */
     public boolean learnsOnlyFromReports() {
         return true;

@@ -50,10 +50,10 @@ public final class ClockSteps {
         }
     }
 
-    public void setOffset(long offsetMillis, long nowMillis) {
+    public void setOffset(long offsetMillis, long nowMillis, boolean keepsLongSteps) {
         long before = row.offsetMillis();
         if (offsetMillis == 0 && before > 0 && before <= SMALL_OFFSET_MILLIS) {
-            set(row.withStep(Math.max(0, nowMillis - 1), before));
+            set((keepsLongSteps ? row.withRoomForStep() : row).withStep(Math.max(0, nowMillis - 1), before));
         }
         set(new ClockRow(offsetMillis, row.steps()));
     }

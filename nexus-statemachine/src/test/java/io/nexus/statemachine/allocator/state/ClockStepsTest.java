@@ -10,6 +10,7 @@ import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.Reason;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Steps the log's time forward under a running lease. */
@@ -42,6 +43,20 @@ final class ClockStepsTest {
         segment.allocation(lease(1, "newcomer", 10));
         assertThat(secondsUntilExpiry()).isEqualTo(11);
         segment.audit();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 493", "4, 992"})
+    void manyShortSteps_displaceALongOneOnlyBelowLevel4(int level, int remainingSeconds) {
+        segment.accepted(new ExpiryCommand.SetLimits(ExpiryLimits.DEFAULT.at(level, false)));
+        segment.allocation(lease(1, "anna", 1_000));
+        for (int step = 0; step <= 40; step++) {
+            long seconds = step == 0 ? 500 : 1;
+            segment.accepted(new ExpiryCommand.SetClockOffset(seconds * 1_000, 0));
+            segment.pass(seconds);
+            segment.accepted(new ExpiryCommand.SetClockOffset(0, 0));
+        }
+        assertThat(secondsUntilExpiry()).isEqualTo(remainingSeconds);
     }
 
     @Test
