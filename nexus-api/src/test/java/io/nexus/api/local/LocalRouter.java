@@ -6,6 +6,7 @@ import io.nexus.api.raft.CommandRouter;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.RowChange;
 import io.nexus.crdt.Step;
+import io.nexus.statemachine.allocator.RestartedReplica;
 import io.nexus.statemachine.allocator.SegmentEngine;
 import io.nexus.statemachine.allocator.session.RuleListener;
 import io.nexus.statemachine.catalogue.CatalogueEngine;
@@ -61,6 +62,8 @@ public final class LocalRouter implements CommandRouter {
     private volatile ExpiryLimits expiryLimits;
     private volatile int featureLevel = FeatureLevel.HIGHEST;
 
+    private volatile int restartInterval;
+
     public LocalRouter(NodeStore store, int segments, LongSupplier clockMillis, Executor executor) {
         this.store = store;
         this.clockMillis = segment -> clockMillis.getAsLong();
@@ -91,6 +94,11 @@ public final class LocalRouter implements CommandRouter {
 
     public void log(Consumer<LogEntry> to) {
         log = to;
+    }
+
+    /** Compares one in so many entries of each segment with a {@link RestartedReplica}. */
+    public void compareRestarts(int interval) {
+        restartInterval = interval;
     }
 
     /** Rebuilds every engine from its rows, as a restart does. */
@@ -237,7 +245,9 @@ public final class LocalRouter implements CommandRouter {
             Position before = rows.position();
             Position from = before == null ? Position.start(segment, 1, 1) : before;
             Batch batch = new Batch(clockMillis.applyAsLong(segment), List.of(new Envelope(commandId, command)));
-            Applied applied = engine.apply(batch, from.incarnation(), from.seq() + 1);
+            Applied applied = segment != 0 && restartInterval > 0 && (from.index() + 2) % restartInterval == 0
+                    ? RestartedReplica.applyAndCompare(engine, rows, from, batch)
+                    : engine.apply(batch, from.incarnation(), from.seq() + 1);
             Position after = from.atLog(1, from.index() + 1, applied.clockMillis());
             if (!applied.updates().isEmpty()) {
                 after = rows.commit(

@@ -2,6 +2,7 @@ package io.nexus.statemachine.allocator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.crdt.Digest;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.allocator.lease.BngReleaseHandler;
 import io.nexus.statemachine.audit.SegmentAudit;
@@ -49,6 +50,9 @@ public final class TestSegment {
     public long seq;
     /** Rows that the last batch read by their keys. */
     public int read;
+
+    /** Each batch must give the same updates on a {@link RestartedReplica}. */
+    boolean comparesRestarts;
 
     private long stateClock;
     private long lastId;
@@ -165,7 +169,11 @@ public final class TestSegment {
     /** Applies a batch without comparing the engine with all rows. */
     public Applied applyUnchecked(List<Envelope> commands) {
         int before = rows.reads();
-        Applied applied = engine.apply(new Batch(clock, commands), 1, seq + 1);
+        Batch batch = new Batch(clock, commands);
+        Applied applied = comparesRestarts
+                ? RestartedReplica.applyAndCompare(
+                        engine, rows, new Position(SEGMENT, 1, 9, seq, 1, 1, stateClock, Digest.ZERO, 0), batch)
+                : engine.apply(batch, 1, seq + 1);
         read = rows.reads() - before;
         assertThat(applied.outcomes()).hasSameSizeAs(commands);
         stateClock = applied.clockMillis();

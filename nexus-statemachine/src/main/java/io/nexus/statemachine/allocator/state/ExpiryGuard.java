@@ -79,11 +79,15 @@ public final class ExpiryGuard {
         this.expiry = expiry;
     }
 
-    /** @param value null for a segment without the row */
-    void load(byte @Nullable [] value) {
+    void clear() {
         poolsWithOldCounts.clear();
         touched.clear();
-        stored = value == null ? null : ExpiryGuardRow.decode(value);
+        stored = null;
+        row = null;
+    }
+
+    void load(byte[] value) {
+        stored = ExpiryGuardRow.decode(value);
         row = stored;
     }
 

@@ -65,7 +65,7 @@ public final class SegmentState {
     public void clear() {
         pools.clear();
         expiry.clear();
-        guard.load(null);
+        guard.clear();
         guard.clockSteps().load(null);
         crowds.clear();
         restarts.load(null);
