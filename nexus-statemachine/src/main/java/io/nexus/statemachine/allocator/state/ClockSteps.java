@@ -44,18 +44,22 @@ public final class ClockSteps {
     }
 
     /** Starts a batch. */
-    void advance(long previousMillis, long nowMillis) {
+    void advance(long previousMillis, long nowMillis, boolean keepsLongSteps) {
         if (offsetMillis() != 0 && nowMillis - previousMillis > ExpiryGuard.IDLE_MILLIS_MAX) {
-            set(row.withStep(previousMillis, nowMillis - previousMillis));
+            add(previousMillis, nowMillis - previousMillis, keepsLongSteps);
         }
     }
 
     public void setOffset(long offsetMillis, long nowMillis, boolean keepsLongSteps) {
         long before = row.offsetMillis();
         if (offsetMillis == 0 && before > 0 && before <= SMALL_OFFSET_MILLIS) {
-            set((keepsLongSteps ? row.withRoomForStep() : row).withStep(Math.max(0, nowMillis - 1), before));
+            add(Math.max(0, nowMillis - 1), before, keepsLongSteps);
         }
         set(new ClockRow(offsetMillis, row.steps()));
+    }
+
+    private void add(long fromMillis, long millis, boolean keepsLongSteps) {
+        set((keepsLongSteps ? row.withRoomForStep() : row).withStep(fromMillis, millis));
     }
 
     private void set(ClockRow next) {

@@ -118,7 +118,7 @@ public final class ExpiryGuard {
     /** Starts a batch. Detects an outage since the previous batch, and the end of a grace period. */
     public void advance(long previousMillis, long clockMillis) {
         nowMillis = clockMillis;
-        clockSteps.advance(previousMillis, clockMillis);
+        clockSteps.advance(previousMillis, clockMillis, rules().keepsLongClockSteps());
         if (updatesCounts(previousMillis, clockMillis)) {
             updateCounts();
         }

@@ -51,7 +51,7 @@ final class ClockStepsTest {
         segment.accepted(new ExpiryCommand.SetLimits(ExpiryLimits.DEFAULT.at(level, false)));
         segment.allocation(lease(1, "anna", 1_000));
         for (int step = 0; step <= 40; step++) {
-            long seconds = step == 0 ? 500 : 1;
+            long seconds = step == 0 || step == 40 ? 500 : 1;
             segment.accepted(new ExpiryCommand.SetClockOffset(seconds * 1_000, 0));
             segment.pass(seconds);
             segment.accepted(new ExpiryCommand.SetClockOffset(0, 0));
