@@ -153,7 +153,9 @@ public final class SegmentEngine implements Engine {
                     lease.apply(transaction, pool);
                 }
             }
-            return transaction.updates();
+            List<RowUpdate> updates = transaction.updates();
+            state.guard.write(updates);
+            return updates;
         }
     }
 

@@ -6,9 +6,16 @@ import io.nexus.crdt.BaseSeed;
 import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.BngRow;
+import io.nexus.statemachine.rows.RowKeys;
+import io.nexus.statemachine.rows.UnitRow;
+import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -17,6 +24,25 @@ final class BusyBngRestartProperties {
     static LongStream seeds() {
         long first = Long.getLong("seed", BaseSeed.get());
         return LongStream.range(first, first + 3);
+    }
+
+    /** Only a restarted replica would count such a BNG again. */
+    @Test
+    void recoveryHoldThatReplacesAClaim_updatesTheRowOfItsBng() {
+        TestSegment segment = new TestSegment().with(1, TestSegment.spec("10.0.0.0/30", 32, 60));
+        Command allocate = new Command.Allocate(
+                1, Identity.of("ann"), TestSegment.NO_MAC, null, null, 0, new Attachment("bng", ""));
+        segment.accepted(new ClaimCommand.Call(allocate, false, null, ClaimCommand.Caller.PLAIN));
+        long unit = segment.engine.pool(1).allocatedUnits().first();
+        AllocationRow lease = (AllocationRow) UnitRow.decode(segment.rows.get(RowKeys.allocation(1, unit)));
+        segment.pass(62);
+        assertThat(segment.expireDue()).hasSize(1);
+        byte[] key = BngRow.key(1, Bng.ofApi("bng"));
+        assertThat(segment.rows.get(key)).isNotNull();
+
+        segment.rows.commit(
+                segment.engine.hold(List.of(LeaseHold.of(1, unit, lease, segment.clock)), 1, ++segment.seq));
+        assertThat(segment.rows.get(key)).isNull();
     }
 
     @ParameterizedTest

@@ -26,10 +26,12 @@ public final class RestartedReplica {
     }
 
     private static List<String> describe(Applied applied) {
-        HexFormat hex = HexFormat.of();
         return applied.updates().stream()
-                .map(update -> hex.formatHex(update.key()) + "="
-                        + (update.after() == null ? "deleted" : hex.formatHex(update.after())))
+                .map(update -> hex(update.key()) + ": " + hex(update.before()) + " -> " + hex(update.after()))
                 .toList();
+    }
+
+    private static String hex(byte[] bytes) {
+        return bytes == null ? "none" : HexFormat.of().formatHex(bytes);
     }
 }
