@@ -5,6 +5,8 @@ import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +29,6 @@ public record ClockRow(long offsetMillis, List<Step> steps) {
 
     private static final int VERSION = 1;
     private static final int STEPS_MAX = 32;
-    private static final long SHORT_STEP_MILLIS = 5_000;
 
     /** An advance of the log's time during which no real time may have passed. */
     public record Step(long fromMillis, long millis) {}
@@ -47,16 +48,20 @@ public record ClockRow(long offsetMillis, List<Step> steps) {
         return new ClockRow(offsetMillis, more);
     }
 
-    /** Drops the oldest short step of a full row, so that the corrections of a drifting clock do not displace a long step. */
+    /**
+     * Adds the shortest step in the older half of a full row to the step after it. No lease loses time, and only a lease that was
+     * last renewed between the two gains any.
+     */
     public ClockRow withRoomForStep() {
         if (steps.size() < STEPS_MAX) {
             return this;
         }
         List<Step> fewer = new ArrayList<>(steps);
-        steps.stream()
-                .filter(step -> step.millis < SHORT_STEP_MILLIS)
-                .findFirst()
-                .ifPresent(fewer::remove);
+        int shortest =
+                steps.indexOf(Collections.min(steps.subList(0, STEPS_MAX / 2), Comparator.comparingLong(Step::millis)));
+        Step removed = fewer.remove(shortest);
+        Step next = fewer.get(shortest);
+        fewer.set(shortest, new Step(next.fromMillis, removed.millis + next.millis));
         return new ClockRow(offsetMillis, fewer);
     }
 

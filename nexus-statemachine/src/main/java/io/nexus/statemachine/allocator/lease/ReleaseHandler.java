@@ -317,7 +317,7 @@ public final class ReleaseHandler {
                 if (transaction.guard().isShortenedByStep(unitState.row())) {
                     postpone(unitState);
                     changed = true;
-                } else if (transaction.guard().keeps(pool, unitState.row())) {
+                } else if (transaction.guard().awaitsHolder(pool, unitState.row())) {
                     transaction.guard().setAside(unitState);
                 } else {
                     ended.add(unitState.allocation());

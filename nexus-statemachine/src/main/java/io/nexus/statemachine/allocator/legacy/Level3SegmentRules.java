@@ -5,7 +5,7 @@ import io.nexus.statemachine.allocator.session.SegmentRules;
 /** What a segment at feature level 3 does differently. */
 class Level3SegmentRules extends SegmentRules {
     @Override
-    public boolean keepsLongClockSteps() {
+    public boolean creditsAllClockSteps() {
         return false;
     }
 

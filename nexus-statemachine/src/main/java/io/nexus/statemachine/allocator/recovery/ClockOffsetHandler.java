@@ -27,7 +27,7 @@ public record ClockOffsetHandler(SegmentState state, BatchTransaction transactio
                 transaction.notes().doubt(pool, Doubt.Kind.MISDATED, Math.max(0, beganMillis(command)), Doubt.OPEN);
             }
         }
-        steps.setOffset(command.offsetMillis(), now, transaction.rules().keepsLongClockSteps());
+        steps.setOffset(command.offsetMillis(), now, transaction.rules().creditsAllClockSteps());
         return Outcome.Accepted.CHANGED;
     }
 

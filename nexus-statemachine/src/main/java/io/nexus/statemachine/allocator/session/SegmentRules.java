@@ -14,8 +14,8 @@ public class SegmentRules {
         return true;
     }
 
-    /** A full list of clock steps drops a short one first, instead of the oldest. */
-    public boolean keepsLongClockSteps() {
+    /** A lease loses no time to a clock step that awaits its report, or that no longer fits into the CLOCK row. */
+    public boolean creditsAllClockSteps() {
         return true;
     }
 

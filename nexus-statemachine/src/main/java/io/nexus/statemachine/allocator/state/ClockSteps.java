@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public final class ClockSteps {
     /** The correction of an offset up to this may leave no longer a gap than an idle segment has. */
-    private static final long SMALL_OFFSET_MILLIS = ExpiryGuard.IDLE_MILLIS_MAX + 10_000;
+    public static final long SMALL_OFFSET_MILLIS = ExpiryGuard.IDLE_MILLIS_MAX + 10_000;
 
     private byte @Nullable [] stored;
     private volatile ClockRow row = ClockRow.NONE;
@@ -44,22 +44,26 @@ public final class ClockSteps {
     }
 
     /** Starts a batch. */
-    void advance(long previousMillis, long nowMillis, boolean keepsLongSteps) {
+    void advance(long previousMillis, long nowMillis, boolean mergesSteps) {
         if (offsetMillis() != 0 && nowMillis - previousMillis > ExpiryGuard.IDLE_MILLIS_MAX) {
-            add(previousMillis, nowMillis - previousMillis, keepsLongSteps);
+            add(previousMillis, nowMillis - previousMillis, mergesSteps);
         }
     }
 
-    public void setOffset(long offsetMillis, long nowMillis, boolean keepsLongSteps) {
-        long before = row.offsetMillis();
-        if (offsetMillis == 0 && before > 0 && before <= SMALL_OFFSET_MILLIS) {
-            add(Math.max(0, nowMillis - 1), before, keepsLongSteps);
+    public void setOffset(long offsetMillis, long nowMillis, boolean mergesSteps) {
+        if (offsetMillis == 0 && pendingMillis() > 0) {
+            add(Math.max(0, nowMillis - 1), pendingMillis(), mergesSteps);
         }
         set(new ClockRow(offsetMillis, row.steps()));
     }
 
-    private void add(long fromMillis, long millis, boolean keepsLongSteps) {
-        set((keepsLongSteps ? row.withRoomForStep() : row).withStep(fromMillis, millis));
+    /** Returns the time that leases get back when the offset ends. The log may have made that step already. */
+    long pendingMillis() {
+        return offsetMillis() > SMALL_OFFSET_MILLIS ? 0 : Math.max(0, offsetMillis());
+    }
+
+    private void add(long fromMillis, long millis, boolean mergesSteps) {
+        set((mergesSteps ? row.withRoomForStep() : row).withStep(fromMillis, millis));
     }
 
     private void set(ClockRow next) {

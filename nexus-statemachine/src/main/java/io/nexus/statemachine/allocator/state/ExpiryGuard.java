@@ -118,7 +118,7 @@ public final class ExpiryGuard {
     /** Starts a batch. Detects an outage since the previous batch, and the end of a grace period. */
     public void advance(long previousMillis, long clockMillis) {
         nowMillis = clockMillis;
-        clockSteps.advance(previousMillis, clockMillis, rules().keepsLongClockSteps());
+        clockSteps.advance(previousMillis, clockMillis, rules().creditsAllClockSteps());
         if (updatesCounts(previousMillis, clockMillis)) {
             updateCounts();
         }
@@ -236,11 +236,17 @@ public final class ExpiryGuard {
         return (current == null ? ExpiryLimits.DEFAULT : current.limits()).silenceMillis();
     }
 
-    /** True if a lease that has passed its deadline must stay. */
+    /**
+     * True if a request must leave alone a lease that has passed its deadline. A request can fall between a clock step and the
+     * report that gives its time back. The leader proposes that report before any expiry.
+     */
     public boolean keeps(PoolState pool, AllocationRow lease) {
-        if (isShortenedByStep(lease)) {
-            return true;
-        }
+        return isShortenedByStep(lease, rules().creditsAllClockSteps() ? clockSteps.pendingMillis() : 0)
+                || awaitsHolder(pool, lease);
+    }
+
+    /** True if an overdue lease is in its grace period, or has a session that may be live. */
+    public boolean awaitsHolder(PoolState pool, AllocationRow lease) {
         ExpiryGuardRow current = row;
         if (current == null || lease.stage().isOffer()) {
             return false;
@@ -255,7 +261,13 @@ public final class ExpiryGuard {
 
     /** True if only a clock step has made the lease overdue. A RADIUS session takes a step for an outage, which it outlasts. */
     public boolean isShortenedByStep(AllocationRow lease) {
-        return lease.endedBy(nowMillis) && nowMillis < clockSteps.deadlineMillis(lease) && !hasDeadlineOfSession(lease);
+        return isShortenedByStep(lease, 0);
+    }
+
+    private boolean isShortenedByStep(AllocationRow lease, long pendingMillis) {
+        return lease.endedBy(nowMillis)
+                && nowMillis - pendingMillis < clockSteps.deadlineMillis(lease)
+                && !hasDeadlineOfSession(lease);
     }
 
     /** The step may also have been an outage, so the new deadline includes the grace period. */
@@ -277,7 +289,7 @@ public final class ExpiryGuard {
                 : liveness(pool).foreignSessions(lease);
     }
 
-    /** Stops the proposals to expire a lease that {@link #keeps} has kept. */
+    /** Stops the proposals to expire a lease that {@link #awaitsHolder} has kept. */
     public void setAside(UnitState lease) {
         touchBngs(lease.pool(), lease.row());
         // A heartbeat resumes the leases that the BNG index lists, and it lists no placeholder.

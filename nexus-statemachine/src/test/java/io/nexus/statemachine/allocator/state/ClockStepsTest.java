@@ -45,13 +45,35 @@ final class ClockStepsTest {
         segment.audit();
     }
 
+    /** The request is in the entry that steps, ahead of the report that ends the offset. A gap of 95 s adds the grace period. */
     @ParameterizedTest
-    @CsvSource({"3, 493", "4, 992"})
-    void manyShortSteps_displaceALongOneOnlyBelowLevel4(int level, int remainingSeconds) {
+    @CsvSource({"4, 3", "20, 19", "90, 89", "95, 301", "500, 499"})
+    void requestDuringAStep_findsNoLeaseOverdue(long stepSeconds, int remainingSeconds) {
+        segment.accepted(new ExpiryCommand.SetLimits(ExpiryLimits.DEFAULT.at(4, false)));
+        segment.allocation(lease(1, "anna", stepSeconds - 2));
+        segment.accepted(new ExpiryCommand.SetClockOffset(stepSeconds * 1_000, 0));
+        segment.pass(stepSeconds);
+        segment.rejected(lease(1, "newcomer", 10), Reason.POOL_EXHAUSTED);
+        segment.accepted(new ExpiryCommand.SetClockOffset(0, 0));
+        assertThat(secondsUntilExpiry()).isEqualTo(remainingSeconds);
+    }
+
+    @Test
+    void offsetWithoutAStep_delaysNoExpiry() {
+        segment.accepted(new ExpiryCommand.SetLimits(ExpiryLimits.DEFAULT.at(4, false)));
+        segment.accepted(new ExpiryCommand.SetClockOffset(60_000, 0));
+        segment.allocation(lease(1, "anna", 10));
+        assertThat(secondsUntilExpiry()).isEqualTo(11);
+        segment.allocation(lease(1, "newcomer", 10));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 1, 493", "4, 1, 1001", "4, 20, 1001"})
+    void moreStepsThanTheRowHolds_shortenALeaseOnlyBelowLevel4(int level, long shortSeconds, int remainingSeconds) {
         segment.accepted(new ExpiryCommand.SetLimits(ExpiryLimits.DEFAULT.at(level, false)));
         segment.allocation(lease(1, "anna", 1_000));
         for (int step = 0; step <= 40; step++) {
-            long seconds = step == 0 || step == 40 ? 500 : 1;
+            long seconds = step == 0 || step == 40 ? 500 : shortSeconds;
             segment.accepted(new ExpiryCommand.SetClockOffset(seconds * 1_000, 0));
             segment.pass(seconds);
             segment.accepted(new ExpiryCommand.SetClockOffset(0, 0));
