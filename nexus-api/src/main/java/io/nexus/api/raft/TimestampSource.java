@@ -7,7 +7,8 @@ import java.util.OptionalLong;
 
 /**
  * Supplies the timestamps that a leader writes into its log entries, and by which leases start and expire. Timestamps
- * may go backwards, because the state machine uses the largest one that it has applied. Thread-safe and non-blocking.
+ * may go backwards, because the state machine uses the largest one that it has applied. Thread-safe. Only the methods
+ * that name a segment may block, for point reads.
  */
 @FunctionalInterface
 public interface TimestampSource {

@@ -60,6 +60,8 @@ public final class LeaseClock implements TimestampSource {
     private boolean established;
     private boolean warned;
     private boolean hasSeenLog;
+    private long lastStepMillis;
+    private long steppedToMillis;
 
     /** The wall time was implausible at the start, and this clock has not reached it since. */
     private boolean startedFromLog;
@@ -152,6 +154,7 @@ public final class LeaseClock implements TimestampSource {
             return 0;
         }
         getOrStartClock(wallMillis, now).stepTo(wallMillis);
+        recordStep(time, wallMillis);
         LOG.atWarn().addKeyValue("stepMillis", lag).log("The operator confirmed the wall time");
         return lag;
     }
@@ -257,6 +260,7 @@ public final class LeaseClock implements TimestampSource {
                 .filter(reading -> !established || now - reading.receivedNanos <= READING_TTL_NANOS)
                 .toList();
 
+        boolean wasEstablished = established;
         long time = before;
         if (established) {
             time = followPeers(before, others, now);
@@ -279,6 +283,21 @@ public final class LeaseClock implements TimestampSource {
         if (time != before) {
             running.stepTo(time);
         }
+        if (wasEstablished) {
+            recordStep(before, time);
+        }
+    }
+
+    private void recordStep(long fromMillis, long toMillis) {
+        if (Math.abs(toMillis - fromMillis) > StepLimiter.STEP_MILLIS_MAX) {
+            lastStepMillis = Math.max(0, toMillis - fromMillis); // a step back undoes the previous one
+            steppedToMillis = toMillis;
+        }
+    }
+
+    /** Returns the length of this clock's latest forward step, or 0 if a log with this time has made that step too. */
+    synchronized long stepMissingFrom(long logMillis) {
+        return steppedToMillis - logMillis > StepLimiter.STEP_MILLIS_MAX ? lastStepMillis : 0;
     }
 
     /**

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntToLongFunction;
 import java.util.function.LongSupplier;
@@ -39,7 +40,7 @@ public final class SegmentClocks implements TimestampSource {
     private final IntToLongFunction loggedMillis;
     private final RowReader rows;
     private final Map<Integer, HalfSpeedClock> ahead = new HashMap<>();
-    private final Map<Integer, StepLimiter> limiters = new HashMap<>();
+    private final Map<Integer, StepLimiter> limiters = new ConcurrentHashMap<>();
 
     /** Reads a row of this node's replica. */
     @FunctionalInterface
@@ -63,8 +64,14 @@ public final class SegmentClocks implements TimestampSource {
         return clock.millis();
     }
 
+    /** Blocks for one point read if this node first leads the segment during a step. */
     @Override
     public OptionalLong millis(int segment) {
+        if (!limiters.containsKey(segment)
+                && clock.stepMissingFrom(loggedMillis.applyAsLong(segment)) > 0
+                && isAtLevel3(segment)) {
+            limiters.putIfAbsent(segment, new StepLimiter());
+        }
         return millis(segment, false);
     }
 
@@ -83,7 +90,11 @@ public final class SegmentClocks implements TimestampSource {
                 ? time.getAsLong()
                 : ahead.computeIfAbsent(segment, unused -> new HalfSpeedClock()).advance(logged, time.getAsLong(), now);
         StepLimiter limiter = limiters.get(segment);
-        return OptionalLong.of(limiter == null ? wanted : limiter.limit(wanted, logged, now, reports));
+        if (limiter == null) {
+            return OptionalLong.of(wanted);
+        }
+        limiter.takeOver(logged, wanted - clock.stepMissingFrom(logged), now);
+        return OptionalLong.of(limiter.limit(wanted, now, reports));
     }
 
     /** Blocks for at most two point reads. */

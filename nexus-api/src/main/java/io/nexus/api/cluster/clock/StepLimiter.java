@@ -1,5 +1,6 @@
 package io.nexus.api.cluster.clock;
 
+import io.nexus.statemachine.allocator.state.ClockSteps;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
@@ -12,10 +13,10 @@ import java.util.concurrent.TimeUnit;
  */
 final class StepLimiter {
     /** A BNG's deadline allows for a second. The corrections of a single heartbeat are smaller than this. */
-    private static final long STEP_MILLIS_MAX = 900;
+    static final long STEP_MILLIS_MAX = 900;
 
     /** A log that has an offset gives back any gap of this length. It gives back a smaller offset when that ends. */
-    private static final long GAP_MILLIS = 100_000;
+    private static final long GAP_MILLIS = ClockSteps.SMALL_OFFSET_MILLIS;
 
     /** The timestamp that would shorten no lease, at {@link #baseNanos}. */
     private long baseMillis;
@@ -43,20 +44,33 @@ final class StepLimiter {
     }
 
     /**
+     * Continues from the entries of another leader, if the log has any new ones.
+     *
+     * @param unsteppedMillis the lease clock without the step that the log has yet to make
+     */
+    void takeOver(long loggedMillis, long unsteppedMillis, long nowNanos) {
+        if (loggedMillis > latestMillis) {
+            baseMillis = Math.max(unsteppedMillis, loggedMillis - STEP_MILLIS_MAX);
+            baseNanos = nowNanos;
+            knownOffsetMillis = 0;
+            hasStepped = false;
+        }
+    }
+
+    /**
      * Returns the timestamp for the next entry.
      *
      * @param reports the caller proposes {@link #offsetToReport} next, which must closely follow a short step
      */
-    long limit(long wantedMillis, long loggedMillis, long nowNanos, boolean reports) {
+    long limit(long wantedMillis, long nowNanos, boolean reports) {
         long elapsed = TimeUnit.NANOSECONDS.toMillis(nowNanos - baseNanos);
         long harmless = baseMillis + elapsed + elapsed * SlewingClock.SLEW_PERCENT / 100;
         long step = wantedMillis - harmless;
-        boolean followsAnotherLeader = loggedMillis > latestMillis;
-        boolean isLarge = step > STEP_MILLIS_MAX && !followsAnotherLeader;
+        boolean isLarge = step > STEP_MILLIS_MAX;
         boolean steps = isLarge && (reports || step > GAP_MILLIS) && isGivenBack(step);
-        hasStepped = steps || (hasStepped && !followsAnotherLeader);
+        hasStepped |= steps;
         delayedMillis = isLarge && !steps ? step : 0;
-        if (step < 0 || steps || followsAnotherLeader) {
+        if (step < 0 || steps) {
             baseMillis = wantedMillis;
             baseNanos = nowNanos;
             harmless = wantedMillis;

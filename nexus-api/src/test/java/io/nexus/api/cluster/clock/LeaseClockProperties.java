@@ -68,6 +68,53 @@ final class LeaseClockProperties {
         assertThat(log.timeMillis).isCloseTo(cluster.node(0).clock().millis().orElseThrow(), within(100L));
     }
 
+    /** The operator confirms a new wall time at once, and the leader changes after this many of its entries. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3})
+    void leaderChangesDuringAStep_endsNoLeaseEarly_andCatchesUp(int entries) {
+        for (long stepMillis : new long[] {6_000, 60_000, 3_600_000}) {
+            LeaseClockSimulation cluster = new LeaseClockSimulation(3);
+            cluster.run(Duration.ofSeconds(5));
+            Log log = new Log(cluster.node(0).stamp(0));
+            cluster.setAllWallOffsets(Duration.ofMillis(stepMillis));
+            for (int entry = -4; entry < 10; entry++) {
+                if (entry == 0) {
+                    LeaseClock clock = cluster.node(2).clock();
+                    assertThat(clock.confirm(clock.wallMillis())).isPositive();
+                }
+                cluster.run(Duration.ofMillis(HEARTBEAT_MILLIS));
+                log.idleMillis += HEARTBEAT_MILLIS;
+                if (entry >= 0) {
+                    LeaseClockSimulation.Node leader = cluster.node(entry < entries ? 0 : 1);
+                    log.append(leader.stampRequest(0), cluster.knownOffsetMillis(0));
+                    assertThat(log.gainMillis).isLessThanOrEqualTo(EARLY_MILLIS_MAX);
+                    log.append(leader.stamp(0), cluster.knownOffsetMillis(0));
+                    assertThat(log.gainMillis).isLessThanOrEqualTo(EARLY_MILLIS_MAX);
+                }
+            }
+            assertThat(log.timeMillis).isCloseTo(cluster.node(1).clock().wallMillis(), within(100L));
+        }
+    }
+
+    @Test
+    void stepThatWasUndone_isNotReportedByTheNextLeader() {
+        LeaseClockSimulation cluster = new LeaseClockSimulation(3);
+        cluster.run(Duration.ofSeconds(5));
+        cluster.node(0).stamp(0);
+        cluster.setAllWallOffsets(Duration.ofHours(1));
+        cluster.run(Duration.ofSeconds(2));
+        LeaseClock clock = cluster.node(2).clock();
+        assertThat(clock.confirm(clock.wallMillis())).isPositive();
+        cluster.node(2).reachable = false;
+        cluster.setAllWallOffsets(Duration.ZERO);
+        cluster.run(Duration.ofSeconds(5));
+        cluster.node(2).reachable = true;
+        cluster.run(Duration.ofSeconds(20));
+
+        assertThat(cluster.node(2).stamp(0)).isCloseTo(clock.wallMillis(), within(200L));
+        assertThat(cluster.knownOffsetMillis(0)).isZero();
+    }
+
     private static void check(long seed) {
         Run run = new Run(seed);
         for (int step = 0; step < 30; step++) {

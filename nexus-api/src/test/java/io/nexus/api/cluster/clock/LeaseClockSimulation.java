@@ -83,6 +83,11 @@ final class LeaseClockSimulation {
             if (segments.offsetCommand(segment).orElse(null) instanceof ExpiryCommand.SetClockOffset set) {
                 knownOffsetMillis[segment] = set.offsetMillis();
             }
+            return stampRequest(segment);
+        }
+
+        /** Appends an entry that has no report of the leader. */
+        long stampRequest(int segment) {
             segmentMillis[segment] =
                     Math.max(segmentMillis[segment], segments.millis(segment).orElse(0));
             logMillis = Math.max(logMillis, segmentMillis[segment]);
