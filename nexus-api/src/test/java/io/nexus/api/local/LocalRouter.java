@@ -3,6 +3,7 @@ package io.nexus.api.local;
 import io.nexus.api.error.Problem;
 import io.nexus.api.raft.CommandResult;
 import io.nexus.api.raft.CommandRouter;
+import io.nexus.api.raft.TimestampSource.Stamp;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.RowChange;
 import io.nexus.crdt.Step;
@@ -35,6 +36,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.function.IntToLongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -46,6 +48,7 @@ import java.util.function.Predicate;
 public final class LocalRouter implements CommandRouter {
     private final NodeStore store;
     private volatile IntToLongFunction clockMillis;
+    private IntFunction<Stamp> stamps = segment -> new Stamp(clockMillis.applyAsLong(segment), null);
     private final Executor executor;
     private final Map<Integer, Engine> engines = new TreeMap<>();
     private final Set<Integer> leaderless = ConcurrentHashMap.newKeySet();
@@ -85,7 +88,8 @@ public final class LocalRouter implements CommandRouter {
     }
 
     /** Gives each segment its own timestamps. */
-    public void timestamps(IntToLongFunction ofSegment) {
+    public void timestamps(IntToLongFunction ofSegment, IntFunction<Stamp> ofEntry) {
+        stamps = ofEntry;
         clockMillis = ofSegment;
     }
 
@@ -244,7 +248,7 @@ public final class LocalRouter implements CommandRouter {
             SegmentStore rows = store.segment(segment);
             Position before = rows.position();
             Position from = before == null ? Position.start(segment, 1, 1) : before;
-            Batch batch = new Batch(clockMillis.applyAsLong(segment), List.of(new Envelope(commandId, command)));
+            Batch batch = stamps.apply(segment).batch(List.of(new Envelope(commandId, command)));
             Applied applied = segment != 0 && restartInterval > 0 && (from.index() + 2) % restartInterval == 0
                     ? RestartedReplica.applyAndCompare(engine, rows, from, batch)
                     : engine.apply(batch, from.incarnation(), from.seq() + 1);

@@ -123,6 +123,7 @@ final class RetryProperties {
             // Nodes propose these for lease expiry, and a duplicate stores the same values.
             "SetLimits",
             "SetClockOffset",
+            "SkipTime",
             "RelayHeartbeat",
             "DoubtRestart",
             "QueueRestart",

@@ -56,7 +56,7 @@ class WrongClockSystemTest {
                     .jump(Duration.between(
                             Instant.now(), wrongDate.atTime(12, 0).toInstant(ZoneOffset.UTC)));
             assertThat(caller.require("nexus clock confirm " + wrongDate)).contains("moved forward");
-            await("the log has learnt its offset, and has stepped")
+            await("the log has stepped")
                     .atMost(LIMIT)
                     .until(() -> {
                         caller.require(

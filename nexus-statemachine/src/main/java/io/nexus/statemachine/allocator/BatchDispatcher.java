@@ -289,6 +289,8 @@ final class BatchDispatcher {
                     : Accepted.UNCHANGED;
         } else if (command instanceof ExpiryCommand.SetClockOffset offset) {
             return new ClockOffsetHandler(state, transaction).apply(offset);
+        } else if (command instanceof ExpiryCommand.SkipTime skip) {
+            return new ClockOffsetHandler(state, transaction).apply(skip);
         } else if (command instanceof ExpiryCommand.ReleaseSuspects release) {
             PoolState pool = pools.get(release.instance());
             return pool == null

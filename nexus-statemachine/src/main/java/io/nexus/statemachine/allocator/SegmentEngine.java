@@ -123,7 +123,7 @@ public final class SegmentEngine implements Engine {
         Rows stored = Invariant.present(rows, "segment %d is not loaded", segment);
         long previousMillis = clockMillis;
         long nextMillis = Math.max(previousMillis, batch.stampMillis());
-        state.guard.advance(previousMillis, nextMillis);
+        state.guard.advance(previousMillis, nextMillis, batch.commands());
         clockMillis = nextMillis; // after the guard, so that due() sees an outage in one of the two
         try (BatchTransaction transaction = new BatchTransaction(
                 stored, state.expiry, state.guard, state.crowds, clockMillis, incarnation, seq, listener)) {

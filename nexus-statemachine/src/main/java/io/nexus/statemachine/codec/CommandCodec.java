@@ -251,6 +251,7 @@ public final class CommandCodec {
                     ExpiryCommandCodec.RELAY_HEARTBEAT_3,
                     ExpiryCommandCodec.RELEASE_SUSPECTS,
                     ExpiryCommandCodec.SET_CLOCK_OFFSET,
+                    ExpiryCommandCodec.SKIP_TIME,
                     ExpiryCommandCodec.QUEUE_RESTART,
                     ExpiryCommandCodec.CONTINUE_RESTARTS,
                     ExpiryCommandCodec.DOUBT_RESTART -> ExpiryCommandCodec.read(type, reader);

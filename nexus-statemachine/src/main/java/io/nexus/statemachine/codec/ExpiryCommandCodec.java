@@ -20,6 +20,7 @@ final class ExpiryCommandCodec {
     static final int QUEUE_RESTART = 144;
     static final int CONTINUE_RESTARTS = 145;
     static final int SET_LIMITS_4 = 150;
+    static final int SKIP_TIME = 164;
 
     private ExpiryCommandCodec() {}
 
@@ -39,6 +40,8 @@ final class ExpiryCommandCodec {
             writer.u8(RELEASE_SUSPECTS).vint31(release.instance()).bool(release.onlyOutside());
         } else if (command instanceof ExpiryCommand.SetClockOffset offset) {
             writer.u8(SET_CLOCK_OFFSET).svint(offset.offsetMillis()).vint(offset.ageMillis());
+        } else if (command instanceof ExpiryCommand.SkipTime skip) {
+            writer.u8(SKIP_TIME).vint(skip.fromMillis());
         } else if (command instanceof ExpiryCommand.DoubtRestart doubt) {
             LeaseUsageCodec.writeBng(writer.u8(DOUBT_RESTART).vint31(doubt.instance()), doubt.bng());
         } else if (command instanceof ExpiryCommand.QueueRestart queue) {
@@ -68,6 +71,7 @@ final class ExpiryCommandCodec {
                 new SetLimits(new ExpiryLimits(reader.vint(), reader.vint(), FeatureLevel.LEVEL_4, reader.bool()));
             case RELEASE_SUSPECTS -> new ExpiryCommand.ReleaseSuspects(reader.vint31(), reader.bool());
             case SET_CLOCK_OFFSET -> new ExpiryCommand.SetClockOffset(reader.svint(), reader.vint());
+            case SKIP_TIME -> new ExpiryCommand.SkipTime(reader.vint());
             case DOUBT_RESTART -> new ExpiryCommand.DoubtRestart(reader.vint31(), LeaseUsageCodec.readBng(reader));
             case QUEUE_RESTART -> new ExpiryCommand.QueueRestart(RestartCodec.read(reader), reader.vint31());
             case CONTINUE_RESTARTS -> new ExpiryCommand.ContinueRestarts(reader.vint31());

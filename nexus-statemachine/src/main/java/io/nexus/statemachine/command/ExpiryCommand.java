@@ -88,6 +88,23 @@ public sealed interface ExpiryCommand extends Command.Further {
     }
 
     /**
+     * Says that the log's time steps from this time to the timestamp of the command's own entry. Only the leader adds it to an entry.
+     * Leases get that time back before any command of the entry runs, so neither a request nor a change of leader can come between.
+     */
+    record SkipTime(long fromMillis) implements ExpiryCommand {
+        public SkipTime {
+            if (fromMillis < 0) {
+                throw new IllegalArgumentException("A clock step begins before the epoch");
+            }
+        }
+
+        @Override
+        public int requiredFeatureLevel() {
+            return FeatureLevel.LEVEL_4;
+        }
+    }
+
+    /**
      * Records how far the log's time is from the wall time. Only the leader proposes it.
      *
      * @param offsetMillis the wall time minus the log's time; 0 when the two agree again

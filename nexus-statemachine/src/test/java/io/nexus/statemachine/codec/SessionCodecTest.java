@@ -203,6 +203,11 @@ final class SessionCodecTest {
     }
 
     @Test
+    void clockStep() {
+        assertBytes(new ExpiryCommand.SkipTime(2), "a402");
+    }
+
+    @Test
     void inferenceCommandsOfLevelThree() {
         assertBytes(new SessionCommand.EndBngSessions(1, BNG, false, 2, 3, 4, true), "7701" + BNG_BYTES + "00020304");
         assertBytes(new LastResort(new Command.Tick()), "7807");

@@ -120,6 +120,8 @@ final class SessionLimitScript {
         for (int i = 0; i < HistoryNoteRow.DOUBTS_MAX + 3; i++) {
             script.advanceClock(10_000);
             script.acceptMany(2, step -> new ExpiryCommand.SetClockOffset(step == 0 ? 5_000 : 0, 1_000));
+            script.advanceClock(2_000);
+            script.apply(new ExpiryCommand.SkipTime(script.nowMillis() - 1_000));
         }
         script.applyDue();
     }

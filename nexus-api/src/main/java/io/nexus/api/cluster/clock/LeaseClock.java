@@ -48,6 +48,9 @@ public final class LeaseClock implements TimestampSource {
     /** How far this clock may be ahead of the median of the lease clocks. A change of leader shifts leases by such differences. */
     private static final long DEVIATION_MILLIS_MAX = 100;
 
+    /** The peers that hear this node follow its step well within this time. */
+    private static final long FOLLOW_MILLIS = 10_000;
+
     private final ClockGuard wall;
     private final LongSupplier nanos;
     private final Duration tolerance;
@@ -60,7 +63,6 @@ public final class LeaseClock implements TimestampSource {
     private boolean established;
     private boolean warned;
     private boolean hasSeenLog;
-    private long lastStepMillis;
     private long steppedToMillis;
 
     /** The wall time was implausible at the start, and this clock has not reached it since. */
@@ -289,15 +291,25 @@ public final class LeaseClock implements TimestampSource {
     }
 
     private void recordStep(long fromMillis, long toMillis) {
-        if (Math.abs(toMillis - fromMillis) > StepLimiter.STEP_MILLIS_MAX) {
-            lastStepMillis = Math.max(0, toMillis - fromMillis); // a step back undoes the previous one
-            steppedToMillis = toMillis;
+        boolean isForward = toMillis - fromMillis > StepDetector.STEP_MILLIS_MAX;
+        steppedToMillis = isForward ? toMillis : Math.min(steppedToMillis, toMillis);
+    }
+
+    /** The time after this clock's latest forward step, for a heartbeat reply; 0 if it has made none. */
+    public synchronized long steppedToMillis() {
+        return steppedToMillis;
+    }
+
+    /** Called before {@link #record}. A starting node adopts a peer's lease clock, and so inherits its latest step. */
+    public synchronized void recordPeerStep(long toMillis) {
+        if (!established) {
+            steppedToMillis = Math.max(steppedToMillis, toMillis);
         }
     }
 
-    /** Returns the length of this clock's latest forward step, or 0 if a log with this time has made that step too. */
-    synchronized long stepMissingFrom(long logMillis) {
-        return steppedToMillis - logMillis > StepLimiter.STEP_MILLIS_MAX ? lastStepMillis : 0;
+    /** True if this clock has made a step that a log with this time may lack. */
+    synchronized boolean mayHaveSteppedSince(long logMillis) {
+        return logMillis < steppedToMillis + FOLLOW_MILLIS;
     }
 
     /**
@@ -305,7 +317,7 @@ public final class LeaseClock implements TimestampSource {
      * and rates, so each heartbeat corrects them before their difference can shorten a lease.
      *
      * <p>One clock outvotes a median that is far behind the wall time, if that clock has the wall time. The other nodes were
-     * suspended then, or the operator has confirmed the time. {@link StepLimiter} keeps that step from
+     * suspended then, or the operator has confirmed the time. {@link SegmentClocks} keeps that step from
      * shortening leases.
      */
     private long followPeers(long own, List<Reading> others, long now) {

@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A timestamp is normally the {@link LeaseClock}. A log's time cannot go back, so a log that is ahead of the lease clock
  * runs on at half speed until the two meet. Its leases still expire and its sessions leave history. For example, a log that
- * is an hour ahead is right after two hours. The other segments do not follow it. From feature level 3, a
- * {@link StepLimiter} delays the forward steps. Thread-safe.
+ * is an hour ahead is right after two hours. The other segments do not follow it.
+ *
+ * <p>From feature level 4, an entry whose timestamp steps forward says so itself ({@link ExpiryCommand.SkipTime}). Thread-safe.
  */
 public final class SegmentClocks implements TimestampSource {
     /** A smaller offset, or a smaller change of one, is not reported. */
@@ -40,7 +41,7 @@ public final class SegmentClocks implements TimestampSource {
     private final IntToLongFunction loggedMillis;
     private final RowReader rows;
     private final Map<Integer, HalfSpeedClock> ahead = new HashMap<>();
-    private final Map<Integer, StepLimiter> limiters = new ConcurrentHashMap<>();
+    private final Map<Integer, StepDetector> detectors = new ConcurrentHashMap<>();
 
     /** Reads a row of this node's replica. */
     @FunctionalInterface
@@ -64,81 +65,75 @@ public final class SegmentClocks implements TimestampSource {
         return clock.millis();
     }
 
-    /** Blocks for one point read if this node first leads the segment during a step. */
     @Override
-    public OptionalLong millis(int segment) {
-        if (!limiters.containsKey(segment)
-                && clock.stepMissingFrom(loggedMillis.applyAsLong(segment)) > 0
-                && isAtLevel3(segment)) {
-            limiters.putIfAbsent(segment, new StepLimiter());
+    public synchronized OptionalLong millis(int segment) {
+        OptionalLong time = clock.millis();
+        long logged = loggedMillis.applyAsLong(segment);
+        if (time.isEmpty() || logged <= time.getAsLong()) {
+            return time;
         }
-        return millis(segment, false);
+        return OptionalLong.of(ahead.computeIfAbsent(segment, unused -> new HalfSpeedClock())
+                .advance(logged, time.getAsLong(), nanos.getAsLong()));
     }
 
-    private synchronized OptionalLong millis(int segment, boolean reports) {
-        long logged = loggedMillis.applyAsLong(segment);
+    /** Blocks for point reads at a new leader's first entry, and during a step. */
+    @Override
+    public Optional<Stamp> stamp(int segment, long minMillis) {
         long now;
         OptionalLong time;
         do { // a pause between the two readings would look like a step
             now = nanos.getAsLong();
-            time = clock.millis();
+            time = millis(segment);
         } while (nanos.getAsLong() - now > PAUSE_NANOS);
         if (time.isEmpty()) {
-            return time;
+            return Optional.empty();
         }
-        long wanted = logged <= time.getAsLong()
-                ? time.getAsLong()
-                : ahead.computeIfAbsent(segment, unused -> new HalfSpeedClock()).advance(logged, time.getAsLong(), now);
-        StepLimiter limiter = limiters.get(segment);
-        if (limiter == null) {
-            return OptionalLong.of(wanted);
+        StepDetector detector = detectors.computeIfAbsent(segment, unused -> new StepDetector());
+        synchronized (detector) {
+            long logged = loggedMillis.applyAsLong(segment);
+            long stamp = Math.max(time.getAsLong(), Math.max(minMillis, logged));
+            if (detector.isForeign(logged)) {
+                // A new leader cannot tell how much of the gap since the last entry was real time.
+                boolean mayStep = clock.mayHaveSteppedSince(logged) || knownOffsetMillis(segment) != 0;
+                detector.takeOver(logged, mayStep ? logged : stamp, now);
+            }
+            OptionalLong from = detector.stepFrom(stamp, logged, now);
+            boolean skips = from.isPresent() && isAtLevel(segment, FeatureLevel.LEVEL_4);
+            return Optional.of(new Stamp(stamp, skips ? new ExpiryCommand.SkipTime(from.getAsLong()) : null));
         }
-        limiter.takeOver(logged, wanted - clock.stepMissingFrom(logged), now);
-        return OptionalLong.of(limiter.limit(wanted, now, reports));
     }
 
     /** Blocks for at most two point reads. */
     @Override
     public Optional<Command> offsetCommand(int segment) {
-        if (!isAtLevel3(segment)) {
-            return Optional.empty();
-        }
-        long known = ClockRow.decode(rows.get(segment, RowKeys.clock())).offsetMillis();
-        return offsetCommand(segment, known);
-    }
-
-    private synchronized Optional<Command> offsetCommand(int segment, long known) {
-        StepLimiter limiter = limiters.computeIfAbsent(segment, unused -> new StepLimiter());
-        limiter.setKnownOffset(known);
-        OptionalLong before = millis(segment, true);
+        OptionalLong before = millis(segment);
         OptionalLong wall = clock.clusterWallMillis();
         if (before.isEmpty() || wall.isEmpty()) {
             return Optional.empty();
         }
         // Two readings enclose the wall time, so that a pause of this thread does not look like an offset.
         long after = millis(segment).orElse(before.getAsLong());
-        OptionalLong forStep = limiter.offsetToReport();
-        // A negative offset must stay, because it delays the deletion of history. An age of 0 casts no doubt on earlier
-        // entries.
-        if (forStep.isPresent() && known >= 0) {
-            return Optional.of(new ExpiryCommand.SetClockOffset(forStep.getAsLong(), 0));
-        }
+        long known = knownOffsetMillis(segment);
         long measured = Math.max(0, wall.getAsLong() - after) + Math.min(0, wall.getAsLong() - before.getAsLong());
         long offset = Math.abs(measured) > (known == 0 ? OFFSET_MILLIS_MIN : OFFSET_MILLIS_MIN / 2) ? measured : 0;
         boolean isNews = Long.signum(offset) != Long.signum(known)
                 || known - offset > OFFSET_MILLIS_MIN
                 || (offset > 0 && offset - known > OFFSET_MILLIS_MIN);
-        if (!isNews) {
+        if (!isNews || !isAtLevel(segment, FeatureLevel.LEVEL_3)) {
             return Optional.empty();
         }
         long ageMax = Math.abs(offset) < DRIFT_MILLIS_MAX ? TimeUnit.DAYS.toMillis(1) : Long.MAX_VALUE;
         return Optional.of(new ExpiryCommand.SetClockOffset(offset, Math.min(clock.uptimeMillis(), ageMax)));
     }
 
+    private long knownOffsetMillis(int segment) {
+        return ClockRow.decode(rows.get(segment, RowKeys.clock())).offsetMillis();
+    }
+
     /** False also for the meta group and for a segment that has never had a pool. */
-    private boolean isAtLevel3(int segment) {
+    private boolean isAtLevel(int segment, int level) {
         byte[] guard = rows.get(segment, RowKeys.expiryGuard());
-        return guard != null && ExpiryGuardRow.decode(guard).limits().featureLevel() >= FeatureLevel.LEVEL_3;
+        return guard != null && ExpiryGuardRow.decode(guard).limits().featureLevel() >= level;
     }
 
     /** Returns a message for the operator while a log is ahead of the wall time. */

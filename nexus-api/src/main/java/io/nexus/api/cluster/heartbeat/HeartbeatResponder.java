@@ -115,7 +115,9 @@ public final class HeartbeatResponder {
             }
         }
         if (!request.getProofOnly()) {
-            reply.setWallMs(clock.wallMillis()).setLeaseClockMs(clock.publishedMillis());
+            reply.setWallMs(clock.wallMillis())
+                    .setLeaseClockMs(clock.publishedMillis())
+                    .setSteppedToMs(clock.steppedToMillis());
             reply.addAllEndedCredentials(endedCredentials.get());
             reply.setDropsReports(dropsReports.getAsBoolean()).setLoading(loading.getAsBoolean());
             topology.current().groups().forEach(segment -> addSegmentReport(segment, request.getFrom(), reply));

@@ -93,6 +93,7 @@ public final class HeartbeatSender {
         }
         long now = self.nanos().getAsLong();
         consumers.failureDetector.recordReply(PeerReport.of(reply, now));
+        consumers.clock.recordPeerStep(reply.getSteppedToMs());
         consumers.clock.record(node, reply.getWallMs(), reply.getLeaseClockMs(), round.sentNanos(), now);
         consumers.leadershipCheck.recordAcks(round, node, reply.getConfirmedList());
         for (Head head : reply.getHeadsList()) {

@@ -8,7 +8,6 @@ import io.nexus.api.raft.SubmitFailure;
 import io.nexus.api.raft.SubmitRefusal;
 import io.nexus.api.raft.TimestampSource;
 import io.nexus.api.raft.metrics.ConsensusMetrics;
-import io.nexus.statemachine.command.Batch;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.Envelope;
@@ -21,7 +20,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -210,7 +209,7 @@ public final class SegmentBatcher {
                     awaitsRound = true;
                     return;
                 }
-                proposeAt(timestamps.millis(segment), round);
+                proposeIn(round);
             }
         }
     }
@@ -222,13 +221,17 @@ public final class SegmentBatcher {
                 || (batchesInFlight > 0 && queue.size() < limits.fullBatchCommands);
     }
 
-    private void proposeAt(OptionalLong timestamp, long round) {
-        if (timestamp.isPresent()) {
-            propose(takeBatch(), timestamp.getAsLong(), round);
-        } else {
-            refuseQueue(SubmitRefusal.of(SubmitFailure.NOT_READY));
-            scheduler.batchCompleted(round, 0);
+    private void proposeIn(long round) {
+        Optional<TimestampSource.Stamp> stamp = Optional.empty();
+        try {
+            stamp = timestamps.stamp(segment, lastTimestampMillis);
+        } finally {
+            if (stamp.isEmpty()) { // also after a failed read, or the other segments would wait for this round
+                refuseQueue(SubmitRefusal.of(SubmitFailure.NOT_READY));
+                scheduler.batchCompleted(round, 0);
+            }
         }
+        stamp.ifPresent(present -> propose(takeBatch(), present, round));
     }
 
     private List<CommandAttempt> takeBatch() {
@@ -273,18 +276,18 @@ public final class SegmentBatcher {
         }
     }
 
-    private void propose(List<CommandAttempt> attempts, long timestampMillis, long round) {
+    private void propose(List<CommandAttempt> attempts, TimestampSource.Stamp stamp, long round) {
         if (attempts.isEmpty()) {
             scheduler.batchCompleted(round, 0);
             return;
         }
-        lastTimestampMillis = Math.max(lastTimestampMillis, timestampMillis);
+        lastTimestampMillis = stamp.millis();
         List<Envelope> envelopes = new ArrayList<>(attempts.size());
         attempts.forEach(attempt -> envelopes.add(attempt.envelope()));
         ProposedBatch proposed = new ProposedBatch(attempts, round);
         inFlight.incrementAndGet();
         outstanding.add(proposed);
-        log.propose(new Batch(lastTimestampMillis, envelopes), proposed);
+        log.propose(stamp.batch(envelopes), proposed);
     }
 
     /** Fails the commands of a batch after a refusal by the log or a timeout, whichever comes first. */

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Measures after every entry how early a lease can end. Two segments change their leaders, while wall clocks step by seconds or
- * by minutes, nodes restart, and a follower is cut off. Repeat a failure with {@code -Dseed=<n>}.
+ * by minutes, nodes restart, the operator confirms the time, and a follower is cut off. Repeat a failure with {@code -Dseed=<n>}.
  */
 final class LeaseClockProperties {
     /** A BNG's deadline has a margin of two seconds, and rounding can take one of them. */
@@ -62,7 +62,7 @@ final class LeaseClockProperties {
             node.reachable = second > 1_200;
             cluster.run(Duration.ofSeconds(1));
             log.idleMillis = 1_000;
-            log.append(node.stamp(0), cluster.knownOffsetMillis(0));
+            log.append(node.stamp(0), cluster.skippedMillis(0));
             assertThat(log.gainMillis).isLessThanOrEqualTo(EARLY_MILLIS_MAX);
         }
         assertThat(log.timeMillis).isCloseTo(cluster.node(0).clock().millis().orElseThrow(), within(100L));
@@ -86,9 +86,9 @@ final class LeaseClockProperties {
                 log.idleMillis += HEARTBEAT_MILLIS;
                 if (entry >= 0) {
                     LeaseClockSimulation.Node leader = cluster.node(entry < entries ? 0 : 1);
-                    log.append(leader.stampRequest(0), cluster.knownOffsetMillis(0));
+                    log.append(leader.stampRequest(0), cluster.skippedMillis(0));
                     assertThat(log.gainMillis).isLessThanOrEqualTo(EARLY_MILLIS_MAX);
-                    log.append(leader.stamp(0), cluster.knownOffsetMillis(0));
+                    log.append(leader.stamp(0), cluster.skippedMillis(0));
                     assertThat(log.gainMillis).isLessThanOrEqualTo(EARLY_MILLIS_MAX);
                 }
             }
@@ -116,7 +116,11 @@ final class LeaseClockProperties {
     }
 
     private static void check(long seed) {
-        Run run = new Run(seed);
+        check(seed, new Run(seed, false));
+        check(seed, new Run(seed, true));
+    }
+
+    private static void check(long seed, Run run) {
         for (int step = 0; step < 30; step++) {
             run.injectFault();
             run.passTime();
@@ -126,12 +130,16 @@ final class LeaseClockProperties {
 
     private static final class Run {
         private final Random random;
+        private final Random operator;
+        private final boolean confirms;
         private final int size;
         private final LeaseClockSimulation cluster;
         private final Log[] logs = new Log[SEGMENTS];
         private long earlyMillis;
 
-        Run(long seed) {
+        Run(long seed, boolean confirms) {
+            this.confirms = confirms;
+            operator = new Random(~seed);
             random = new Random(seed);
             size = 1 + random.nextInt(5);
             cluster = new LeaseClockSimulation(size);
@@ -174,6 +182,13 @@ final class LeaseClockProperties {
                 if (turn >= size && random.nextInt(50) == 0 && cluster.node(candidate).reachable) {
                     logs[random.nextInt(SEGMENTS)].leader = candidate;
                 }
+                if (confirms
+                        && operator.nextInt(500) == 0
+                        && cluster.node(candidate).clock().publishedMillis() > 0) {
+                    LeaseClock clock = cluster.node(candidate).clock();
+                    clock.confirm(clock.clusterWallMillis().orElseThrow());
+                    cluster.node(candidate).loseEntry(0);
+                }
                 stampAll(turnMillis);
                 cluster.node(turn % size).sendHeartbeats();
                 stampAll(0);
@@ -185,9 +200,9 @@ final class LeaseClockProperties {
                 Log log = logs[segment];
                 LeaseClockSimulation.Node leader = cluster.node(log.leader);
                 long stamp = leader.stamp(segment);
-                long offset = cluster.knownOffsetMillis(segment);
+                long skipped = cluster.skippedMillis(segment);
                 log.idleMillis += elapsedMillis;
-                leader.clock().clusterWallMillis().ifPresent(wall -> log.append(stamp, offset));
+                leader.clock().clusterWallMillis().ifPresent(wall -> log.append(stamp, skipped));
                 earlyMillis = Math.max(earlyMillis, (long) log.gainMillis);
             }
         }
@@ -201,20 +216,17 @@ final class LeaseClockProperties {
         double gainMillis;
 
         private long timeMillis;
-        private long offsetMillis;
+        private long skippedMillis;
 
         Log(long timeMillis) {
             this.timeMillis = timeMillis;
         }
 
-        /** Leases get back a long gap in a log with an offset, or an offset that ends ({@code ClockStepsTest}). */
-        void append(long stamp, long nextOffsetMillis) {
-            long gap = stamp - timeMillis;
-            long givenBack = offsetMillis != 0 && gap > 90_000
-                    ? gap
-                    : nextOffsetMillis == 0 && offsetMillis <= 100_000 ? Math.max(0, offsetMillis) : 0;
-            gainMillis = Math.max(0, gainMillis + (gap - givenBack) - 1.01 * idleMillis);
-            offsetMillis = nextOffsetMillis;
+        /** Leases get back the steps that entries state ({@code ClockStepsTest}). */
+        void append(long stamp, long nextSkippedMillis) {
+            long passed = stamp - timeMillis - (nextSkippedMillis - skippedMillis);
+            gainMillis = Math.max(0, gainMillis + passed - 1.01 * idleMillis);
+            skippedMillis = nextSkippedMillis;
             timeMillis = stamp;
             idleMillis = 0;
         }

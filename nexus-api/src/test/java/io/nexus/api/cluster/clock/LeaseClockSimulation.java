@@ -1,5 +1,8 @@
 package io.nexus.api.cluster.clock;
 
+import io.nexus.statemachine.command.Batch;
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.Envelope;
 import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.FeatureLevel;
@@ -11,20 +14,27 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Nodes with real {@link LeaseClock}s and simulated time. They exchange heartbeats, and a leader stamps one shared log. */
 final class LeaseClockSimulation {
     static final long HEARTBEAT_MILLIS = 500;
     static final int SEGMENTS = 2;
     private static final byte[] GUARD =
-            new ExpiryGuardRow(ExpiryLimits.DEFAULT.at(FeatureLevel.LEVEL_3, false)).encode();
+            new ExpiryGuardRow(ExpiryLimits.DEFAULT.at(FeatureLevel.LEVEL_4, false)).encode();
 
     private final List<Node> nodes = new ArrayList<>();
     private long realMillis = 1_800_000_000_000L;
     private long logMillis;
     private final long[] segmentMillis = new long[SEGMENTS];
     private final long[] knownOffsetMillis = new long[SEGMENTS];
+    private final long[] skippedMillis = new long[SEGMENTS];
     private int leader;
+
+    /** Receives the entries of all segments. */
+    Consumer<Batch> entries = batch -> {};
+
     boolean isAtLevel3 = true;
 
     /** One host. The fields without an accessor are the faults that a test injects. */
@@ -80,18 +90,22 @@ final class LeaseClockSimulation {
 
         /** Appends an entry to a segment's log, as its leader does, and returns the log's time. */
         long stamp(int segment) {
-            if (segments.offsetCommand(segment).orElse(null) instanceof ExpiryCommand.SetClockOffset set) {
-                knownOffsetMillis[segment] = set.offsetMillis();
-            }
-            return stampRequest(segment);
+            return stampRequest(
+                    segment, segments.offsetCommand(segment).stream().toArray(Command[]::new));
         }
 
-        /** Appends an entry that has no report of the leader. */
-        long stampRequest(int segment) {
-            segmentMillis[segment] =
-                    Math.max(segmentMillis[segment], segments.millis(segment).orElse(0));
-            logMillis = Math.max(logMillis, segmentMillis[segment]);
+        /** Appends an entry with these commands alone. */
+        long stampRequest(int segment, Command... commands) {
+            List<Envelope> envelopes = Stream.of(commands)
+                    .map(command -> new Envelope(realMillis, command))
+                    .toList();
+            segments.stamp(segment, 0).ifPresent(stamp -> append(segment, stamp.batch(envelopes)));
             return segmentMillis[segment];
+        }
+
+        /** Proposes an entry that is never committed. */
+        void loseEntry(int segment) {
+            var unused = segments.stamp(segment, 0);
         }
 
         void sendHeartbeats() {
@@ -101,6 +115,7 @@ final class LeaseClockSimulation {
             for (Node other : others) {
                 if (reachable && other.reachable) {
                     long lease = other.oldVersion ? 0 : other.clock.publishedMillis();
+                    clock.recordPeerStep(other.oldVersion ? 0 : other.clock.steppedToMillis());
                     clock.record(
                             other.id,
                             other.clock.wallMillis(),
@@ -116,6 +131,25 @@ final class LeaseClockSimulation {
         for (int i = 0; i < size; i++) {
             nodes.add(new Node("n" + i));
         }
+    }
+
+    private void append(int segment, Batch batch) {
+        long previous = segmentMillis[segment];
+        segmentMillis[segment] = Math.max(previous, batch.stampMillis());
+        logMillis = Math.max(logMillis, segmentMillis[segment]);
+        for (Envelope envelope : batch.commands()) {
+            if (envelope.command() instanceof ExpiryCommand.SetClockOffset set) {
+                knownOffsetMillis[segment] = set.offsetMillis();
+            } else if (envelope.command() instanceof ExpiryCommand.SkipTime skip && previous > 0) {
+                skippedMillis[segment] += segmentMillis[segment] - Math.max(previous, skip.fromMillis());
+            }
+        }
+        entries.accept(batch);
+    }
+
+    /** The total length of the steps that the segment's entries have stated. */
+    long skippedMillis(int segment) {
+        return skippedMillis[segment];
     }
 
     private byte[] row(int segment, byte[] key) {

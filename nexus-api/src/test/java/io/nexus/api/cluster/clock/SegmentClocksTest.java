@@ -2,6 +2,7 @@ package io.nexus.api.cluster.clock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.api.raft.TimestampSource.Stamp;
 import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.FeatureLevel;
@@ -22,6 +23,7 @@ final class SegmentClocksTest {
     private long wallMillis = 1_800_000_000_000L;
     private final long[] logs = {wallMillis, wallMillis};
     private long knownOffset;
+    private int level = FeatureLevel.LEVEL_4;
     private final LeaseClock leaseClock = new LeaseClock(
             new ClockGuard(() -> Instant.ofEpochMilli(wallMillis), this::nanos, ClockGuard.Settings.DEFAULT),
             this::nanos,
@@ -41,7 +43,7 @@ final class SegmentClocksTest {
         }
         return RowKeys.kind(key) == RowKeys.CLOCK
                 ? new ClockRow(knownOffset, List.of()).encode()
-                : new ExpiryGuardRow(ExpiryLimits.DEFAULT.at(FeatureLevel.LEVEL_3, false)).encode();
+                : new ExpiryGuardRow(ExpiryLimits.DEFAULT.at(level, false)).encode();
     }
 
     /** Writes an entry to each log every second, and returns the offsets that the leader proposed. */
@@ -52,7 +54,7 @@ final class SegmentClocksTest {
             wallMillis += 1_000;
             leaseClock.setPeers(List.of());
             for (int segment = 0; segment < logs.length; segment++) {
-                logs[segment] = Math.max(logs[segment], clocks.millis(segment).orElseThrow());
+                logs[segment] = clocks.stamp(segment, 0).orElseThrow().millis();
                 if (clocks.offsetCommand(segment).orElse(null) instanceof ExpiryCommand.SetClockOffset set) {
                     knownOffset = set.offsetMillis();
                     proposed.add(knownOffset);
@@ -76,28 +78,33 @@ final class SegmentClocksTest {
     }
 
     @Test
-    void unannouncedStep_waitsForItsReport_whichCastsNoDoubtOnEarlierHistory() {
+    void step_isStatedByEveryEntry_untilTheLogHasOne() {
         run(10_000);
-        wallMillis += 70_000;
-        leaseClock.confirm(wallMillis);
-        assertThat(clocks.millis(0).orElseThrow() - logs[0]).isLessThan(1_000);
-        assertThat(clocks.offsetCommand(0)).hasValue(new ExpiryCommand.SetClockOffset(70_000, 0));
+        wallMillis += 90_000;
+        leaseClock.confirm(wallMillis - 20_000);
+        Stamp stepped = new Stamp(logs[0] + 70_000, new ExpiryCommand.SkipTime(logs[0]));
+        assertThat(clocks.stamp(0, 0)).hasValue(stepped);
+        assertThat(clocks.stamp(0, 0)).as("the first entry may be lost").hasValue(stepped);
 
-        knownOffset = 70_000;
-        assertThat(clocks.millis(0).orElseThrow() - logs[0])
-                .as("a client's batch does not step")
-                .isLessThan(1_000);
-        assertThat(run(2_000)).containsExactly(0L);
-        assertThat(logs[0]).isEqualTo(wallMillis);
+        logs[0] = stepped.millis();
+        assertThat(clocks.stamp(0, 0)).hasValue(new Stamp(logs[0], null));
     }
 
     @Test
-    void shortStep_givesBackItsOwnLength_andNotTheWholeOffset() {
+    void step_isNotStated_belowLevel4OrWithoutAPool() {
         run(10_000);
-        wallMillis += 90_000;
-        run(2_000);
-        leaseClock.confirm(wallMillis - 80_000);
-        assertThat(run(5_000)).containsExactly(9_990L, 0L, 80_000L);
+        wallMillis += HOUR;
+        leaseClock.confirm(wallMillis);
+        assertThat(clocks.stamp(1, 0)).hasValue(new Stamp(wallMillis, null));
+        level = FeatureLevel.LEVEL_3;
+        assertThat(clocks.stamp(0, 0)).hasValue(new Stamp(wallMillis, null));
+    }
+
+    @Test
+    void outageWithRightClocks_isNoStep() {
+        logs[0] -= HOUR;
+        leaseClock.setPeers(List.of());
+        assertThat(clocks.stamp(0, 0)).hasValue(new Stamp(wallMillis, null));
     }
 
     @Test

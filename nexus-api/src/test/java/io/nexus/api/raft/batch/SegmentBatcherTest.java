@@ -8,6 +8,7 @@ import io.nexus.api.raft.FakeLog;
 import io.nexus.api.raft.RaftGroupLog.LeaderStatus;
 import io.nexus.api.raft.SubmitFailure;
 import io.nexus.api.raft.SubmitRefusal;
+import io.nexus.api.raft.TimestampSource;
 import io.nexus.api.raft.batch.SegmentBatcher.Limits;
 import io.nexus.api.raft.metrics.ConsensusMetrics;
 import io.nexus.statemachine.codec.CommandCodec;
@@ -34,6 +35,7 @@ class SegmentBatcherTest {
     private final Hand replies = new Hand();
     private final Answers answers = new Answers(true);
     private OptionalLong now = OptionalLong.of(1_000);
+    private TimestampSource timestamps = () -> now;
 
     /* --------------- batching --------------- */
 
@@ -155,6 +157,20 @@ class SegmentBatcherTest {
         assertThat(log.proposals())
                 .extracting(proposal -> proposal.batch().stampMillis())
                 .containsExactly(1_000L, 1_000L);
+    }
+
+    @Test
+    void stamp_readFails_refusesTheQueue_andEndsTheRound() {
+        timestamps = () -> OptionalLong.of(now.orElseThrow());
+        SegmentBatcher batcher = batcher(SMALL);
+        now = OptionalLong.empty();
+        offerApart(batcher, 1);
+        now = OptionalLong.of(1_000);
+        offerApart(batcher, 2);
+        replies.run();
+
+        assertThat(answers.refused).containsExactly("1 NOT_READY");
+        assertThat(ids()).containsExactly(List.of(2L));
     }
 
     @Test
@@ -370,7 +386,7 @@ class SegmentBatcherTest {
                 new BatchScheduler(
                         (task, nanos) -> proposer.execute(task), System::nanoTime, limits.maxLinger(), () -> 1, 1),
                 replies,
-                () -> now,
+                timestamps,
                 limits,
                 new ConsensusMetrics(new Meters()));
     }

@@ -17,6 +17,12 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import io.nexus.api.v1.ConfirmClockRequest;
+import io.nexus.api.v1.ClockServiceGrpc;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -61,6 +67,43 @@ class ClockStepSystemTest {
             assertOnlyShortLeaseExpires(first, "replicated", "after-step-back");
             assertThat(lagSeconds(first)).isBetween(-5.0, 5.0);
         }
+    }
+
+    @Test
+    void operatorConfirmsAStepWhileAPoolsNodeIsDown_leaseKeepsItsTime(@TempDir Path dir) throws Exception {
+        Path launcher = Path.of(System.getProperty("nexus.launcher"));
+        try (Lab lab = new Lab(dir, new Lab.Setup(3, 0, launcher, 1, Map.of("NEXUS_SEGMENTS", "1")))) {
+            assumeTrue(lab.machine().can(Ability.CLOCKS), "needs a C compiler for the clock library");
+            LabNode third = lab.node(2);
+            lab.cluster().start();
+            lab.cluster().awaitReady(LIMIT, progress -> {});
+            createPool(third, "solo", "10.1.0.0/24", third.name());
+            allocate(third, "solo", "long-solo", LONG_LEASE);
+            assertOnlyShortLeaseExpires(third, "solo", "before-step");
+            Instant granted = expiry(third, "long-solo");
+
+            third.process().kill();
+            Duration step = Duration.ofHours(1);
+            lab.nodes().forEach(node -> node.jumpClock(step));
+            try (NexusClient client = new NexusClient(List.of(lab.node(0).grpcAddress()), LIMIT)) {
+                await("the clock steps").atMost(LIMIT).ignoreExceptions().until(() -> confirm(client, Instant.now().plus(step)) > 0);
+            }
+            third.process().start();
+            lab.cluster().awaitReady(LIMIT, progress -> {});
+
+            assertOnlyShortLeaseExpires(third, "solo", "after-step");
+            await("the lease has its time back").atMost(LIMIT).untilAsserted(() -> assertThat(expiry(third, "long-solo")).isAfter(granted.plus(step).minusSeconds(3)));
+        }
+    }
+
+    private static long confirm(NexusClient client, Instant now) {
+        ConfirmClockRequest request = ConfirmClockRequest.newBuilder().setDate(LocalDate.ofInstant(now, ZoneOffset.UTC).toString()).build();
+        return client.ask(ClockServiceGrpc.getConfirmClockMethod(), request).join().getStepMs();
+    }
+
+    private Instant expiry(LabNode node, String subscriber) throws IOException, InterruptedException {
+        String body = get(node, "/api/v1/allocations/" + subscriber).body();
+        return Instant.parse(new ObjectMapper().readTree(body).findValue("expires_at").asText());
     }
 
     private void assertOnlyShortLeaseExpires(LabNode node, String pool, String subscriber) throws Exception {

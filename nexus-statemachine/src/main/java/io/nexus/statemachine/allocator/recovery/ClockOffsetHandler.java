@@ -31,6 +31,16 @@ public record ClockOffsetHandler(SegmentState state, BatchTransaction transactio
         return Outcome.Accepted.CHANGED;
     }
 
+    /** Marks the skipped period alone. The leases got its time back when the batch began. */
+    public Outcome apply(ExpiryCommand.SkipTime command) {
+        for (PoolState pool : state.pools.values()) {
+            if (!pool.isSealed() && command.fromMillis() < transaction.clockMillis()) {
+                transaction.notes().doubt(pool, Doubt.Kind.MISDATED, command.fromMillis(), transaction.clockMillis());
+            }
+        }
+        return Outcome.Accepted.CHANGED;
+    }
+
     public void onPoolOpened(PoolState pool) {
         long offset = state.guard.clockSteps().offsetMillis();
         if (offset != 0) {

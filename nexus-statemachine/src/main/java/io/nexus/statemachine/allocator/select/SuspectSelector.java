@@ -109,12 +109,12 @@ public final class SuspectSelector {
             return reuse(possible.get(0).unit(), 0);
         }
         UnitState probable = firstProbable(pool, gateway);
-        if (probable != null && former(probable).reusableAtMillis() <= transaction.clockMillis()) {
+        if (probable != null && reusableAtMillis(probable) <= transaction.clockMillis()) {
             return reuse(probable.unit(), Math.max(1, former(probable).endedAtMillis() - ExpiryLimits.MILLIS_MAX));
         }
         UnitState first = first(pool, false);
         return first != null
-                        && (former(first).reusableAtMillis() <= transaction.clockMillis()
+                        && (reusableAtMillis(first) <= transaction.clockMillis()
                                 || claims.apply(first) != SuspectClaim.OTHER_LINE)
                 ? reuse(first.unit(), former(first).endedAtMillis())
                 : null;
@@ -134,10 +134,23 @@ public final class SuspectSelector {
     long reusableAtMillis(PoolState pool) {
         return Stream.of(first(pool, true), first(pool, false))
                 .filter(Objects::nonNull)
-                .mapToLong(unit -> former(unit).reusableAtMillis())
+                .mapToLong(this::reusableAtMillis)
                 .filter(millis -> millis != Claim.SYNCHRONIZED)
                 .min()
                 .orElse(Long.MAX_VALUE);
+    }
+
+    /** After a clock step, a claim can outlast the time that the row has stored for it. */
+    private long reusableAtMillis(UnitState unit) {
+        long reusableAt = former(unit).reusableAtMillis();
+        ClaimLiveness liveness = transaction.claims().liveness(unit.pool());
+        for (Claim claim : former(unit).claims().all()) {
+            long remaining = liveness.remainingLiveMillis(claim);
+            if (remaining > 0) {
+                reusableAt = Math.max(reusableAt, transaction.clockMillis() + remaining);
+            }
+        }
+        return reusableAt;
     }
 
     /** Notes that the command is about to allocate this unit. */
@@ -209,7 +222,7 @@ public final class SuspectSelector {
             UnitState inBlock = unit == UnitBitmap.NONE ? null : transaction.unit(pool, unit);
             if (inBlock != null
                     && former(inBlock).awaitsUnknownSession()
-                    && former(inBlock).reusableAtMillis() <= transaction.clockMillis()) {
+                    && reusableAtMillis(inBlock) <= transaction.clockMillis()) {
                 return inBlock;
             }
         }

@@ -14,7 +14,7 @@ public class SegmentRules {
         return true;
     }
 
-    /** A lease loses no time to a clock step that awaits its report, or that no longer fits into the CLOCK row. */
+    /** Entries state their clock steps, and a full CLOCK row merges steps instead of dropping one. */
     public boolean creditsAllClockSteps() {
         return true;
     }

@@ -3,6 +3,8 @@ package io.nexus.statemachine.allocator.state;
 import static io.nexus.statemachine.allocator.session.Loops.any;
 
 import io.nexus.crdt.Internal;
+import io.nexus.statemachine.command.Envelope;
+import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.ClockRow;
 import io.nexus.statemachine.rows.RowKeys;
@@ -12,8 +14,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a step of the log's time from shortening leases. While the log's time differs from the wall time, a gap between
- * two entries may be a correction and not an outage, so it does not count against a lease.
+ * Keeps a step of the log's time from shortening leases. An entry states its step with {@link ExpiryCommand.SkipTime}.
+ * While the log's time differs from the wall time, a long gap between two entries counts as a step too.
  *
  * <p>For example, the log is a day behind and a lease has ten minutes left. The operator confirms the wall time, and the
  * next entry is a day later. The lease still has ten minutes left.
@@ -23,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public final class ClockSteps {
     /** The correction of an offset up to this may leave no longer a gap than an idle segment has. */
-    public static final long SMALL_OFFSET_MILLIS = ExpiryGuard.IDLE_MILLIS_MAX + 10_000;
+    private static final long SMALL_OFFSET_MILLIS = ExpiryGuard.IDLE_MILLIS_MAX + 10_000;
 
     private byte @Nullable [] stored;
     private volatile ClockRow row = ClockRow.NONE;
@@ -43,27 +45,27 @@ public final class ClockSteps {
         return row.leadMillis();
     }
 
-    /** Starts a batch. */
-    void advance(long previousMillis, long nowMillis, boolean mergesSteps) {
-        if (offsetMillis() != 0 && nowMillis - previousMillis > ExpiryGuard.IDLE_MILLIS_MAX) {
-            add(previousMillis, nowMillis - previousMillis, mergesSteps);
+    /** Starts a batch. Returns true if its timestamp is a step. */
+    boolean advance(long previousMillis, long nowMillis, List<Envelope> commands, boolean mergesSteps) {
+        boolean isLongGap = offsetMillis() != 0 && nowMillis - previousMillis > ExpiryGuard.IDLE_MILLIS_MAX;
+        long from = isLongGap ? previousMillis : nowMillis;
+        for (Envelope envelope : commands) {
+            if (envelope.command() instanceof ExpiryCommand.SkipTime skip) {
+                from = Math.min(from, Math.max(previousMillis, skip.fromMillis())); // no time counts twice
+            }
         }
+        if (from < nowMillis) {
+            set((mergesSteps ? row.withRoomForStep() : row).withStep(from, nowMillis - from));
+        }
+        return from < nowMillis;
     }
 
-    public void setOffset(long offsetMillis, long nowMillis, boolean mergesSteps) {
-        if (offsetMillis == 0 && pendingMillis() > 0) {
-            add(Math.max(0, nowMillis - 1), pendingMillis(), mergesSteps);
+    /** Below feature level 4, entries state no steps, so the end of a small offset counts as one. */
+    public void setOffset(long offsetMillis, long nowMillis, boolean entriesStateSteps) {
+        if (!entriesStateSteps && offsetMillis == 0 && offsetMillis() > 0 && offsetMillis() <= SMALL_OFFSET_MILLIS) {
+            set(row.withStep(Math.max(0, nowMillis - 1), offsetMillis()));
         }
         set(new ClockRow(offsetMillis, row.steps()));
-    }
-
-    /** Returns the time that leases get back when the offset ends. The log may have made that step already. */
-    long pendingMillis() {
-        return offsetMillis() > SMALL_OFFSET_MILLIS ? 0 : Math.max(0, offsetMillis());
-    }
-
-    private void add(long fromMillis, long millis, boolean mergesSteps) {
-        set((mergesSteps ? row.withRoomForStep() : row).withStep(fromMillis, millis));
     }
 
     private void set(ClockRow next) {

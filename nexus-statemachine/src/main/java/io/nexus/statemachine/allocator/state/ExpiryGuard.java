@@ -10,6 +10,7 @@ import io.nexus.statemachine.allocator.legacy.RulesByLevel;
 import io.nexus.statemachine.allocator.session.SegmentRules;
 import io.nexus.statemachine.allocator.session.SessionLiveness;
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.Envelope;
 import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.AccountingSession;
@@ -115,10 +116,13 @@ public final class ExpiryGuard {
 
     /* --------------- outages --------------- */
 
-    /** Starts a batch. Detects an outage since the previous batch, and the end of a grace period. */
-    public void advance(long previousMillis, long clockMillis) {
+    /**
+     * Starts a batch. Detects an outage since the previous batch, and the end of a grace period. Nobody could call during the time that
+     * a clock step skips, so that is an outage too.
+     */
+    public void advance(long previousMillis, long clockMillis, List<Envelope> commands) {
         nowMillis = clockMillis;
-        clockSteps.advance(previousMillis, clockMillis, rules().creditsAllClockSteps());
+        boolean hasStepped = clockSteps.advance(previousMillis, clockMillis, commands, rules().creditsAllClockSteps());
         if (updatesCounts(previousMillis, clockMillis)) {
             updateCounts();
         }
@@ -132,7 +136,7 @@ public final class ExpiryGuard {
                 && (clockMillis - previousMillis > IDLE_MILLIS_MAX
                         || (previousMillis < graceEnds && graceEnds < overdue)
                         || expiry.anyBetween(previousMillis, overdue, this::hasLease));
-        if (isOutage) {
+        if (isOutage || hasStepped) {
             row = current.unheardSince(previousMillis);
             startGrace(previousMillis);
         } else if (graceEnds != 0 && graceEnds <= clockMillis) {
@@ -236,13 +240,9 @@ public final class ExpiryGuard {
         return (current == null ? ExpiryLimits.DEFAULT : current.limits()).silenceMillis();
     }
 
-    /**
-     * True if a request must leave alone a lease that has passed its deadline. A request can fall between a clock step and the
-     * report that gives its time back. The leader proposes that report before any expiry.
-     */
+    /** True if a request must leave alone a lease that has passed its deadline. */
     public boolean keeps(PoolState pool, AllocationRow lease) {
-        return isShortenedByStep(lease, rules().creditsAllClockSteps() ? clockSteps.pendingMillis() : 0)
-                || awaitsHolder(pool, lease);
+        return isShortenedByStep(lease) || awaitsHolder(pool, lease);
     }
 
     /** True if an overdue lease is in its grace period, or has a session that may be live. */
@@ -261,13 +261,7 @@ public final class ExpiryGuard {
 
     /** True if only a clock step has made the lease overdue. A RADIUS session takes a step for an outage, which it outlasts. */
     public boolean isShortenedByStep(AllocationRow lease) {
-        return isShortenedByStep(lease, 0);
-    }
-
-    private boolean isShortenedByStep(AllocationRow lease, long pendingMillis) {
-        return lease.endedBy(nowMillis)
-                && nowMillis - pendingMillis < clockSteps.deadlineMillis(lease)
-                && !hasDeadlineOfSession(lease);
+        return lease.endedBy(nowMillis) && nowMillis < clockSteps.deadlineMillis(lease) && !hasDeadlineOfSession(lease);
     }
 
     /** The step may also have been an outage, so the new deadline includes the grace period. */

@@ -37,7 +37,11 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public record LeaseClaims(BatchTransaction transaction) {
     public ClaimLiveness liveness(PoolState pool) {
-        return new ClaimLiveness(transaction.clockMillis(), transaction.guard().silenceMillis(), pool.bngTable()::get);
+        return new ClaimLiveness(
+                transaction.clockMillis(),
+                transaction.guard().silenceMillis(),
+                pool.bngTable()::get,
+                transaction.guard().clockSteps()::skippedSince);
     }
 
     /** Returns the claims of a lease. One that has a gateway id from an import or a released feature level has that BNG's claim. */

@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.statemachine.allocator.TestSegment;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.ExpiryCommand;
+import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.Identity;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -45,17 +48,57 @@ final class ClockStepsTest {
         segment.audit();
     }
 
-    /** The request is in the entry that steps, ahead of the report that ends the offset. A gap of 95 s adds the grace period. */
+    private void step(long seconds) {
+        segment.pass(seconds);
+        segment.accepted(new ExpiryCommand.SkipTime(segment.clock - seconds * 1_000));
+    }
+
+    /** The request is in the entry that steps. A lease that the step makes overdue lasts for the grace period at least. */
     @ParameterizedTest
-    @CsvSource({"4, 3", "20, 19", "90, 89", "95, 301", "500, 499"})
+    @CsvSource({"4, 301", "90, 301", "500, 499"})
     void requestDuringAStep_findsNoLeaseOverdue(long stepSeconds, int remainingSeconds) {
         segment.accepted(new ExpiryCommand.SetLimits(ExpiryLimits.DEFAULT.at(4, false)));
         segment.allocation(lease(1, "anna", stepSeconds - 2));
-        segment.accepted(new ExpiryCommand.SetClockOffset(stepSeconds * 1_000, 0));
+        Command step = new ExpiryCommand.SkipTime(segment.clock);
         segment.pass(stepSeconds);
-        segment.rejected(lease(1, "newcomer", 10), Reason.POOL_EXHAUSTED);
-        segment.accepted(new ExpiryCommand.SetClockOffset(0, 0));
+        assertThat(segment.applyAll(lease(1, "newcomer", 10), step).get(0)).isInstanceOf(Outcome.Rejected.class);
         assertThat(secondsUntilExpiry()).isEqualTo(remainingSeconds);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {20, 95, 500})
+    void stepThatIsRepeatedAndEndsAnOffset_countsOnce(long stepSeconds) {
+        segment.accepted(new ExpiryCommand.SetLimits(ExpiryLimits.DEFAULT.at(4, false)));
+        segment.allocation(lease(1, "anna", 1_000));
+        segment.accepted(new ExpiryCommand.SetClockOffset(stepSeconds * 1_000, 0));
+        step(stepSeconds);
+        segment.restart();
+        segment.applyAll(new ExpiryCommand.SetClockOffset(0, 0), new ExpiryCommand.SkipTime(TestSegment.START));
+        assertThat(secondsUntilExpiry()).isEqualTo(1_001);
+    }
+
+    /** The subscriber moves to a second BNG and hangs up there. The first BNG may use the address until its own deadline. */
+    @ParameterizedTest
+    @CsvSource({"500, true", "500, false", "2592000, true", "2592000, false"})
+    void claimOfAnEarlierBng_keepsItsTime_inAFullPool(long stepSeconds, boolean releasesFirst) {
+        segment.accepted(new ExpiryCommand.SetLimits(ExpiryLimits.DEFAULT.at(4, false)));
+        segment.allocation(dial("anna", "bng-1"));
+        int generation = segment.allocation(dial("anna", "bng-2")).generation();
+        step(releasesFirst ? 0 : stepSeconds);
+        segment.accepted(new Command.Release(1, Identity.of("anna"), null, generation, "bng-2"));
+        step(releasesFirst ? stepSeconds : 0);
+
+        int seconds = 0;
+        while (segment.apply(dial("newcomer", "bng-2")) instanceof Outcome.Rejected && seconds < 2_000) {
+            segment.pass(1);
+            segment.expireDue();
+            seconds++;
+        }
+        assertThat(seconds).isBetween(1_000, 1_001);
+    }
+
+    private static Command dial(String subscriber, String bng) {
+        return new Command.Allocate(1, Identity.of(subscriber), TestSegment.NO_MAC, null, null, 1_000, new Attachment(bng, ""));
     }
 
     @Test
@@ -75,7 +118,11 @@ final class ClockStepsTest {
         for (int step = 0; step <= 40; step++) {
             long seconds = step == 0 || step == 40 ? 500 : shortSeconds;
             segment.accepted(new ExpiryCommand.SetClockOffset(seconds * 1_000, 0));
-            segment.pass(seconds);
+            if (level == 4) {
+                step(seconds);
+            } else {
+                segment.pass(seconds);
+            }
             segment.accepted(new ExpiryCommand.SetClockOffset(0, 0));
         }
         assertThat(secondsUntilExpiry()).isEqualTo(remainingSeconds);

@@ -4,6 +4,7 @@ import io.nexus.api.cluster.clock.ClockGuard;
 import io.nexus.api.cluster.clock.LeaseClock;
 import io.nexus.api.cluster.clock.SegmentClocks;
 import io.nexus.api.local.LocalCluster;
+import io.nexus.api.raft.TimestampSource;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.model.FeatureLevel;
@@ -77,6 +78,10 @@ final class NodeClocks {
 
     long timestamp(int segment) {
         return segments.millis(segment).orElseThrow();
+    }
+
+    TimestampSource.Stamp stamp(int segment) {
+        return segments.stamp(segment, 0).orElseThrow();
     }
 
     /** Runs a round of heartbeats, and returns what the segment's leader then proposes about its clock. */

@@ -67,7 +67,7 @@ final class SimulatedCluster implements AutoCloseable {
         leaders = new LocalRouter(store, LocalCluster.SEGMENTS, run.loop()::now, Runnable::run);
         leaders.compareRestarts(Integer.getInteger("nexus.restartInterval", 50));
         clocks = new NodeClocks(run, store);
-        leaders.timestamps(clocks::timestamp);
+        leaders.timestamps(clocks::timestamp, clocks::stamp);
         leaders.featureLevel(featureLevel);
         leaders.listen(directory::learn);
         store.listen((position, updates) -> updates.forEach(update -> {
