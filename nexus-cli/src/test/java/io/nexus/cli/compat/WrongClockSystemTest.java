@@ -56,13 +56,10 @@ class WrongClockSystemTest {
                     .jump(Duration.between(
                             Instant.now(), wrongDate.atTime(12, 0).toInstant(ZoneOffset.UTC)));
             assertThat(caller.require("nexus clock confirm " + wrongDate)).contains("moved forward");
-            await("the log has stepped")
-                    .atMost(LIMIT)
-                    .until(() -> {
-                        caller.require(
-                                "POST /allocate {\"pool_id\":\"p\",\"subscriber_id\":\"probe\",\"ttl_seconds\":60}");
-                        return caller.require("GET /api/v1/allocations/probe").contains(wrongDate.toString());
-                    });
+            await("the log has stepped").atMost(LIMIT).until(() -> {
+                caller.require("POST /allocate {\"pool_id\":\"p\",\"subscriber_id\":\"probe\",\"ttl_seconds\":60}");
+                return caller.require("GET /api/v1/allocations/probe").contains(wrongDate.toString());
+            });
             ofEve = connect(caller, eve);
         }
         try (ShiftedNode node = start("data", Duration.ZERO)) {

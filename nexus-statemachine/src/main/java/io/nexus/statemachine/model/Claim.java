@@ -157,6 +157,10 @@ public record Claim(
         return new Claim(state, attachment, mac, otherHolder, grant, leaseMillis, SYNCHRONIZED, End.UNPROVEN_RELEASE);
     }
 
+    public Claim withDeadline(long millis) {
+        return new Claim(state, attachment, mac, otherHolder, grant, leaseMillis, millis, end);
+    }
+
     public Claim in(State next) {
         return new Claim(next, attachment, mac, otherHolder, grant, leaseMillis, expiresAtMillis, end);
     }

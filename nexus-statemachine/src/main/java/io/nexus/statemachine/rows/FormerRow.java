@@ -136,6 +136,12 @@ public record FormerRow(
                 kind, owner, causalLength, incarnation, seq, endedAtMillis, heldMillis, millis, suspicion, isOfDecline);
     }
 
+    /** Returns this quarantine with another beginning and length. */
+    @Internal
+    public FormerRow restartedAt(long nowMillis, long millis) {
+        return new FormerRow(kind, owner, causalLength, incarnation, seq, nowMillis, 0, millis, suspicion, isDecline);
+    }
+
     /** Returns the end of the hold. */
     public long heldUntilMillis() {
         return saturatedAdd(endedAtMillis, heldMillis);

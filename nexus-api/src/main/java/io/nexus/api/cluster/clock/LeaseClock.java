@@ -39,7 +39,8 @@ public final class LeaseClock implements TimestampSource {
     /** A reading lasts until the next heartbeat is overdue, because the peer's clock may be slewing. */
     private static final long READING_TTL_NANOS = TimeUnit.MILLISECONDS.toNanos(750);
 
-    /** A peer that returns after so long a silence may change the wall time. The leaders report the new offset within this time. */
+    /** A peer that returns after so long a silence may change the wall time. The leaders report the new offset within this time,
+     * which feature level 3 needs before a step. */
     private static final long RETURN_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /** How long a starting node waits for the rest once a majority responded: one of them may have a lease clock. */
@@ -64,6 +65,9 @@ public final class LeaseClock implements TimestampSource {
     private boolean warned;
     private boolean hasSeenLog;
     private long steppedToMillis;
+
+    /** A log with a later time has gone on since this clock was last compared with those of a majority. */
+    private long comparedUntilMillis = Long.MAX_VALUE;
 
     /** The wall time was implausible at the start, and this clock has not reached it since. */
     private boolean startedFromLog;
@@ -252,6 +256,7 @@ public final class LeaseClock implements TimestampSource {
     private void reconcile() {
         OptionalLong wallTime = wall.millis();
         if (wallTime.isEmpty()) {
+            comparedUntilMillis = Math.min(loggedMillis.getAsLong(), wall.wallMillis());
             return;
         }
         long target = wallTime.getAsLong();
@@ -286,7 +291,11 @@ public final class LeaseClock implements TimestampSource {
             running.stepTo(time);
         }
         if (wasEstablished) {
-            recordStep(before, time);
+            // A peer that stays behind may lead a log, for which this clock's lead is a step.
+            recordStep(others.stream().mapToLong(peer -> peer.latest(now)).reduce(before, Math::min), time);
+        }
+        if (wasEstablished ? others.size() + 1 >= wall.majority() : established || wall.knowsMajority()) {
+            comparedUntilMillis = time + FOLLOW_MILLIS;
         }
     }
 
@@ -307,9 +316,9 @@ public final class LeaseClock implements TimestampSource {
         }
     }
 
-    /** True if this clock has made a step that a log with this time may lack. */
-    synchronized boolean mayHaveSteppedSince(long logMillis) {
-        return logMillis < steppedToMillis + FOLLOW_MILLIS;
+    /** True if this clock has made a step that a log with this time may lack, or if that log went on while this node was cut off. */
+    synchronized boolean mayBeAheadOf(long logMillis) {
+        return logMillis < steppedToMillis + FOLLOW_MILLIS || logMillis > comparedUntilMillis;
     }
 
     /**

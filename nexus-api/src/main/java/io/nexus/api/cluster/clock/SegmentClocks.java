@@ -94,8 +94,8 @@ public final class SegmentClocks implements TimestampSource {
             long stamp = Math.max(time.getAsLong(), Math.max(minMillis, logged));
             if (detector.isForeign(logged)) {
                 // A new leader cannot tell how much of the gap since the last entry was real time.
-                boolean mayStep = clock.mayHaveSteppedSince(logged) || knownOffsetMillis(segment) != 0;
-                detector.takeOver(logged, mayStep ? logged : stamp, now);
+                boolean mayStep = clock.mayBeAheadOf(logged) || knownOffsetMillis(segment) != 0;
+                detector.takeOver(mayStep ? logged : Math.max(logged, time.getAsLong()), now);
             }
             OptionalLong from = detector.stepFrom(stamp, logged, now);
             boolean skips = from.isPresent() && isAtLevel(segment, FeatureLevel.LEVEL_4);

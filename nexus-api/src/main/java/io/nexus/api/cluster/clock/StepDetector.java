@@ -1,5 +1,7 @@
 package io.nexus.api.cluster.clock;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -12,9 +14,15 @@ final class StepDetector {
     /** A BNG's deadline allows for a second. The corrections of a single heartbeat are smaller than this. */
     static final long STEP_MILLIS_MAX = 900;
 
+    /** More than a leader has in flight. A forgotten timestamp looks like another leader's, which shortens no lease. */
+    private static final int STAMPS_MAX = 64;
+
+    /** This node's latest timestamps, newest first. */
+    private final Deque<Long> stamps = new ArrayDeque<>();
+
     private Reference reference = new Reference(0, 0);
-    private @Nullable Step unapplied;
-    private long latestMillis = Long.MIN_VALUE;
+    private @Nullable Reference unapplied;
+    private long lastLoggedMillis = Long.MIN_VALUE;
 
     /** The latest timestamp that would shorten no lease, at an instant of the monotonic clock. */
     private record Reference(long millis, long nanos) {
@@ -24,33 +32,32 @@ final class StepDetector {
         }
     }
 
-    private record Step(long toMillis, Reference next) {}
-
     /** True if the log's time comes from another leader, or from before this node's start. */
     boolean isForeign(long loggedMillis) {
-        return loggedMillis > latestMillis;
+        return loggedMillis != lastLoggedMillis && !stamps.contains(loggedMillis);
     }
 
     /** Continues the log of another leader. Any time beyond {@code trustedMillis} is a step. */
-    void takeOver(long loggedMillis, long trustedMillis, long nowNanos) {
-        latestMillis = loggedMillis;
+    void takeOver(long trustedMillis, long nowNanos) {
         reference = new Reference(trustedMillis, nowNanos);
         unapplied = null;
     }
 
     /** Records the timestamp of the next entry. Returns the time from which it steps, if it does. */
     OptionalLong stepFrom(long stampMillis, long loggedMillis, long nowNanos) {
-        if (unapplied != null && loggedMillis >= unapplied.toMillis) {
-            reference = unapplied.next;
+        lastLoggedMillis = loggedMillis;
+        stamps.addFirst(stampMillis);
+        if (stamps.size() > STAMPS_MAX) {
+            stamps.removeLast();
+        }
+        if (unapplied != null && loggedMillis >= unapplied.millis) {
+            reference = unapplied;
             unapplied = null;
         }
         long harmless = reference.at(nowNanos);
-        // Leases do not get back the lead of earlier entries, so that lead still counts after the step.
-        long tolerated = Math.min(STEP_MILLIS_MAX, Math.max(0, latestMillis - harmless));
-        latestMillis = stampMillis;
         if (stampMillis - harmless > STEP_MILLIS_MAX) {
             if (unapplied == null) {
-                unapplied = new Step(stampMillis, new Reference(stampMillis - tolerated, nowNanos));
+                unapplied = new Reference(stampMillis, nowNanos);
             }
             return OptionalLong.of(harmless);
         }

@@ -75,6 +75,20 @@ final class ClockStepFailoverTest {
     }
 
     @Test
+    void nodeThatWasCutOffWhileTheOthersSlowedDown_leadsBeforeAHeartbeat() {
+        cluster.node(1).reachable = false;
+        cluster.setAllWallOffsets(Duration.ofSeconds(-60));
+        cluster.node(1).wallOffsetMillis = 0;
+        while (seconds < 450) {
+            pass(1);
+            cluster.node(0).stamp(0);
+        }
+        segment.accepted(TestSegment.renew(1, "anna", LEASE_SECONDS));
+        seconds = 0;
+        assertThat(secondOfExpiry()).isBetween(EARLIEST_END, LEASE_SECONDS + 5);
+    }
+
+    @Test
     void stepAfterAnOutage_leavesTheWholeGracePeriod() {
         pass(2 * LEASE_SECONDS);
         cluster.node(0).stamp(0);

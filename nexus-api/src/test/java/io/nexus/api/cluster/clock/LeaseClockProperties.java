@@ -29,9 +29,10 @@ final class LeaseClockProperties {
         }
     }
 
-    /** A returning node changes the wall time (432, 2577), or one of four is missing while the others slow down (873, 1001). */
+    /** A returning node changes the wall time (432, 2577), or one of four is missing while the others slow down (873, 1001).
+     * In the last two, the nodes disagree about the wall time, so only one follows the operator. */
     @ParameterizedTest
-    @ValueSource(longs = {432, 2577, 873, 1001})
+    @ValueSource(longs = {432, 2577, 873, 1001, 2636, 2699})
     void cutOffNode_endsNoLeaseBeforeItsBngsDeadline(long seed) {
         check(seed);
     }
@@ -131,14 +132,15 @@ final class LeaseClockProperties {
     private static final class Run {
         private final Random random;
         private final Random operator;
-        private final boolean confirms;
+        private final boolean isHarsh;
         private final int size;
         private final LeaseClockSimulation cluster;
         private final Log[] logs = new Log[SEGMENTS];
         private long earlyMillis;
 
-        Run(long seed, boolean confirms) {
-            this.confirms = confirms;
+        /** @param isHarsh the operator confirms any wall time, and a returning node leads at once */
+        Run(long seed, boolean isHarsh) {
+            this.isHarsh = isHarsh;
             operator = new Random(~seed);
             random = new Random(seed);
             size = 1 + random.nextInt(5);
@@ -161,7 +163,7 @@ final class LeaseClockProperties {
                 case 3 -> {
                     last.reachable = size < 3 || !last.reachable;
                     for (Log log : logs) {
-                        log.leader = 0;
+                        log.leader = isHarsh && last.reachable ? size - 1 : 0; // before its first heartbeat
                     }
                 }
                 default -> {
@@ -182,7 +184,7 @@ final class LeaseClockProperties {
                 if (turn >= size && random.nextInt(50) == 0 && cluster.node(candidate).reachable) {
                     logs[random.nextInt(SEGMENTS)].leader = candidate;
                 }
-                if (confirms
+                if (isHarsh
                         && operator.nextInt(500) == 0
                         && cluster.node(candidate).clock().publishedMillis() > 0) {
                     LeaseClock clock = cluster.node(candidate).clock();

@@ -140,8 +140,10 @@ final class LeaseClockSimulation {
         for (Envelope envelope : batch.commands()) {
             if (envelope.command() instanceof ExpiryCommand.SetClockOffset set) {
                 knownOffsetMillis[segment] = set.offsetMillis();
-            } else if (envelope.command() instanceof ExpiryCommand.SkipTime skip && previous > 0) {
-                skippedMillis[segment] += segmentMillis[segment] - Math.max(previous, skip.fromMillis());
+            } else if (envelope.command() instanceof ExpiryCommand.SkipTime skip
+                    && previous > 0
+                    && previous < batch.stampMillis()) {
+                skippedMillis[segment] += segmentMillis[segment] - Math.max(previous - 1_000, skip.fromMillis());
             }
         }
         entries.accept(batch);

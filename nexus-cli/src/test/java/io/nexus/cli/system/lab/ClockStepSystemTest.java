@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.v1.AllocateRequest;
+import io.nexus.api.v1.ClockServiceGrpc;
+import io.nexus.api.v1.ConfirmClockRequest;
 import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.local.LocalCluster;
@@ -16,13 +19,10 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
-import io.nexus.api.v1.ConfirmClockRequest;
-import io.nexus.api.v1.ClockServiceGrpc;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -86,24 +86,35 @@ class ClockStepSystemTest {
             Duration step = Duration.ofHours(1);
             lab.nodes().forEach(node -> node.jumpClock(step));
             try (NexusClient client = new NexusClient(List.of(lab.node(0).grpcAddress()), LIMIT)) {
-                await("the clock steps").atMost(LIMIT).ignoreExceptions().until(() -> confirm(client, Instant.now().plus(step)) > 0);
+                await("the clock steps")
+                        .atMost(LIMIT)
+                        .ignoreExceptions()
+                        .until(() -> confirm(client, Instant.now().plus(step)) > 0);
             }
             third.process().start();
             lab.cluster().awaitReady(LIMIT, progress -> {});
 
             assertOnlyShortLeaseExpires(third, "solo", "after-step");
-            await("the lease has its time back").atMost(LIMIT).untilAsserted(() -> assertThat(expiry(third, "long-solo")).isAfter(granted.plus(step).minusSeconds(3)));
+            await("the lease has its time back")
+                    .atMost(LIMIT)
+                    .untilAsserted(() -> assertThat(expiry(third, "long-solo"))
+                            .isAfter(granted.plus(step).minusSeconds(3)));
         }
     }
 
     private static long confirm(NexusClient client, Instant now) {
-        ConfirmClockRequest request = ConfirmClockRequest.newBuilder().setDate(LocalDate.ofInstant(now, ZoneOffset.UTC).toString()).build();
-        return client.ask(ClockServiceGrpc.getConfirmClockMethod(), request).join().getStepMs();
+        ConfirmClockRequest request = ConfirmClockRequest.newBuilder()
+                .setDate(LocalDate.ofInstant(now, ZoneOffset.UTC).toString())
+                .build();
+        return client.ask(ClockServiceGrpc.getConfirmClockMethod(), request)
+                .join()
+                .getStepMs();
     }
 
     private Instant expiry(LabNode node, String subscriber) throws IOException, InterruptedException {
         String body = get(node, "/api/v1/allocations/" + subscriber).body();
-        return Instant.parse(new ObjectMapper().readTree(body).findValue("expires_at").asText());
+        return Instant.parse(
+                new ObjectMapper().readTree(body).findValue("expires_at").asText());
     }
 
     private void assertOnlyShortLeaseExpires(LabNode node, String pool, String subscriber) throws Exception {

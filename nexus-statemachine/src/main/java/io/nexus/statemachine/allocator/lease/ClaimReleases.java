@@ -148,7 +148,7 @@ public record ClaimReleases(BatchTransaction transaction) {
     private Claims afterOrder(Claims claims, int generation) {
         return claims.changing(
                 claim -> claim.otherHolder() == null && claim.mayKnow(generation),
-                claim -> claim.ended(Claim.End.RELEASED, transaction.clockMillis()));
+                claim -> transaction.claims().ended(claim, Claim.End.RELEASED));
     }
 
     /**
@@ -189,7 +189,7 @@ public record ClaimReleases(BatchTransaction transaction) {
                                 || !(claim.grant().isRepeat() || mayRepeatLostGrant(pool, claim))
                                 || sentMillis - claim.grant().atMillis() >= RecentCommands.RETENTION_MILLIS);
         return claims.without(isMeant.and(isProved))
-                .changing(isMeant, claim -> claim.ended(Claim.End.UNPROVEN_RELEASE, now));
+                .changing(isMeant, claim -> transaction.claims().ended(claim, Claim.End.UNPROVEN_RELEASE));
     }
 
     /** A restored pool repeats generations. A lost session releases within a lease time, and that release may come late. */

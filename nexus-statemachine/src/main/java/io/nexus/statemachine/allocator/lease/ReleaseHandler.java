@@ -386,6 +386,12 @@ public final class ReleaseHandler {
             transaction.setFormer(unitState, former, collided);
             return true;
         }
+        long now = transaction.clockMillis();
+        long remaining = transaction.guard().freeAtMillis(former) - now;
+        if (!pool.isSealed() && former.kind().isStrictQuarantine() && remaining > 0) {
+            transaction.setFormer(unitState, former, former.restartedAt(now, remaining));
+            return true;
+        }
         boolean keepsLruOrder =
                 (pool.terms().policy() == AllocPolicy.LRU || pool.lostWrites().keepsHold(former))
                         && pool.reservations().claimantOf(unitState.unit()) == null

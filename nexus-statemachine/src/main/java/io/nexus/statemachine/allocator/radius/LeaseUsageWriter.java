@@ -43,7 +43,7 @@ public record LeaseUsageWriter(BatchTransaction transaction, CommandDeduplicator
         Claims claims = lease.row().claims();
         Claims ended = claims.changing(
                 claim -> claim.is(Claim.State.ACTIVE) && bng.hasLabel(claim.gateway()),
-                claim -> claim.ended(Claim.End.UNPROVEN_RELEASE, transaction.clockMillis()));
+                claim -> transaction.claims().ended(claim, Claim.End.UNPROVEN_RELEASE));
         if (!ended.equals(claims)) {
             transaction.claims().write(lease, ended);
         }

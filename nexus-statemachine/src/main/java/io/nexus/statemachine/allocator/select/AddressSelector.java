@@ -435,9 +435,9 @@ public final class AddressSelector {
     }
 
     /** An Expire command renews the quarantine of a collision, but may come late. */
-    private static long freeAtMillis(PoolState pool, long unit, FormerRow former) {
+    private long freeAtMillis(PoolState pool, long unit, FormerRow former) {
         return ReleasePolicy.isStrictQuarantine(former) && pool.hasCollision(unit)
                 ? Long.MAX_VALUE
-                : former.freeAtMillis();
+                : transaction.guard().freeAtMillis(former);
     }
 }

@@ -5,7 +5,7 @@ import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.rows.BngRow;
 import java.util.function.Function;
-import java.util.function.LongUnaryOperator;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,16 +19,16 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * @param bngs returns the pool's row for a BNG
- * @param skippedSince returns the total length of the clock steps since a time
+ * @param deadlines returns a claim's deadline, with the time that it gets back from clock steps
  */
 @Internal
 public record ClaimLiveness(
-        long nowMillis, long silenceMillis, Function<Bng, @Nullable BngRow> bngs, LongUnaryOperator skippedSince) {
+        long nowMillis, long silenceMillis, Function<Bng, @Nullable BngRow> bngs, ToLongFunction<Claim> deadlines) {
     /** Stands in for the lease time of a permanent allocation. */
     public static final long DEFAULT_LEASE_MILLIS = 3_600_000;
 
     public boolean isLive(Claim claim) {
-        return claim.end() == Claim.End.NONE && nowMillis < deadline(claim);
+        return claim.end() == Claim.End.NONE && nowMillis < deadlines.applyAsLong(claim);
     }
 
     /** A BNG that synchronizes can be asked, so its claim counts even after a release that was no proof. */
@@ -40,7 +40,7 @@ public record ClaimLiveness(
         if (isLive(claim)) {
             return false;
         }
-        long lapsedMillis = nowMillis - deadline(claim);
+        long lapsedMillis = nowMillis - deadlines.applyAsLong(claim);
         // The release may have hit a session whose deadline is still a lease time away.
         long leadMillis = claim.end() == Claim.End.UNPROVEN_RELEASE ? claim.leaseMillis() : 0;
         // Without a lease time, no renewal ever shows that the release has hit a running session.
@@ -60,7 +60,8 @@ public record ClaimLiveness(
     private boolean hasCalledFor(Claim claim, long millis) {
         BngRow bng = bngs.apply(Bng.ofApi(claim.gateway()));
         return bng != null
-                && bng.heard().untilMillis() - Math.max(bng.heard().sinceMillis(), deadline(claim)) >= millis;
+                && bng.heard().untilMillis() - Math.max(bng.heard().sinceMillis(), deadlines.applyAsLong(claim))
+                        >= millis;
     }
 
     /** True if the BNG has called within half a lease time, which for an expiring lease is after its renewal fell due. */
@@ -72,7 +73,8 @@ public record ClaimLiveness(
     /** Returns how long a claim with a deadline keeps others out even in a full pool. Its BNG was told the deadline in whole seconds. */
     public long remainingLiveMillis(Claim claim) {
         return isLive(claim) && !claim.isSynchronized()
-                ? Math.min(deadline(claim) - nowMillis, Math.max(claim.leaseMillis(), silenceMillis)) + 1_000
+                ? Math.min(deadlines.applyAsLong(claim) - nowMillis, Math.max(claim.leaseMillis(), silenceMillis))
+                        + 1_000
                 : 0;
     }
 
@@ -83,19 +85,8 @@ public record ClaimLiveness(
         } else if (isLive(claim)) {
             return remainingLiveMillis(claim) + leaseMillis(claim);
         }
-        long limit = silenceMillis - (nowMillis - deadline(claim));
+        long limit = silenceMillis - (nowMillis - deadlines.applyAsLong(claim));
         return EndEvidence.ofClaim(claim, this).isProbable() ? Math.min(limit, leaseMillis(claim)) : limit;
-    }
-
-    /** Like a lease, a claim gets back the time that clock steps have skipped since its last renewal. */
-    private long deadline(Claim claim) {
-        long stored = claim.expiresAtMillis();
-        if (claim.end() != Claim.End.NONE || stored >= Claim.SYNCHRONIZED) {
-            return stored;
-        }
-        return stored
-                + skippedSince.applyAsLong(
-                        claim.state() == Claim.State.OFFERED ? claim.grant().atMillis() : stored - leaseMillis(claim));
     }
 
     private static long leaseMillis(Claim claim) {

@@ -27,6 +27,9 @@ public final class ClockSteps {
     /** The correction of an offset up to this may leave no longer a gap than an idle segment has. */
     private static final long SMALL_OFFSET_MILLIS = ExpiryGuard.IDLE_MILLIS_MAX + 10_000;
 
+    /** Earlier entries may have made this much of a step without stating it. They have stated any more, which must not count twice. */
+    private static final long UNSTATED_MILLIS_MAX = 1_000;
+
     private byte @Nullable [] stored;
     private volatile ClockRow row = ClockRow.NONE;
     private boolean isChanged;
@@ -46,23 +49,24 @@ public final class ClockSteps {
     }
 
     /** Starts a batch. Returns true if its timestamp is a step. */
-    boolean advance(long previousMillis, long nowMillis, List<Envelope> commands, boolean mergesSteps) {
+    boolean advance(long previousMillis, long nowMillis, List<Envelope> commands, boolean creditsAllSteps) {
         boolean isLongGap = offsetMillis() != 0 && nowMillis - previousMillis > ExpiryGuard.IDLE_MILLIS_MAX;
         long from = isLongGap ? previousMillis : nowMillis;
         for (Envelope envelope : commands) {
             if (envelope.command() instanceof ExpiryCommand.SkipTime skip) {
-                from = Math.min(from, Math.max(previousMillis, skip.fromMillis())); // no time counts twice
+                from = Math.min(from, Math.max(previousMillis - UNSTATED_MILLIS_MAX, skip.fromMillis()));
             }
         }
-        if (from < nowMillis) {
-            set((mergesSteps ? row.withRoomForStep() : row).withStep(from, nowMillis - from));
+        long began = Math.max(previousMillis, from);
+        if (began < nowMillis) {
+            set((creditsAllSteps ? row.withRoomForStep() : row).withStep(began, nowMillis - from));
         }
-        return from < nowMillis;
+        return began < nowMillis;
     }
 
     /** Below feature level 4, entries state no steps, so the end of a small offset counts as one. */
-    public void setOffset(long offsetMillis, long nowMillis, boolean entriesStateSteps) {
-        if (!entriesStateSteps && offsetMillis == 0 && offsetMillis() > 0 && offsetMillis() <= SMALL_OFFSET_MILLIS) {
+    public void setOffset(long offsetMillis, long nowMillis, boolean creditsAllSteps) {
+        if (!creditsAllSteps && offsetMillis == 0 && offsetMillis() > 0 && offsetMillis() <= SMALL_OFFSET_MILLIS) {
             set(row.withStep(Math.max(0, nowMillis - 1), offsetMillis()));
         }
         set(new ClockRow(offsetMillis, row.steps()));

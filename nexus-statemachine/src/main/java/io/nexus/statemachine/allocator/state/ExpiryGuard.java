@@ -25,6 +25,7 @@ import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.ClockRow;
 import io.nexus.statemachine.rows.ExpiryGuardRow;
+import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.rows.UnitRow;
 import io.nexus.statemachine.storage.RowUpdate;
@@ -268,6 +269,15 @@ public final class ExpiryGuard {
     public long deadlineAfterSteps(AllocationRow lease) {
         ExpiryGuardRow current = row;
         return Math.max(clockSteps.deadlineMillis(lease), current == null ? 0 : current.graceEndsMillis());
+    }
+
+    /** A strict quarantine protects a session that may be running, so a clock step does not shorten it. Other holds age. */
+    public long freeAtMillis(FormerRow former) {
+        long stored = former.freeAtMillis();
+        if (stored > nowMillis || !former.kind().isStrictQuarantine() || !rules().creditsAllClockSteps()) {
+            return stored;
+        }
+        return stored + clockSteps.skippedSince(former.endedAtMillis());
     }
 
     private static boolean hasDeadlineOfSession(AllocationRow lease) {

@@ -41,14 +41,30 @@ public record LeaseClaims(BatchTransaction transaction) {
                 transaction.clockMillis(),
                 transaction.guard().silenceMillis(),
                 pool.bngTable()::get,
-                transaction.guard().clockSteps()::skippedSince);
+                this::deadlineMillis);
+    }
+
+    /** Like a lease, a claim gets back the time that clock steps have skipped since its deadline was set. */
+    private long deadlineMillis(Claim claim) {
+        long stored = claim.expiresAtMillis();
+        if (claim.end() != Claim.End.NONE || stored >= Claim.SYNCHRONIZED) {
+            return stored;
+        }
+        long term = claim.leaseMillis() == 0 ? transaction.guard().silenceMillis() : claim.leaseMillis();
+        long setAt = claim.state() == State.OFFERED ? claim.grant().atMillis() : stored - term;
+        return stored + transaction.guard().clockSteps().skippedSince(setAt);
+    }
+
+    /** Returns the claim as ended now, unless it has lapsed before. */
+    public Claim ended(Claim claim, Claim.End how) {
+        return claim.withDeadline(deadlineMillis(claim)).ended(how, transaction.clockMillis());
     }
 
     /** Returns the claims of a lease. One that has a gateway id from an import or a released feature level has that BNG's claim. */
     public Claims of(UnitState lease) {
         AllocationRow row = lease.row();
         String gateway = row.attachment().gateway();
-        if (!row.claims().isNone()) { // a restore or a clock step changes the lease alone
+        if (!row.claims().isNone()) { // a restore or a postponed expiry rewrites the lease alone
             return row.claims()
                     .changing(
                             claim -> claim.is(State.ACTIVE)
@@ -343,8 +359,7 @@ public record LeaseClaims(BatchTransaction transaction) {
 
     public Claims afterGatewayRelease(Claims claims, String gateway) {
         return claims.changing(
-                claim -> claim.gateway().equals(gateway),
-                claim -> claim.ended(Claim.End.GATEWAY_RELEASED, transaction.clockMillis()));
+                claim -> claim.gateway().equals(gateway), claim -> ended(claim, Claim.End.GATEWAY_RELEASED));
     }
 
     /** Gives a suspect address these claims, and lifts the suspicion if nothing remains of it. */

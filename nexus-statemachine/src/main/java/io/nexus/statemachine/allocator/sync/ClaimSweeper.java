@@ -125,7 +125,7 @@ final class ClaimSweeper {
         Claims claims = transaction.claims().ofAny(unit);
         Claims rest = claims.changing(
                 test.and(claim -> claim.gateway().equals(gateway) && claim.state() != Claim.State.OFFERED),
-                claim -> claim.ended(how, now));
+                claim -> transaction.claims().ended(claim, how));
         if (rest.equals(claims)) {
             return;
         }

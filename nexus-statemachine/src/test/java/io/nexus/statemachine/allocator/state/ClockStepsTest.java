@@ -7,10 +7,11 @@ import io.nexus.statemachine.allocator.TestSegment;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.Outcome;
-import io.nexus.statemachine.model.ExpiryLimits;
-import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.Reason;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Steps the log's time forward under a running lease. */
 final class ClockStepsTest {
-    private final TestSegment segment =
+    private TestSegment segment =
             new TestSegment().with(1, TestSegment.with(TestSegment.spec("10.0.0.0/30", 32, 0), TestSegment.FORGETFUL));
 
     private int secondsUntilExpiry() {
@@ -88,17 +89,43 @@ final class ClockStepsTest {
         segment.accepted(new Command.Release(1, Identity.of("anna"), null, generation, "bng-2"));
         step(releasesFirst ? stepSeconds : 0);
 
+        assertThat(secondsUntilNewcomerIsServed(1)).isBetween(1_000, 1_001);
+    }
+
+    @Test
+    void quarantineAfterADecline_keepsItsTime() {
+        segment = new TestSegment().with(1, "10.0.0.0/30", 32);
+        segment.accepted(new ExpiryCommand.SetLimits(ExpiryLimits.DEFAULT.at(4, false)));
+        Prefix address = segment.allocation(dial("anna", "bng-1")).prefix();
+        segment.accepted(new Command.Decline(1, Identity.of("anna"), address));
+        step(30 * 86_400);
+        assertThat(segment.apply(TestSegment.exactly(1, "newcomer", address))).isInstanceOf(Outcome.Rejected.class);
+        assertThat(secondsUntilNewcomerIsServed(60)).isBetween(86_400, 86_460);
+        segment.audit();
+    }
+
+    @Test
+    void claimThatEndsWithoutProofAfterAStep_leavesTheAddressSuspect() {
+        segment.accepted(new ExpiryCommand.SetLimits(ExpiryLimits.DEFAULT.at(4, false)));
+        segment.allocation(dial("anna", "bng-1"));
+        step(30 * 86_400);
+        segment.accepted(TestSegment.release(1, "anna"));
+        assertThat(segment.engine.pool(1).holds().suspectCount()).isEqualTo(1);
+    }
+
+    private int secondsUntilNewcomerIsServed(int retrySeconds) {
         int seconds = 0;
-        while (segment.apply(dial("newcomer", "bng-2")) instanceof Outcome.Rejected && seconds < 2_000) {
-            segment.pass(1);
+        while (segment.apply(dial("newcomer", "bng-2")) instanceof Outcome.Rejected && seconds < 2_000 * retrySeconds) {
+            segment.pass(retrySeconds);
             segment.expireDue();
-            seconds++;
+            seconds += retrySeconds;
         }
-        assertThat(seconds).isBetween(1_000, 1_001);
+        return seconds;
     }
 
     private static Command dial(String subscriber, String bng) {
-        return new Command.Allocate(1, Identity.of(subscriber), TestSegment.NO_MAC, null, null, 1_000, new Attachment(bng, ""));
+        return new Command.Allocate(
+                1, Identity.of(subscriber), TestSegment.NO_MAC, null, null, 1_000, new Attachment(bng, ""));
     }
 
     @Test
