@@ -49,7 +49,8 @@ public record LeaseHold(int instance, long unit, AllocationRow lease, long until
             return;
         }
         FormerRow before = unitState.former();
-        long millis = Math.max(untilMillis, before == null ? 0 : before.freeAtMillis()) - now;
+        long millis =
+                Math.max(untilMillis, before == null ? 0 : transaction.guard().freeAtMillis(before)) - now;
         int causalLength = before == null ? lease.generation() + 1 : before.generation();
         Identity holder = lease.holder();
         FormerRow after = holderMayReturn(transaction, pool)

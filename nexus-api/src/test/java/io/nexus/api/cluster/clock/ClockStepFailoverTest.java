@@ -77,7 +77,7 @@ final class ClockStepFailoverTest {
     @Test
     void nodeThatWasCutOffWhileTheOthersSlowedDown_leadsBeforeAHeartbeat() {
         cluster.node(1).reachable = false;
-        cluster.setAllWallOffsets(Duration.ofSeconds(-60));
+        cluster.setAllWallOffsets(Duration.ofMinutes(-1));
         cluster.node(1).wallOffsetMillis = 0;
         while (seconds < 450) {
             pass(1);

@@ -105,6 +105,7 @@ final class LeaseClockSimulation {
 
         /** Proposes an entry that is never committed. */
         void loseEntry(int segment) {
+            var unusedReport = segments.offsetCommand(segment);
             var unused = segments.stamp(segment, 0);
         }
 

@@ -197,7 +197,7 @@ public record ReclaimHandler(
         } else if (former != null
                 && ReleasePolicy.isStrictQuarantine(former)
                 && former.endedAtMillis() > pool.lostWrites().endedMillis()
-                && former.freeAtMillis() > transaction.clockMillis()) {
+                && transaction.guard().freeAtMillis(former) > transaction.clockMillis()) {
             return Rejections.declined(pool, target.unit());
         }
         return pool.hasCausalLengthLeft() ? null : Rejections.exhausted(pool, 0);

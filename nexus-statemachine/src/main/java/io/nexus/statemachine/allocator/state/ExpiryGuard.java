@@ -139,7 +139,9 @@ public final class ExpiryGuard {
                         || expiry.anyBetween(previousMillis, overdue, this::hasLease));
         if (isOutage || hasStepped) {
             row = current.unheardSince(previousMillis);
-            startGrace(previousMillis);
+            // A short step must not replace a recent long outage, which protects history from a fast clock.
+            long length = hasStepped && rules().creditsAllClockSteps() ? recentOutageMillis(current, clockMillis) : 0;
+            startGrace(Math.min(previousMillis, clockMillis - length));
         } else if (graceEnds != 0 && graceEnds <= clockMillis) {
             row = current.withOutage(current.outageBeganMillis(), current.outageEndedMillis(), 0);
             expiry.resumeAll();
@@ -156,13 +158,20 @@ public final class ExpiryGuard {
         if (current == null || !rules().distrustsClocks()) {
             return 0;
         }
-        long outage = 0;
-        if (leaderMillis - appliedMillis > IDLE_MILLIS_MAX) {
-            outage = leaderMillis - appliedMillis; // no entry has ended it yet
-        } else if (leaderMillis - current.outageEndedMillis() < ClockRow.PLAUSIBLE_MILLIS_MAX) {
-            outage = current.outageEndedMillis() - current.outageBeganMillis();
-        }
-        return Math.max(clockSteps.leadMillis(), outage > ClockRow.PLAUSIBLE_MILLIS_MAX ? 0 : outage);
+        long gap = leaderMillis - appliedMillis; // an outage that no entry has ended yet
+        return Math.max(
+                clockSteps.leadMillis(),
+                gap > IDLE_MILLIS_MAX ? ifPlausible(gap) : recentOutageMillis(current, leaderMillis));
+    }
+
+    private static long recentOutageMillis(ExpiryGuardRow guard, long atMillis) {
+        return atMillis - guard.outageEndedMillis() < ClockRow.PLAUSIBLE_MILLIS_MAX
+                ? ifPlausible(guard.outageEndedMillis() - guard.outageBeganMillis())
+                : 0;
+    }
+
+    private static long ifPlausible(long outageMillis) {
+        return outageMillis > ClockRow.PLAUSIBLE_MILLIS_MAX ? 0 : outageMillis;
     }
 
     private boolean hasLease(int instance, RoaringBitmap units) {
@@ -235,6 +244,11 @@ public final class ExpiryGuard {
         return RulesByLevel.ofSegment(row);
     }
 
+    long graceMillis() {
+        ExpiryGuardRow current = row;
+        return current == null ? 0 : current.limits().graceMillis();
+    }
+
     /** Returns {@code silent_bng_max}. */
     public long silenceMillis() {
         ExpiryGuardRow current = row;
@@ -274,7 +288,7 @@ public final class ExpiryGuard {
     /** A strict quarantine protects a session that may be running, so a clock step does not shorten it. Other holds age. */
     public long freeAtMillis(FormerRow former) {
         long stored = former.freeAtMillis();
-        if (stored > nowMillis || !former.kind().isStrictQuarantine() || !rules().creditsAllClockSteps()) {
+        if (stored > Claim.SYNCHRONIZED || !former.kind().isStrictQuarantine() || !rules().creditsAllClockSteps()) {
             return stored;
         }
         return stored + clockSteps.skippedSince(former.endedAtMillis());

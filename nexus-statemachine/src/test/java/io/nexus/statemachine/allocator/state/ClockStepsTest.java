@@ -113,6 +113,34 @@ final class ClockStepsTest {
         assertThat(segment.engine.pool(1).holds().suspectCount()).isEqualTo(1);
     }
 
+    @Test
+    void claimOfAPostponedLease_outlastsASecondStep() {
+        segment.accepted(new ExpiryCommand.SetLimits(
+                new ExpiryLimits(ExpiryLimits.DEFAULT.silenceMillis(), 1_500_000, 4, false)));
+        segment.allocation(dial("anna", "bng-1"));
+        step(3_600);
+        segment.expireDue();
+        int generation = segment.allocation(dial("anna", "bng-2")).generation();
+        segment.accepted(new Command.Release(1, Identity.of("anna"), null, generation, "bng-2"));
+        step(3_600);
+        assertThat(secondsUntilNewcomerIsServed(1)).isBetween(1_500, 1_501);
+    }
+
+    @Test
+    void shortStepAfterAStartWithAFastClock_deletesNoHistory() {
+        segment.accepted(new ExpiryCommand.SetLimits(ExpiryLimits.DEFAULT.at(4, false)));
+        segment.allocation(lease(1, "anna", 1_000));
+        segment.pass(10);
+        segment.accepted(TestSegment.release(1, "anna"));
+        segment.pass(6 * 86_400);
+        for (int second = 0; second < 7_200; second++) {
+            segment.pass(1);
+            step(second == 600 ? 2 : 0);
+            segment.expireDue();
+        }
+        assertThat(segment.history()).hasSize(1);
+    }
+
     private int secondsUntilNewcomerIsServed(int retrySeconds) {
         int seconds = 0;
         while (segment.apply(dial("newcomer", "bng-2")) instanceof Outcome.Rejected && seconds < 2_000 * retrySeconds) {
