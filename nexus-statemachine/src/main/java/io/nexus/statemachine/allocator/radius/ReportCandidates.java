@@ -135,7 +135,7 @@ final class ReportCandidates {
 
     ReportRule match(UnitState lease, Reference reference) {
         AllocationRow row = rowForReport(lease, reference);
-        return mayBeOfForgottenUser(lease.row(), row, reference) || isOfForgottenLogin(lease, reference)
+        return mayBeOfForgottenUser(lease.row(), row, reference) || isOfForgottenLogin(lease, lease.row(), reference)
                 ? ReportRule.NO_PROOF
                 : matcher.match(row, reference);
     }
@@ -143,14 +143,15 @@ final class ReportCandidates {
     /**
      * True if the report shows a login that a restored lease has lost. The circuit may have a new subscriber by now, or the
      * address another line of its user name.
+     *
+     * @param row the unit's lease, or the ended lease of a suspect unit
      */
-    private boolean isOfForgottenLogin(UnitState lease, Reference reference) {
-        AllocationRow row = lease.row();
+    boolean isOfForgottenLogin(UnitState unit, AllocationRow row, Reference reference) {
         return input.rules.revealsLostWrites()
-                && (input.isRecovering || pool.lostWrites().isUnverified(row))
+                && (input.isRecovering || pool.lostWrites().isUnverified(unit.currentRow()))
                 && reference == Reference.NAMED
                 && row.type() != AllocType.PERMANENT
-                && pool.reservations().claimantOf(lease.unit()) == null
+                && pool.reservations().claimantOf(unit.unit()) == null
                 && matcher.mayBeOfSuccessor(row);
     }
 

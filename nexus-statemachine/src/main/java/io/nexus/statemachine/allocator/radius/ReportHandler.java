@@ -216,7 +216,7 @@ public final class ReportHandler {
                 AllocationRow row = candidates.rowForReport(unitState, reference);
                 track(unitState, row, new SessionList(row.usage(), input.liveness()), reference, /* isNew= */ false);
             }
-        } else if (suspects.isOfEndedLease(unitState.former(), reference)) {
+        } else if (suspects.isOfEndedLease(unitState, reference)) {
             if (report.is(Flag.STOP)) {
                 suspects.stop(unitState, reference);
             } else {

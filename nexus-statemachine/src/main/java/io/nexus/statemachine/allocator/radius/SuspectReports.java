@@ -41,12 +41,17 @@ final class SuspectReports {
     }
 
     /** True if the address is suspect, and its lease was the session's. */
-    boolean isOfEndedLease(@Nullable FormerRow former, Reference reference) {
+    boolean isOfEndedLease(UnitState unit, Reference reference) {
+        FormerRow former = unit.former();
         return former != null
                 && former.suspicion() != null
                 && !input.rules.isNextUser(
                         former.suspicion(), former.endedAtMillis(), reference, input.timer.sentAtMillis())
                 && !candidates.mayBeOfForgottenUser(former, former.suspicion().lease(), reference)
+                && !(input.mayBeForgotten(unit)
+                        && report.beganAtMillis() > former.endedAtMillis()
+                        && candidates.isOfForgottenLogin(
+                                unit, former.suspicion().lease(), reference))
                 && input.rules.isOfEndedLease(
                         former.suspicion().lease(), former.endedAtMillis(), reference, candidates.isKnown);
     }

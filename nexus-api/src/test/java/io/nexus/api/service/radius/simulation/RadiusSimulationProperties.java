@@ -13,6 +13,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -70,6 +71,14 @@ class RadiusSimulationProperties {
     @ValueSource(longs = {3_706_551, 3_702_991})
     void lineIsNotLockedOutAfterARecovery(long seed) {
         assertThat(RadiusSimulation.run(Setup.of(seed, FeatureLevel.HIGHEST, Population.IDENTIFIED))
+                        .failures())
+                .isEmpty();
+    }
+
+    /** Lost writes gave a suspect address to the next subscriber on its circuit, whose reports have no user name. */
+    @Test
+    void historyDoesNotNameThePredecessorAfterARestore() {
+        assertThat(RadiusSimulation.run(Setup.of(121_462_822, FeatureLevel.HIGHEST, Population.IDENTIFIED))
                         .failures())
                 .isEmpty();
     }
