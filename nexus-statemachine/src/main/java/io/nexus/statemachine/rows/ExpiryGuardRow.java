@@ -15,7 +15,7 @@ import io.nexus.statemachine.model.FeatureLevel;
  * the version is the feature level minus 1; from version 2 on, it adds | is suspended: bool | resumed at | unheard since |
  * </pre>
  *
- * @param outageBeganMillis the last log entry before the segment's latest outage
+ * @param outageBeganMillis the last log entry before the segment's latest outage; earlier if that has inherited a longer one's length
  * @param outageEndedMillis the first log entry after that outage; 0 if the segment has had none
  * @param graceEndsMillis until when the leases that ran out during the outage are kept; 0 once that time is over
  * @param resumedMillis when the latest suspension of expiry by silence ended; 0 if there was none

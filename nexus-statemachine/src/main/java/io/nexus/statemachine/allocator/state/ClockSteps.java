@@ -27,7 +27,7 @@ public final class ClockSteps {
     /** The correction of an offset up to this may leave no longer a gap than an idle segment has. */
     private static final long SMALL_OFFSET_MILLIS = ExpiryGuard.IDLE_MILLIS_MAX + 10_000;
 
-    /** Earlier entries may have made this much of a step without stating it. They have stated any more, which must not count twice. */
+    /** A step may begin this long before the previous entry. That entry has stated any longer part, which must not count twice. */
     private static final long UNSTATED_MILLIS_MAX = 1_000;
 
     private byte @Nullable [] stored;

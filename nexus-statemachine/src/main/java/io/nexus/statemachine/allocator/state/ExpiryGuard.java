@@ -139,8 +139,8 @@ public final class ExpiryGuard {
                         || expiry.anyBetween(previousMillis, overdue, this::hasLease));
         if (isOutage || hasStepped) {
             row = current.unheardSince(previousMillis);
-            // A short step must not replace a recent long outage, which protects history from a fast clock.
-            long length = hasStepped && rules().creditsAllClockSteps() ? recentOutageMillis(current, clockMillis) : 0;
+            // A short outage must not replace a recent long one, which protects history from a fast clock.
+            long length = rules().creditsAllClockSteps() ? recentOutageMillis(current, clockMillis) : 0;
             startGrace(Math.min(previousMillis, clockMillis - length));
         } else if (graceEnds != 0 && graceEnds <= clockMillis) {
             row = current.withOutage(current.outageBeganMillis(), current.outageEndedMillis(), 0);
@@ -151,7 +151,7 @@ public final class ExpiryGuard {
     /**
      * Returns how far the leader's time may be ahead of the real time. A start with a fast clock looks like an outage, so the
      * latest outage counts for seven days. An outage of over seven days does not, because an operator has confirmed it.
-     * Any thread may call this method.
+     * From feature level 4, an outage inherits the length of a longer one that still counts. Any thread may call this method.
      */
     public long possibleLeadMillis(long appliedMillis, long leaderMillis) {
         ExpiryGuardRow current = row;
@@ -160,8 +160,8 @@ public final class ExpiryGuard {
         }
         long gap = leaderMillis - appliedMillis; // an outage that no entry has ended yet
         return Math.max(
-                clockSteps.leadMillis(),
-                gap > IDLE_MILLIS_MAX ? ifPlausible(gap) : recentOutageMillis(current, leaderMillis));
+                Math.max(clockSteps.leadMillis(), recentOutageMillis(current, leaderMillis)),
+                gap > IDLE_MILLIS_MAX ? ifPlausible(gap) : 0);
     }
 
     private static long recentOutageMillis(ExpiryGuardRow guard, long atMillis) {

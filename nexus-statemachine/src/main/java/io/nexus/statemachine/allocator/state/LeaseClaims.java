@@ -51,8 +51,7 @@ public record LeaseClaims(BatchTransaction transaction) {
             return stored;
         }
         long term = claim.leaseMillis() == 0 ? transaction.guard().silenceMillis() : claim.leaseMillis();
-        // A postponed lease may have passed on the end of the grace period. An estimate that is too early only adds
-        // time.
+        // The deadline may be the end of a grace period. An estimate that is too early only adds time.
         long setAt = claim.state() == State.OFFERED
                 ? claim.grant().atMillis()
                 : stored - Math.max(term, transaction.guard().graceMillis());

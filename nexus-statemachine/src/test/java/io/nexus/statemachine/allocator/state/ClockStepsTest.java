@@ -126,16 +126,20 @@ final class ClockStepsTest {
         assertThat(secondsUntilNewcomerIsServed(1)).isBetween(1_500, 1_501);
     }
 
-    @Test
-    void shortStepAfterAStartWithAFastClock_deletesNoHistory() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void stepOrOutageAfterAStartWithAFastClock_deletesNoHistory(boolean isStep) {
         segment.accepted(new ExpiryCommand.SetLimits(ExpiryLimits.DEFAULT.at(4, false)));
         segment.allocation(lease(1, "anna", 1_000));
         segment.pass(10);
         segment.accepted(TestSegment.release(1, "anna"));
         segment.pass(6 * 86_400);
         for (int second = 0; second < 7_200; second++) {
-            segment.pass(1);
-            step(second == 600 ? 2 : 0);
+            segment.pass(second == 600 && !isStep ? 120 : 1);
+            if (second == 600 && !isStep) {
+                segment.expireDue(); // before any entry has ended the outage
+            }
+            step(second == 600 && isStep ? 2 : 0);
             segment.expireDue();
         }
         assertThat(segment.history()).hasSize(1);
