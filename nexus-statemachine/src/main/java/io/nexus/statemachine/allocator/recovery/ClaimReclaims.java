@@ -82,6 +82,7 @@ public record ClaimReclaims(
                 && (newest == null
                         ? target.pool().lostWrites().isUnverified(target.row())
                                 || target.row().attachment().gateway().isEmpty()
+                                || mayFollowRadiusSessions()
                         : newest.is(State.ACTIVE) && (isAfter(newest, claims) || isOfEarlierListedSession(newest)))) {
             renewHandler.grants().begin(target, terms, inUse.attachment(), Claim.macOf(inUse.mac()), renewedMillis());
             return Accepted.of(true, target.allocation());
@@ -96,6 +97,16 @@ public record ClaimReclaims(
                         .grants()
                         .extend(target, claims.changing(isRestoredHere, this::redated), terms, inUse.attachment());
         return refused != null ? refused : Accepted.of(true, target.allocation());
+    }
+
+    /** True if only its own RADIUS sessions use the lease, and none is known to have logged in since the caller's last renewal. */
+    boolean mayFollowRadiusSessions() {
+        AllocationRow row = target.row();
+        return row.usage().latestUser() != null
+                && row.usage().foreignUseUntilMillis() == 0
+                && !row.claims().has(transaction.claims().liveness(target.pool())::keepsOthersOut)
+                && !row.claims().has(claim -> claim.hasToEnd() && claim.mayKnow(command.generation()))
+                && row.usage().sessions().stream().allMatch(session -> session.loginAtMillis() < renewedMillis());
     }
 
     /** Lost writes may have moved the subscriber away and back. The session in between must not seem newer than the caller's. */

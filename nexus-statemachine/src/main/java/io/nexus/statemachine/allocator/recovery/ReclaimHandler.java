@@ -26,6 +26,8 @@ import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Claims;
 import io.nexus.statemachine.model.EndReason;
+import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.Stage;
 import io.nexus.statemachine.rows.AllocationRow;
@@ -46,6 +48,7 @@ import org.jspecify.annotations.Nullable;
  *       For a BNG, {@link ClaimReclaims} then decides.
  *   <li>If the holder has the address, its lease is renewed, although it may have an earlier generation.
  *   <li>If another holder has the address, or the holder has another address, that lease must be outdated, and ends.
+ *       A BNG may also replace the lease of the subscriber's earlier RADIUS sessions, which the new lease then keeps.
  *   <li>The holder gets the address as of the end of the loss. No hold, drain or limit refuses an address that is in use.
  * </ol>
  *
@@ -103,14 +106,34 @@ public record ReclaimHandler(
             return Rejections.noAllocation(pool, inUse.holder(), inUse.requested());
         }
         UnitState own = transaction.subscribers().findIncludingHold(pool, inUse.holder());
-        Rejected conflict = conflict(command, target, own);
+        boolean joinsRadius = isFromBng
+                && target.isAllocated()
+                && !isOutdated(target, command)
+                && isSecondLineOf(inUse.holder(), target)
+                && claims.mayFollowRadiusSessions();
+        Rejected conflict = conflict(command, target, own, joinsRadius);
         if (conflict != null) {
             return isFromBng && target.isAllocated() && !isOutdated(target, command) ? claims.conflict() : conflict;
         }
         if (own != null && own.unit() != target.unit()) {
             leave(own);
         }
-        return create(leaseId, command, target, isFromBng);
+        return create(
+                leaseId,
+                command,
+                target,
+                isFromBng,
+                joinsRadius ? target.row().usage().withClaims(Claims.NONE) : LeaseUsage.NONE);
+    }
+
+    /** RADIUS adds an IAID to the identity of a dynamic lease if the user name already has a lease, even an outdated one. */
+    private boolean isSecondLineOf(Identity holder, UnitState lease) {
+        AllocationRow row = lease.row();
+        return holder.equals(
+                        new Identity(row.holder().subscriber(), row.holder().duid(), 0))
+                && holder.duid().length == 0
+                && row.type() != AllocType.PERMANENT
+                && !transaction.claims().of(lease).isProvisioned();
     }
 
     private boolean mayBeLost(Reclaim command, UnitState target) {
@@ -181,14 +204,15 @@ public record ReclaimHandler(
         return Accepted.of(renewHandler.extend(lease, renewal, Stage.ACTIVE, Attachment.NONE), lease.allocation());
     }
 
-    private @Nullable Rejected conflict(Reclaim command, UnitState target, @Nullable UnitState own) {
+    private @Nullable Rejected conflict(
+            Reclaim command, UnitState target, @Nullable UnitState own, boolean joinsRadius) {
         PoolState pool = target.pool();
         Claimant claimant = pool.reservations().claimantOf(target.unit());
         FormerRow former = target.former();
         if (claimant != null
                 && !claimant.is(command.inUse().holder(), command.inUse().mac())) {
             return Rejections.reserved(pool, target.unit());
-        } else if (target.isAllocated() && !isOutdated(target, command)) {
+        } else if (target.isAllocated() && !isOutdated(target, command) && !joinsRadius) {
             return Rejections.taken(pool, target.unit());
         } else if (own != null && own.isAllocated() && !isOutdated(own, command)) {
             return Rejections.holdsAnother(own);
@@ -218,7 +242,7 @@ public record ReclaimHandler(
         }
     }
 
-    private Outcome create(long leaseId, Reclaim command, UnitState target, boolean isFromBng) {
+    private Outcome create(long leaseId, Reclaim command, UnitState target, boolean isFromBng, LeaseUsage usage) {
         PoolState pool = target.pool();
         long since = Math.max(
                 pool.lostWrites().endedMillis() - 1, transaction.history().lastEnd(pool, target.unit()));
@@ -245,7 +269,8 @@ public record ReclaimHandler(
                 Stage.ACTIVE,
                 inUse.attachment(),
                 since,
-                lease.ttlMillis());
+                lease.ttlMillis(),
+                usage);
         if (isFromBng) {
             row = LeaseClaims.claimed(row, TimeUnit.SECONDS.toMillis(command.renewedAtSeconds()));
             row = transaction.claims().synchronize(row);

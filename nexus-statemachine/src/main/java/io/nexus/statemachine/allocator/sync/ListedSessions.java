@@ -15,6 +15,7 @@ import io.nexus.statemachine.allocator.state.UnitState;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Reclaim;
 import io.nexus.statemachine.command.SyncCommand;
+import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Claim;
@@ -52,7 +53,8 @@ import org.roaringbitmap.RoaringBitmap;
  *   <li>If the lease has the claim, no row changes, unless that completes a move or verifies a restored lease.
  *   <li>If the address has changed since the token, the session may have ended. A claim protects it, and the BNG is asked again.
  *   <li>If the subscriber has the lease at another BNG, the generation tells a standby from an earlier session.
- *   <li>If another subscriber has a verified lease of the address, that is an address conflict.
+ *   <li>If another subscriber has a verified lease of the address, that is an address conflict. So is the lease of a
+ *       second line, unless lost writes can explain it.
  *   <li>The address becomes the subscriber's lease. If the subscriber cannot have it, only a claim protects it.
  * </ol>
  */
@@ -402,7 +404,11 @@ final class ListedSessions {
                                     && former.endedAtMillis() > lost.endedMillis()
                                     && (former.isDecline() || !former.holder().equals(holder)));
             if (isTaken) {
-                conflict();
+                if (isLearnedAsSecondLine()) {
+                    protect(claim(State.CONTESTED));
+                } else {
+                    conflict();
+                }
                 return;
             }
             UnitState other = transaction.subscribers().findIncludingHold(pool, holder);
@@ -439,6 +445,26 @@ final class ListedSessions {
                                     .without(claim -> claim.state() == State.OFFERED),
                             isLost));
             added++;
+        }
+
+        /**
+         * True if the subscriber's own RADIUS session has the lease, under the identity of a second line. For example, lost writes
+         * gave ann a new address and moved her to this BNG. Her earlier session reports that address first, while a restored
+         * lease still has her plain identity. The claim keeps the verdict, because a later login may be a re-authentication.
+         */
+        private boolean isLearnedAsSecondLine() {
+            LostWrites lost = pool.lostWrites();
+            if (!target.isAllocated()
+                    || lost.endedMillis() == 0
+                    || target.row().holder().duid().length > 0
+                    || !isSpellingOf(Identity.of(target.row().holder().subscriber()))) {
+                return false;
+            }
+            boolean wasSpared = own != null && own.is(State.CONTESTED) && own.end() == Claim.End.NONE;
+            return target.row().usage().sessions().stream()
+                    .filter(AccountingSession::isUser)
+                    .anyMatch(session ->
+                            wasSpared || (lost.isAvoiding() && session.loginAtMillis() < lost.endedMillis()));
         }
 
         private boolean isOutdated(UnitState lease) {

@@ -3,6 +3,7 @@ package io.nexus.api.service.radius.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.SessionEnd;
 import io.nexus.api.v1.SyncGatewayResponse;
 import io.nexus.api.v1.TablePage;
@@ -283,6 +284,83 @@ class SyncSequencesTest {
         assertThat(call(ApiRequest.reclaim(stale.allocation(), "b")).refusal()).isEqualTo(Reason.GENERATION_CHANGED);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void lostMoveFromRadius_endsNoSession_althoughARestoredLeaseHasTheUserName(boolean isReportedFirst) {
+        String user = "ann@" + Isp.REALM;
+        Allocation running = loseMoveToOtherAddress(user, user, true);
+        TablePage.Builder page = read("a").toBuilder().addSessions(running);
+        if (isReportedFirst) {
+            report(user, "Interim-Update", "10.0.1.5");
+        }
+
+        for (int minute = 0; minute < 60; minute++) {
+            assertThat(sync("a", page.setToken(read("a").getToken()).build()).getEndList())
+                    .isEmpty();
+            if (minute == 30) {
+                radius(user, Map.of()); // a re-authentication
+            }
+            report(user, "Interim-Update", "10.0.1.5");
+            cluster.run(60_000);
+        }
+        report(user, "Stop", "10.0.1.5");
+        sync("a", page.setToken(read("a").getToken()).build());
+
+        assertThat(sync("a", null).getAskedList()).isEmpty();
+        assertThat(call(ApiRequest.allocate(user, running.getPoolId(), "a", true))
+                        .address())
+                .isEqualTo("10.0.1.5");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ann@", "eve@"})
+    void lostMoveFromRadiusToABngThatRenews_keepsBothSessions(String restoredUser) {
+        String user = "ann@" + Isp.REALM;
+        Allocation running = loseMoveToOtherAddress(restoredUser + Isp.REALM, user, false);
+        report(user, "Interim-Update", running.getIp());
+
+        ApiReply reclaimed = call(ApiRequest.reclaim(running, "a"));
+        assertThat(reclaimed.refusal()).isNull();
+        call(ApiRequest.release(reclaimed.allocation(), running.getPoolId(), "a", reclaimed.token()));
+
+        assertThatThrownBy(() -> report("bob@" + Isp.REALM, "Interim-Update", running.getIp()))
+                .hasMessageContaining("ADDRESS_TAKEN");
+        report(user, "Interim-Update", running.getIp());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void lostSessionOnTheAddressOfAnotherRadiusUser_isAConflict(boolean synchronizes) {
+        String user = "ann@" + Isp.REALM;
+        Allocation running = loseMoveToOtherAddress(user, user, synchronizes);
+        report("bob@" + Isp.REALM, "Interim-Update", running.getIp());
+
+        if (synchronizes) {
+            assertThat(sync("a", read("a").toBuilder().addSessions(running).build())
+                            .getEndList())
+                    .extracting(SessionEnd::getReason)
+                    .containsExactly("CONFLICT");
+        } else {
+            assertThat(call(ApiRequest.reclaim(running, "a")).refusal()).isEqualTo(Reason.ADDRESS_TAKEN);
+        }
+    }
+
+    /** Restores a larger pool with one lease at BNG a. Returns the user's lost allocation of 10.0.1.5 at that BNG. */
+    private Allocation loseMoveToOtherAddress(String restoredUser, String user, boolean synchronizes) {
+        String larger = Isp.source(run, cluster, PoolSettings.DEFAULT, "larger", List.of("10.0.1.0/29"), 0, 600);
+        cluster.await(RadiusEndpoint.putIsp(cluster.nodes().get(0), run.isp(), List.of(larger)));
+        ApiReply restored = call(ApiRequest.allocate(restoredUser, larger, "a", synchronizes));
+        Map<Integer, SegmentImage> backup = new HashMap<>();
+        cluster.pools().forEach(each -> backup.put(each.segment(), cluster.image(each.segment())));
+        repairs.restore(backup);
+        cluster.run(5_000);
+        return restored.allocation().toBuilder()
+                .setSubscriberId(user)
+                .setIp("10.0.1.5")
+                .setGeneration(9)
+                .build();
+    }
+
     private void report(String user, String status, String address) {
         radius(user, Map.of("Acct-Status-Type", List.of(status), Answer.IPV4, List.of(address)));
     }
@@ -292,7 +370,7 @@ class SyncSequencesTest {
         Map<String, List<String>> packet = new HashMap<>(further);
         packet.put("User-Name", List.of(user));
         packet.put("NAS-Identifier", List.of("radius"));
-        packet.put("Acct-Session-Id", List.of("1"));
+        packet.put("Acct-Session-Id", List.of(user));
         cluster.await(new RadiusEndpoint(run.loop(), cluster.nodes().get(0), run.isp(), "0", false)
                 .overHttp(packet, further.isEmpty(), run.loop().now()));
     }

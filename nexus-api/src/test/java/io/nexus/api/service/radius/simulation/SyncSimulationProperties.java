@@ -53,6 +53,17 @@ class SyncSimulationProperties {
         requirePass("Mixed", Math.max(1, runs / 4), Fleet::mixed);
     }
 
+    @Test
+    void lostMoveFromRadius_endsNoSession() {
+        Tally tally = Tally.of(
+                LongStream.of(507_580_860),
+                SyncSimulationProperties::setup,
+                setup -> ApiSimulation.run(setup, Fleet.mixed(setup.seed())));
+
+        tally.requireNoCrash();
+        tally.requireNoFailure();
+    }
+
     @ParameterizedTest
     @EnumSource
     void bngThatBreaksARule_losesAClaim(ClientMistake mistake) {
