@@ -146,7 +146,7 @@ public final class SuspectSelector {
         ClaimLiveness liveness = transaction.claims().liveness(unit.pool());
         for (Claim claim : former(unit).claims().all()) {
             long remaining = liveness.remainingLiveMillis(claim);
-            if (remaining > 0) {
+            if (remaining > 0 && liveness.deadlines().applyAsLong(claim) > claim.expiresAtMillis()) {
                 reusableAt = Math.max(reusableAt, transaction.clockMillis() + remaining);
             }
         }

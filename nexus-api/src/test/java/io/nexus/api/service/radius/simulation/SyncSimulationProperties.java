@@ -55,11 +55,17 @@ class SyncSimulationProperties {
 
     @Test
     void lostMoveFromRadius_endsNoSession() {
-        Tally tally = Tally.of(
-                LongStream.of(507_580_860),
-                SyncSimulationProperties::setup,
-                setup -> ApiSimulation.run(setup, Fleet.mixed(setup.seed())));
+        replay(507_580_860, Fleet.mixed(507_580_860));
+    }
 
+    @Test
+    void restoredClaimWithoutDeadline_blocksNoAddressThatItsHolderHasLeft() {
+        replay(732, Fleet.of(ApiBng.Protocol.RENEWAL, ApiBng.Protocol.RADIUS, ApiBng.Protocol.SYNC));
+    }
+
+    private static void replay(long seed, Fleet fleet) {
+        Tally tally = Tally.of(
+                LongStream.of(seed), SyncSimulationProperties::setup, setup -> ApiSimulation.run(setup, fleet));
         tally.requireNoCrash();
         tally.requireNoFailure();
     }
