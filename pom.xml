@@ -23,20 +23,22 @@
 
     <!-- runtime -->
     <ratis.version>3.3.0</ratis.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
-    <roaringbitmap.version>1.6.30</roaringbitmap.version>
-    <grpc.version>1.85.1</grpc.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
+    <roaringbitmap.version>1.8.0</roaringbitmap.version>
+    <grpc.version>1.86.0</grpc.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <common-protos.version>2.80.0</common-protos.version>
     <javalin.version>7.3.0</javalin.version>
+    <!-- Javalin's HTTP server -->
+    <jetty.version>12.1.16</jetty.version>
     <uplot.version>1.6.30</uplot.version>
-    <jackson.version>2.21.9</jackson.version>
-    <metrics.version>4.2.39</metrics.version>
+    <jackson.version>2.23.1</jackson.version>
+    <metrics.version>4.2.40</metrics.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <picocli.version>4.7.7</picocli.version>
     <fastcsv.version>4.1.0</fastcsv.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.5.38</logback.version>
+    <logback.version>1.6.10</logback.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <jspecify.version>1.0.0</jspecify.version>
@@ -77,7 +79,8 @@
     <properties-plugin.version>1.2.1</properties-plugin.version>
     <japicmp.version>0.23.1</japicmp.version>
 
-    <lint.args>-Xlint:all,-processing,-serial,-options,-classfile</lint.args>
+    <!-- The code that protoc generates falls through its cases. Error Prone checks that in our own code. -->
+    <lint.args>-Xlint:all,-processing,-serial,-options,-classfile,-fallthrough</lint.args>
     <ratislab.excluded>**/ratislab/*</ratislab.excluded>
     <surefire.heap>2g</surefire.heap>
     <test.jvm/>
@@ -97,6 +100,8 @@
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>${grpc.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-bom</artifactId><version>${jetty.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>org.eclipse.jetty.ee10</groupId><artifactId>jetty-ee10-bom</artifactId><version>${jetty.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bc-jdk18on-bom</artifactId><version>${bouncycastle.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.nexus</groupId><artifactId>nexus-crdt</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.nexus</groupId><artifactId>nexus-crdt</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
