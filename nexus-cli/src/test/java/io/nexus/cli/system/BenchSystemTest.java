@@ -112,7 +112,7 @@ class BenchSystemTest {
 
     @Test
     void check_measuresEveryRatio(@TempDir Path dir) throws IOException {
-        Path baseline = Files.copy(Path.of("../docs/bench-baseline.json"), dir.resolve("baseline.json"));
+        Path baseline = dir.resolve("baseline.json");
         int code = run(
                 "bench",
                 "check",

@@ -62,6 +62,14 @@ public record Baseline(String note, Map<Ratio, Entry> ratios) {
         }
     }
 
+    /**
+     * Returns whether a check measures the ratios to the gRPC echo server. A baseline that several machines share omits
+     * them, because they depend more on the machine than on Nexus. A new baseline gets all ratios.
+     */
+    public boolean usesEcho() {
+        return ratios.isEmpty() || ratios.keySet().stream().anyMatch(Ratio::isRelativeToEcho);
+    }
+
     /** Returns a baseline with the measured values and this baseline's tolerances. */
     public Baseline with(String newNote, Map<Ratio, Double> measured) {
         Map<Ratio, Entry> updated = new EnumMap<>(Ratio.class);

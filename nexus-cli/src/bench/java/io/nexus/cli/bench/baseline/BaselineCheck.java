@@ -25,7 +25,8 @@ public final class BaselineCheck {
             throws InterruptedException {
         Baseline baseline = Baseline.read(options.baseline());
         double scale = options.quick() ? QUICK_TIME_SCALE : 1;
-        Map<Ratio, Double> measured = new RatioRun(options.launcher(), options.basePort(), scale, progress).run();
+        Map<Ratio, Double> measured =
+                new RatioRun(options.launcher(), options.basePort(), scale, progress).run(baseline.usesEcho());
         progress.clear();
         boolean regressed = show(measured, baseline, out);
         Baseline updated = baseline.with(options.note().isEmpty() ? baseline.note() : options.note(), measured);
@@ -45,6 +46,9 @@ public final class BaselineCheck {
         Table table = new Table("RATIO", "MEASURED", "BASELINE", "TOLERANCE", "", "MEANING");
         boolean anyRegressed = false;
         for (Ratio ratio : Ratio.all()) {
+            if (ratio.isRelativeToEcho() && !baseline.usesEcho()) {
+                continue;
+            }
             double value = measured.getOrDefault(ratio, Double.NaN);
             Baseline.Entry base = baseline.ratios().get(ratio);
             boolean regressed = isRegression(ratio, value, base);

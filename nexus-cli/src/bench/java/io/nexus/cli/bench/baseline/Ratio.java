@@ -54,6 +54,11 @@ public enum Ratio {
         return better == Better.HIGHER ? measured < base * (1 - allowed) : measured > base * (1 + allowed);
     }
 
+    /** Returns whether the divisor comes from the gRPC echo server. Such a ratio is comparable only on one machine. */
+    public boolean isRelativeToEcho() {
+        return name().endsWith("_of_echo");
+    }
+
     public static List<Ratio> all() {
         return List.of(values());
     }

@@ -28,7 +28,7 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * Measures every {@link Ratio} in about five minutes. It benchmarks a temporary three-node cluster first and the gRPC echo
+ * Measures the {@link Ratio}s in about five minutes. It benchmarks a temporary three-node cluster first and the gRPC echo
  * server last, when the JIT compiler has warmed up this client.
  */
 public final class RatioRun {
@@ -66,7 +66,7 @@ public final class RatioRun {
     /** The throughput, and the servers' CPU time per call. */
     private record Throughput(double perSecond, double cpuMicros) {}
 
-    public Map<Ratio, Double> run() throws InterruptedException {
+    public Map<Ratio, Double> run(boolean withEcho) throws InterruptedException {
         progress.step("start " + NODES + " nodes");
         Throughput allocate;
         Throughput lookup;
@@ -75,11 +75,14 @@ public final class RatioRun {
             allocate = throughput(runAllocations(cluster).phases().get(0));
             lookup = measureLookups(cluster);
             measureSecurityOverhead(cluster);
-            mixed = rate(run(cluster, Workloads.MIXED, new LoadModel.Closed(IN_FLIGHT), 2, 5, 5_000), 0);
+            mixed = withEcho ? rate(run(cluster, Workloads.MIXED, new LoadModel.Closed(IN_FLIGHT), 2, 5, 5_000), 0) : 0;
             double storm = rate(run(cluster, Workloads.STORM, new LoadModel.Closed(IN_FLIGHT), 0, 10, 10_000), 0);
             ratios.put(Ratio.storm_of_allocate, storm / allocate.perSecond());
             measureNearlyFull(cluster);
             measureVisibility(cluster);
+        }
+        if (!withEcho) {
+            return ratios;
         }
         Throughput echo = measureEcho();
         ratios.put(Ratio.allocate_of_echo, allocate.perSecond() / echo.perSecond());

@@ -40,9 +40,21 @@ class BaselineTest {
     }
 
     @Test
-    void committedBaseline_knowsEveryRatio() {
-        assertThat(Baseline.read(Path.of("../docs/bench-baseline.json")).ratios())
-                .containsOnlyKeys(Ratio.all());
+    void committedBaseline_hasEveryRatioExceptThoseToTheEchoServer() {
+        Baseline committed = Baseline.read(Path.of("../docs/bench-baseline.json"));
+
+        assertThat(committed.ratios())
+                .containsOnlyKeys(Ratio.all().stream()
+                        .filter(ratio -> !ratio.isRelativeToEcho())
+                        .toList());
+        assertThat(committed.usesEcho()).isFalse();
+    }
+
+    @Test
+    void newBaseline_andOneWithAnEchoRatio_stillMeasureTheEchoServer() {
+        assertThat(new Baseline("", Map.of()).usesEcho()).isTrue();
+        assertThat(new Baseline("", Map.of(Ratio.lookup_of_echo, new Baseline.Entry(0.2, 0.4))).usesEcho())
+                .isTrue();
     }
 
     @Test
