@@ -11,7 +11,6 @@ seeded+=',RocksCrashTest,RocksInstallTest,RocksRecordStoreTest'
 # Builds everything that a stage runs. No stage may write a jar, because another stage may be using it.
 build() {
   mvn -B -ntp -DskipTests package
-  mvn -B -ntp -Pjmh,fuzz "${no_compilation[@]}" dependency:build-classpath -Dmdep.outputFile=target/jmh.classpath
   archive scripts/nexus
 }
 
@@ -26,9 +25,13 @@ require_stages() {
   done
 }
 
+fresh_seed() {
+  echo $((RANDOM << 15 | RANDOM))
+}
+
 # Gives the stage's tests a fresh base seed, or BASE_SEED. Usage: draw_seed COMMAND_THAT_REPEATS_THE_STAGE
 draw_seed() {
-  local seed=${BASE_SEED:-$((RANDOM << 15 | RANDOM))}
+  local seed=${BASE_SEED:-$(fresh_seed)}
   echo "To repeat these seeds: BASE_SEED=$seed $1"
   test_options+=(-Dnexus.baseSeed="$seed")
 }
@@ -37,22 +40,16 @@ seeded_tests() {
   unit_tests -Dtest="$seeded" "$@"
 }
 
+# These runs are long enough to repay the C2 compiler. Usage: simulation CLASSES SEEDS
+simulation() {
+  unit_tests -Dtest="$1" -Dnexus.seeds="$2" -Dtest.outputToFile=false -Dtest.jvm='-XX:TieredStopAtLevel=4 -Xmn256m'
+}
+
 nemesis() {
   system_tests -Dit.test=NemesisSystemTest -Dgroups=release "$@"
 }
 
-# FaultCoverageTest checks that the pattern selects each fault that three nodes cannot have.
-nemesis_on_five_nodes() {
-  nemesis -Dnexus.nemesis.nodes=5 -Dnexus.nemesis.segments=4 -Dnexus.nemesis.only='partition|kill -9$|pause' "$@"
-}
-
-# Prints the class path of the microbenchmarks and the fuzz targets.
-jmh_classpath() {
-  local target=$PWD/nexus-cli/target
-  echo "$target/jmh-classes:$target/classes:$(<"$target/jmh.classpath")"
-}
-
-# Usage: fuzz SECONDS_PER_TARGET
-fuzz() {
-  nexus-cli/src/fuzz/run "$(jmh_classpath)" "$1" Fuzzer
+# The nemesis ends after its planned faults. Its load leaves a restarted node the CPU time to catch up.
+planned_faults() {
+  nemesis -Dnexus.nemesis.minutes=0 -Dnexus.nemesis.pace=60 -Dnexus.nemesis.segments=3 "$@"
 }

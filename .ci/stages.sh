@@ -113,8 +113,8 @@ summarize() {
     printf '%7d %7d  %s\n' "$wall" $((user + system)) "$name"
     passed "$name" || failed+=("$name")
   done
-  # The ambiguous population of the RADIUS simulation reports failing seeds without failing its stage.
-  for name in "${started_stages[@]}"; do grep -a '^Failing seed: ' "$logs/$name.log" || true; done
+  # With fresh seeds, a simulation reports its failures of recovery and quality as rates, and its stage still passes.
+  for name in "${started_stages[@]}"; do grep -aE '^(Rate|Failing seed): ' "$logs/$name.log" || true; done
   for name in "${failed[@]}"; do
     echo "ci: FAILED $name; see $logs/$name.log"
     grep -a -m 1 '^To repeat' "$logs/$name.log" || true

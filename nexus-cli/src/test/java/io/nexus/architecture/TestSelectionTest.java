@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Every test belongs to the gate ({@code .ci/run}) or to the release run, and the gate's inputs are the same each time. */
+/** Every test belongs to the gate ({@code .ci/run}), the release run or the soak, and the gate's inputs are the same each time. */
 final class TestSelectionTest {
     private static final Path ROOT = Path.of("..");
     private static final String RELEASE_TAG = "@Tag\\(\"release\"\\)";
@@ -41,18 +42,18 @@ final class TestSelectionTest {
     }
 
     @Test
-    void testThatTheGateLeavesOut_isInAStageOfTheReleaseRun() throws IOException {
-        assertThat(classesMatching(RELEASE_TAG)).isNotEmpty().isSubsetOf(wordsOfTheReleaseRun());
+    void testThatTheGateLeavesOut_isInAStageOfTheReleaseRunOrTheSoak() throws IOException {
+        assertThat(classesMatching(RELEASE_TAG)).isNotEmpty().isSubsetOf(wordsOfTheLongRuns());
     }
 
     /** The stage {@code seeds} selects every {@code *Properties} class by a pattern, and runs no system test. */
     @Test
-    void seededTest_getsAFreshSeedInTheReleaseRun() throws IOException {
+    void seededTest_getsAFreshSeedInTheReleaseRunOrTheSoak() throws IOException {
         assertThat(classesMatching("\\b(BaseSeed|Seeds|Seeded|RandomPackets)[.(]|extends InstallContract"))
                 .filteredOn(name -> name.endsWith("Test") && !name.endsWith("SystemTest"))
                 .as("tests that belong in the list `seeded` of .ci/long-runs.sh")
                 .isNotEmpty()
-                .isSubsetOf(wordsOfTheReleaseRun());
+                .isSubsetOf(wordsOfTheLongRuns());
     }
 
     @Test
@@ -72,10 +73,12 @@ final class TestSelectionTest {
                 .isEmpty();
     }
 
-    private static List<String> wordsOfTheReleaseRun() throws IOException {
-        String scripts =
-                Files.readString(ROOT.resolve(".ci/release")) + Files.readString(ROOT.resolve(".ci/long-runs.sh"));
-        return List.of(scripts.split("\\W+", -1));
+    private static List<String> wordsOfTheLongRuns() throws IOException {
+        List<String> words = new ArrayList<>();
+        for (String script : List.of(".ci/release", ".ci/soak", ".ci/long-runs.sh")) {
+            words.addAll(List.of(Files.readString(ROOT.resolve(script)).split("\\W+", -1)));
+        }
+        return words;
     }
 
     private static List<String> classesMatching(String regex) {

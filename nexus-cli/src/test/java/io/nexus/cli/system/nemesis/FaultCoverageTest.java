@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The nemesis stages of {@code .ci/release} have no time for random faults, so their rounds must cover every kind. */
+/** Random faults may miss a kind, so the planned rounds of {@code .ci/release} and {@code .ci/soak} must cover each. */
 final class FaultCoverageTest {
     private final List<Fault> all = NemesisSystemTest.all();
 
@@ -72,7 +72,7 @@ final class FaultCoverageTest {
     }
 
     private static String patternOfFiveNodes() throws IOException {
-        String script = Files.readString(Path.of("../.ci/long-runs.sh"));
+        String script = Files.readString(Path.of("../.ci/soak"));
         Matcher option = Pattern.compile("nodes=5 .*only='(.*)'").matcher(script);
         assertThat(option.find()).as("the script selects faults for five nodes").isTrue();
         return option.group(1);
