@@ -24,12 +24,13 @@ public final class HighestLevels {
     static final int LOGIN = acceptedBy(level -> new LoginAttempt(
             new LeaseUsage.Binding(AccessLine.UNKNOWN, 1, true, 0, 0), Bng.named(""), "", 0, 1, 1, false, level));
     static final int REPORT = acceptedBy(level -> new ReportTiming(0, 0, false, level));
+    static final int EXPIRY = acceptedBy(level -> new ExpiryLimits(0, 0, level, false));
 
     private HighestLevels() {}
 
     /** Returns the command that selects the newest expiry rules. */
     public static Command setLimits(long silenceMillis, long graceMillis, boolean isSuspended) {
-        return new ExpiryCommand.SetLimits(new ExpiryLimits(silenceMillis, graceMillis).at(CLUSTER, isSuspended));
+        return new ExpiryCommand.SetLimits(new ExpiryLimits(silenceMillis, graceMillis).at(EXPIRY, isSuspended));
     }
 
     private static int acceptedBy(IntConsumer constructor) {

@@ -189,7 +189,7 @@ final class LivenessWorkload {
     private void setLimits() {
         script.accept(new ExpiryCommand.SetLimits(
                 new ExpiryLimits(choose.of(0, 120_000, 600_000), choose.of(0, 20_000, 60_000, 300_000))
-                        .at(featureLevel, choose.oneIn(4))));
+                        .at(Math.min(featureLevel, HighestLevels.EXPIRY), choose.oneIn(4))));
     }
 
     /** Continues in an empty pool instance, which gets the leases from a backup or a recovery after a pause. */

@@ -192,7 +192,7 @@ final class TimingScenarios {
         RadiusSession client = s.session();
         client.acquire(client.allocation(AllocType.SESSION));
         s.pause(184, 185, 186);
-        s.script().accept(new ExpiryCommand.SetLimits(ExpiryLimits.DEFAULT.at(HighestLevels.CLUSTER, false)));
+        s.script().accept(new ExpiryCommand.SetLimits(ExpiryLimits.DEFAULT.at(HighestLevels.EXPIRY, false)));
         s.script().applyDue();
     }
 
