@@ -39,8 +39,29 @@ public final class CommandLogGenerator {
         LearningScenarios.logs().forEach(logs::add);
         RestoreScenarios.logs().forEach(logs::add);
         SimilarLineScenarios.logs().forEach(logs::add);
+        if (HighestLevels.CLUSTER >= FeatureLevel.LEVEL_4) {
+            logs.addAll(claimLogs());
+        }
         logs.addAll(scriptedLogs());
         logs.addAll(rejectionLogs());
+        return logs;
+    }
+
+    /** Returns the scenarios and scripts for claims, tables and listings, which need feature level 4. */
+    private static List<CommandLog> claimLogs() {
+        List<CommandLog> logs = new ArrayList<>();
+        ClaimGrantScenarios.logs().forEach(logs::add);
+        ClaimReleaseScenarios.logs().forEach(logs::add);
+        ClaimLapseScenarios.logs().forEach(logs::add);
+        ReclaimScenarios.logs().forEach(logs::add);
+        SyncCallScenarios.logs().forEach(logs::add);
+        TableScenarios.logs().forEach(logs::add);
+        LostTableScenarios.logs().forEach(logs::add);
+        ListingScenarios.logs().forEach(logs::add);
+        MarkScenarios.logs().forEach(logs::add);
+        logs.add(segmentScript("long-sweep", script -> new SyncLimitScript(script).runLongSweep()));
+        logs.add(segmentScript("many-open-claims", script -> new SyncLimitScript(script).runManyOpenClaims()));
+        logs.add(segmentScript("syncing-bng-limit", script -> new SyncLimitScript(script).runBngLimit()));
         return logs;
     }
 

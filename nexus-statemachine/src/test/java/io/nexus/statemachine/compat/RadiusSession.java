@@ -2,6 +2,7 @@ package io.nexus.statemachine.compat;
 
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.ExpiryCommand;
+import io.nexus.statemachine.command.LastResort;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.model.AccessLine;
@@ -134,6 +135,12 @@ final class RadiusSession implements Cloneable {
     Outcome logIn(Command step) {
         beganAtMillis = script.nowMillis();
         return acquire(loginCommand(step));
+    }
+
+    /** Logs in with an offer of 30 seconds, which may take a suspect address if the pool has no other. */
+    void logInWithOffer() {
+        beganAtMillis = script.nowMillis();
+        acquire(new LastResort(loginCommand(new Command.Offer(pool, holder, mac(), requested, 30, attachment()))));
     }
 
     Command loginCommand(Command step) {

@@ -85,6 +85,19 @@ final class Scenario {
         return values.get(choose(values.size()));
     }
 
+    /** Runs one of the steps. Each but the first is a deviation. */
+    void oneStepOf(Runnable... steps) {
+        steps[choose(steps.length)].run();
+    }
+
+    /** Like {@link #maybe}, for steps that exclude each other, so that no run has two of them. */
+    void maybeOneOf(Runnable... steps) {
+        int index = choose(steps.length + 1);
+        if (index > 0) {
+            steps[index - 1].run();
+        }
+    }
+
     /** Like {@link #oneOf}, for a time in seconds. */
     long millis(int... seconds) {
         return 1_000L * seconds[choose(seconds.length)];
@@ -92,6 +105,10 @@ final class Scenario {
 
     void pause(int... seconds) {
         script.advanceClock(millis(seconds));
+    }
+
+    void pauseMillis(int... millis) {
+        script.advanceClock(millis[choose(millis.length)]);
     }
 
     /** Applies an empty command after a pause. A segment takes a gap of over 90 seconds between two entries for an outage. */

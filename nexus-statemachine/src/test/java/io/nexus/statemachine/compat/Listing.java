@@ -1,0 +1,65 @@
+package io.nexus.statemachine.compat;
+
+import static io.nexus.statemachine.compat.RadiusSession.BNG_1;
+import static io.nexus.statemachine.compat.RadiusSession.BNG_2;
+import static io.nexus.statemachine.compat.ScenarioPool.ADDRESS;
+
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.ListingStep;
+import io.nexus.statemachine.command.ListingStep.Action;
+import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.TableToken;
+import java.util.List;
+
+/** Applies the steps that compare a pool with the listing of a RADIUS BNG. {@link ListingStep} defines the fields. */
+final class Listing {
+    private final ScenarioPool pool;
+
+    String label = "bng-1";
+    Bng bng = BNG_1;
+    TableToken token = new TableToken(0, 0, 0, 0);
+    long ageMillis;
+    Prefix address = ADDRESS;
+    String subscriber = "jane";
+
+    Listing(ScenarioPool pool) {
+        this.pool = pool;
+    }
+
+    /** Returns a listing of bng-2. */
+    static Listing ofOtherBng(ScenarioPool pool) {
+        Listing other = new Listing(pool);
+        other.label = BNG_2.name();
+        other.bng = BNG_2;
+        return other;
+    }
+
+    void begin() {
+        token = ((Outcome.Compared) pool.script().accept(step(Action.BEGIN))).token();
+    }
+
+    /** Applies the steps in one log entry. */
+    void apply(Action... actions) {
+        pool.script().applyMany(actions.length, i -> step(actions[i]));
+    }
+
+    /** Begins the listing, and gives its address a mark. */
+    void mark() {
+        begin();
+        apply(Action.PROTECT);
+    }
+
+    private Command step(Action action) {
+        return new ListingStep(
+                action,
+                pool.instance(),
+                label,
+                bng,
+                token,
+                ageMillis,
+                0,
+                List.of(new ListingStep.Entry(address, subscriber)));
+    }
+}

@@ -1,0 +1,153 @@
+package io.nexus.statemachine.compat;
+
+import static io.nexus.statemachine.compat.RadiusSession.BNG_2;
+import static io.nexus.statemachine.compat.RadiusSession.SECOND_LINE;
+import static io.nexus.statemachine.compat.ScenarioPool.OTHER_ADDRESS;
+import static io.nexus.statemachine.compat.ScenarioPool.TTL_SECONDS;
+
+import io.nexus.statemachine.model.Identity;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** The {@link Scenario}s for one session that the table of a BNG lists after the pool has lost writes. */
+final class LostTableScenarios {
+    /** A table may state generations below this one. */
+    private static final int GENERATION_MAX = 1 << 30;
+
+    private LostTableScenarios() {}
+
+    static Stream<CommandLog> logs() {
+        return Stream.of(
+                        Scenario.logs("listed-restored-lease", LostTableScenarios::listedRestoredLease),
+                        Scenario.logs("listed-lost-lease", LostTableScenarios::listedLostLease),
+                        Scenario.logs("listed-with-recurring-generation", LostTableScenarios::recurringGeneration),
+                        Scenario.logs("listed-beside-second-line", LostTableScenarios::besideSecondLine))
+                .flatMap(Function.identity());
+    }
+
+    /** The table verifies the subscriber's restored lease, or shows by a higher generation that a later grant was lost. */
+    private static void listedRestoredLease(Scenario s) {
+        ScenarioPool pool = ScenarioPool.open(s, s.oneOf(List.of(TTL_SECONDS, 0)));
+        ApiSession session = pool.syncingSession();
+        s.oneStepOf(
+                session::allocate,
+                session::offer,
+                () -> session.at("").allocate(),
+                () -> LeaseChanges.moveToRadius(pool));
+        s.maybeOneOf(
+                () -> session.at("bng-2").allocate(),
+                () -> session.at("bng-2").renew(),
+                session::disconnect,
+                session::releaseGateway,
+                session::releaseWithoutGeneration);
+        s.oneStepOf(pool::loseWrites, pool::restore);
+        s.maybeOneOf(pool::endDistrust, session::renew, () -> {
+            pool.endLearning();
+            session.at("bng-2").allocate();
+        });
+        session.generation = s.oneOf(List.of(session.generation, 0, 50, GENERATION_MAX - 1, GENERATION_MAX));
+        s.maybe(() -> session.gateway = "bng-3");
+        new SyncingBng(pool, session.gateway).sendTable(session);
+    }
+
+    /** Lost writes gave jane the address. The restored rows show john on that address, and jane on another. */
+    private static void listedLostLease(Scenario s) {
+        ScenarioPool pool = ScenarioPool.open(s);
+        SyncingBng bng = new SyncingBng(pool, "bng-1");
+        ApiSession session = pool.syncingSession();
+        ApiSession john = session.of("john");
+        ApiSession elsewhere = session.on(OTHER_ADDRESS);
+        s.maybe(() -> john.gateway = "bng-2", () -> elsewhere.gateway = "bng-2");
+        s.oneStepOf(
+                john::allocate,
+                john::offer,
+                () -> john.allocate().decline(),
+                () -> john.allocate().releaseGateway(),
+                () -> {});
+        s.usually(elsewhere::allocate);
+        s.pause(1, 0);
+        pool.beginLearning();
+        s.maybe(john::decline);
+        s.pause(1);
+        RadiusSession third = pool.radiusSession().next("third");
+        third.holder = Identity.of("joan");
+        s.maybeOneOf(john::renew, elsewhere::renew, john::decline, pool::endDistrust, third::update, () -> {
+            john.renew();
+            third.update();
+            pool.loseWrites();
+        });
+        session.assumeLostGrant(s.oneOf(List.of(50, 1)));
+        bng.beginTable();
+        s.maybe(john::releaseWithoutGeneration);
+        bng.finishTable(session);
+        s.maybeOneOf(() -> bng.sendTable(john), () -> bng.sendTable(session, john));
+    }
+
+    /**
+     * The restored pool grants the address to bng-2 with a generation that is not above that of the lost session at bng-1. The
+     * times of the grants then have to show which session is the earlier one.
+     */
+    private static void recurringGeneration(Scenario s) {
+        ScenarioPool pool = ScenarioPool.open(s);
+        ApiSession lost = pool.syncingSession();
+        ApiSession later = lost.at("bng-2").allocate();
+        s.pause(1);
+        pool.beginLearning();
+        pool.endLearning();
+        s.pauseMillis(1, 0);
+        s.usually(later::allocate);
+        s.pause(1);
+        lost.assumeLostGrant(50);
+        s.oneStepOf(() -> new SyncingBng(pool, "bng-1").sendTable(lost), () -> {
+            lost.allocate();
+            later.allocate();
+        });
+        s.maybeOneOf(pool::endDistrust, pool::loseWrites, later::allocate);
+        later.generation = s.oneOf(List.of(later.generation, 0, 1));
+        new SyncingBng(pool, "bng-2").sendTable(later);
+    }
+
+    /**
+     * Lost writes gave jane a new address and then moved her from RADIUS to bng-1. Her RADIUS session reports that address first,
+     * and gets it as a second line, because a restored lease has her plain identity. That is no conflict with the listed session.
+     */
+    private static void besideSecondLine(Scenario s) {
+        ScenarioPool pool = ScenarioPool.open(s);
+        SyncingBng bng = new SyncingBng(pool, "bng-1");
+        ApiSession session = pool.syncingSession();
+        session.on(OTHER_ADDRESS).allocate();
+        RadiusSession radius = pool.radiusSession();
+        radius.bng = BNG_2;
+        s.maybeOneOf(
+                () -> radius.holder = Identity.of("john"), () -> session.holder = new Identity("jane", new byte[0], 1));
+        s.pause(10);
+        s.usually(pool::beginLearning);
+        s.pause(1, 0);
+        s.oneStepOf(
+                radius::update,
+                () -> {
+                    pool.endLearning();
+                    radius.useIaid(SECOND_LINE);
+                    radius.logIn();
+                },
+                () -> {
+                    ApiSession device = session.at("bng-2");
+                    device.holder = new Identity("jane", new byte[] {1, 2, 3}, 1);
+                    device.assumeLostGrant(3);
+                    device.renewedAtSeconds--;
+                    device.reclaim();
+                });
+        s.maybeOneOf(
+                pool::endDistrust,
+                pool::reportWidePrefix,
+                () -> radius.ofOtherUser().update());
+        s.pause(1);
+        session.assumeLostGrant(50);
+        bng.sendTable(session);
+        s.maybeOneOf(session::releaseWithoutGeneration, bng::sendTable);
+        s.usually(pool::endDistrust);
+        s.pause(1);
+        bng.sendTable(session);
+    }
+}
