@@ -6,6 +6,7 @@ import static io.nexus.statemachine.compat.ScenarioPool.ADDRESS;
 import static io.nexus.statemachine.compat.ScenarioPool.TTL_SECONDS;
 
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Claims;
@@ -22,6 +23,7 @@ final class ClaimGrantScenarios {
                         Scenario.logs("grant-changed-lease", s -> changedLease(s, false)),
                         Scenario.logs("sync-grant-changed-lease", s -> changedLease(s, true)),
                         Scenario.logs("confirm-among-offers", ClaimGrantScenarios::confirmAmongOffers),
+                        Scenario.logs("offer-of-claimed-address", ClaimGrantScenarios::offerOfClaimedAddress),
                         Scenario.logs("overtaken-request", ClaimGrantScenarios::overtakenRequest),
                         Scenario.logs("grant-to-other-device", ClaimGrantScenarios::otherDevice),
                         Scenario.logs("login-on-claimed-lease", ClaimGrantScenarios::loginOnClaimedLease),
@@ -62,6 +64,28 @@ final class ClaimGrantScenarios {
         s.pause(29, 30, 1);
         ApiSession caller = first.at(s.oneOf(List.of("", "bng-1", "bng-2")));
         s.oneStepOf(caller::confirm, caller::renew);
+    }
+
+    /** The lease has ended without proof and is offered again, while the earlier session may still be running. */
+    private static void offerOfClaimedAddress(Scenario s) {
+        ScenarioPool pool = ScenarioPool.open(s);
+        ApiSession session =
+                s.oneOf(List.of(pool.renewingSession(), pool.syncingSession())).allocate();
+        s.oneStepOf(
+                () -> pool.expireAfter(TTL_SECONDS),
+                session::releaseGateway,
+                () -> session.at("bng-2").renew().release(),
+                () -> session.at("bng-2").renew().disconnect());
+        session.at(s.oneOf(List.of("bng-2", "bng-1", ""))).offer();
+        s.pause(1);
+        s.maybe(() -> session.generation = 0);
+        ApiSession caller = session.at(s.oneOf(List.of("bng-1", "")));
+        s.oneStepOf(
+                caller::renew,
+                caller::confirm,
+                caller::offer,
+                caller::reclaim,
+                () -> new SyncingBng(pool, "bng-1").sendTable(session));
     }
 
     /** A retry must not take the lease from a BNG that was granted it after the first attempt. */
@@ -107,7 +131,7 @@ final class ClaimGrantScenarios {
                 s.oneOf(List.of(pool.syncingSession(), pool.renewingSession())).allocate();
         s.maybe(() -> session.at("bng-2").renew());
         s.pause(1, 0);
-        s.maybe(() -> radius.id = "s2");
+        s.maybeOneOf(() -> radius.id = "s2", () -> radius.bng = Bng.named("bng-3"));
         s.usually(radius::logIn);
         s.pause(0, 1);
         radius.start();

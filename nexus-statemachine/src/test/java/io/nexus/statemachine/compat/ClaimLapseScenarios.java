@@ -69,7 +69,7 @@ final class ClaimLapseScenarios {
                 () -> session.allocate().release(),
                 session::releaseGateway,
                 session::releaseByOperator);
-        s.maybeOneOf(() -> pool.stepClock(60), () -> pool.reserveFor("joan"), pool::reportWidePrefix);
+        s.maybeOneOf(() -> pool.stepClock(60), () -> pool.reserveFor("joan"));
         s.pauseMillis(121_000, 120_999, 0, 180_000);
         ApiSession newcomer = newcomer(pool);
         RadiusSession login = pool.radiusSession().ofOtherUser();

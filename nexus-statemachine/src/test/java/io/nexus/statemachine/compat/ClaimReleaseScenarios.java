@@ -28,6 +28,7 @@ final class ClaimReleaseScenarios {
                         Scenario.logs("release-after-repeat", ClaimReleaseScenarios::afterRepeat),
                         Scenario.logs("release-after-loss", s -> afterLoss(s, false)),
                         Scenario.logs("sync-release-after-loss", s -> afterLoss(s, true)),
+                        Scenario.logs("release-listed-session", ClaimReleaseScenarios::listedSession),
                         Scenario.logs("release-without-claim", ClaimReleaseScenarios::withoutClaim),
                         Scenario.logs("release-to-successor", ClaimReleaseScenarios::toSuccessor),
                         Scenario.logs("release-suspect-address", ClaimReleaseScenarios::suspectAddress))
@@ -85,6 +86,18 @@ final class ClaimReleaseScenarios {
         }
     }
 
+    /** A table has added the claim, which therefore has no position in the log, and may have no generation. */
+    private static void listedSession(Scenario s) {
+        ScenarioPool pool = ScenarioPool.open(s);
+        ApiSession session = pool.syncingSession();
+        session.assumeLostGrant(s.oneOf(List.of(7, 0)));
+        new SyncingBng(pool, "bng-1").sendTable(session);
+        s.pause(1);
+        session.generation = s.oneOf(List.of(7, 1, 0));
+        session.ageMillis = s.oneOf(List.of(0, 1_000, 1_001));
+        session.release();
+    }
+
     /** The lease stores no claim of the caller. It may be the caller's own, or one that billing has provisioned. */
     private static void withoutClaim(Scenario s) {
         int ttlSeconds = s.oneOf(List.of(TTL_SECONDS, 0));
@@ -130,7 +143,11 @@ final class ClaimReleaseScenarios {
         s.usually(offered::offer);
         s.pause(1, 30);
         s.oneStepOf(owner::release, owner::decline, offered::release);
-        offered.confirm();
+        s.oneStepOf(
+                offered::confirm,
+                owner::renew,
+                offered::renew,
+                () -> owner.at("").renew());
     }
 
     /** Two IAIDs of one subscriber have suspect addresses. The release of one must leave the other suspect. */

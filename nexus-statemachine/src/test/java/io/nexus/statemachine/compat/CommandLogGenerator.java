@@ -40,15 +40,15 @@ public final class CommandLogGenerator {
         RestoreScenarios.logs().forEach(logs::add);
         SimilarLineScenarios.logs().forEach(logs::add);
         if (HighestLevels.CLUSTER >= FeatureLevel.LEVEL_4) {
-            logs.addAll(claimLogs());
+            logs.addAll(level4Logs());
         }
         logs.addAll(scriptedLogs());
         logs.addAll(rejectionLogs());
         return logs;
     }
 
-    /** Returns the scenarios and scripts for claims, tables and listings, which need feature level 4. */
-    private static List<CommandLog> claimLogs() {
+    /** Returns the scenarios and scripts for the rules that need feature level 4, such as claims, tables and listings. */
+    private static List<CommandLog> level4Logs() {
         List<CommandLog> logs = new ArrayList<>();
         ClaimGrantScenarios.logs().forEach(logs::add);
         ClaimReleaseScenarios.logs().forEach(logs::add);
@@ -59,6 +59,7 @@ public final class CommandLogGenerator {
         LostTableScenarios.logs().forEach(logs::add);
         ListingScenarios.logs().forEach(logs::add);
         MarkScenarios.logs().forEach(logs::add);
+        LostReportScenarios.logs().forEach(logs::add);
         logs.add(segmentScript("long-sweep", script -> new SyncLimitScript(script).runLongSweep()));
         logs.add(segmentScript("many-open-claims", script -> new SyncLimitScript(script).runManyOpenClaims()));
         logs.add(segmentScript("syncing-bng-limit", script -> new SyncLimitScript(script).runBngLimit()));

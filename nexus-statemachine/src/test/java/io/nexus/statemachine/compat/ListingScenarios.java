@@ -10,6 +10,7 @@ import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.HoldPolicy;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolTerms;
+import io.nexus.statemachine.model.SentNames;
 import io.nexus.statemachine.model.TableToken;
 import java.util.List;
 import java.util.function.Function;
@@ -48,6 +49,10 @@ final class ListingScenarios {
                 () -> api.importLease(true),
                 () -> api.at("192.0.2.1").importLease(true),
                 () -> api.at("bng-2").importLease(true),
+                () -> {
+                    api.type = AllocType.PERMANENT;
+                    api.importLease(true);
+                },
                 () -> {});
     }
 
@@ -56,6 +61,7 @@ final class ListingScenarios {
         ScenarioPool pool = ScenarioPool.open(s);
         RadiusSession session = pool.radiusSession();
         Listing listing = new Listing(pool);
+        s.maybe(() -> session.sentNames = new SentNames("", "john"));
         someLease(s, pool, session);
         s.pause(1);
         s.maybeOneOf(
@@ -111,6 +117,7 @@ final class ListingScenarios {
                 () -> LeaseChanges.moveToRadius(pool),
                 () -> pool.renewingSession().at("bng-3").allocate(),
                 () -> pool.renewingSession().at("bng-3").allocate().releaseGateway(),
+                () -> pool.renewingSession().at("bng-3").allocate().disconnect(),
                 pool::loseWrites,
                 listing::mark,
                 () -> Listing.ofOtherBng(pool).mark());

@@ -22,6 +22,7 @@ final class LostTableScenarios {
                         Scenario.logs("listed-restored-lease", LostTableScenarios::listedRestoredLease),
                         Scenario.logs("listed-lost-lease", LostTableScenarios::listedLostLease),
                         Scenario.logs("listed-with-recurring-generation", LostTableScenarios::recurringGeneration),
+                        Scenario.logs("listed-with-higher-rival", LostTableScenarios::contestedByHigherGeneration),
                         Scenario.logs("listed-beside-second-line", LostTableScenarios::besideSecondLine))
                 .flatMap(Function.identity());
     }
@@ -106,6 +107,28 @@ final class LostTableScenarios {
         s.maybeOneOf(pool::endDistrust, pool::loseWrites, later::allocate);
         later.generation = s.oneOf(List.of(later.generation, 0, 1));
         new SyncingBng(pool, "bng-2").sendTable(later);
+    }
+
+    /** The claim of bng-1 is contested, although its generation is not below the one that the owner lists. */
+    private static void contestedByHigherGeneration(Scenario s) {
+        ScenarioPool pool = ScenarioPool.open(s);
+        ApiSession owner = pool.syncingSession().at("bng-2");
+        pool.beginLearning();
+        pool.endLearning();
+        s.pauseMillis(1, 0);
+        owner.allocate();
+        ApiSession contested = owner.at("bng-1");
+        s.maybe(() -> {
+            contested.allocate();
+            owner.allocate();
+        });
+        SyncingBng bng = new SyncingBng(pool, "bng-1");
+        bng.beginTable();
+        s.maybe(owner::allocate);
+        contested.generation = s.oneOf(List.of(50, owner.generation));
+        bng.finishTable(contested);
+        s.maybe(pool::endDistrust);
+        new SyncingBng(pool, "bng-2").sendTable(owner);
     }
 
     /**

@@ -40,6 +40,7 @@ final class MarkScenarios {
                 () -> listing.bng = Bng.named("192.0.2.1"),
                 () -> listing.bng = BNG_2,
                 pool::loseWrites,
+                () -> session.ofOtherUser().update(),
                 session::stop);
         listing.mark();
         s.pause(10, SILENCE_SECONDS);

@@ -16,6 +16,8 @@ import java.util.List;
 
 /** A copy of one pool's rows, which a workload brings back by a restore or by disaster recovery. */
 final class PoolBackup {
+    private static final int GENERATION_FLOOR = 40;
+
     private final CommandScript script;
     private final PoolEntry pool;
     private final List<RowChange> rows = new ArrayList<>();
@@ -50,10 +52,14 @@ final class PoolBackup {
     }
 
     void restore(PoolEntry into, Runnable meanwhile) {
+        restore(into, GENERATION_FLOOR, meanwhile);
+    }
+
+    void restore(PoolEntry into, int generationFloor, Runnable meanwhile) {
         int instance = into.instance();
         long backup = script.lastCommandId();
         PoolEntry target = new PoolEntry(into.spec(), instance, into.segment(), 0, true);
-        script.apply(new RestoreCommand.BeginRestore(target, false, backup, 40, 1, 0, 0));
+        script.apply(new RestoreCommand.BeginRestore(target, false, backup, generationFloor, 1, 0, 0));
         meanwhile.run();
         List<RowChange> moved = rows.stream()
                 .map(row -> new RowChange(

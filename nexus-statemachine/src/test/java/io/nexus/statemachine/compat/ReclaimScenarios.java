@@ -19,6 +19,7 @@ final class ReclaimScenarios {
                         Scenario.logs("reclaim-changed-lease", ReclaimScenarios::changedLease),
                         Scenario.logs("reclaim-suspect-address", s -> expiredLease(s, false)),
                         Scenario.logs("reclaim-by-history", s -> expiredLease(s, true)),
+                        Scenario.logs("reclaim-unavailable-address", ReclaimScenarios::unavailableAddress),
                         Scenario.logs("reclaim-lost-move", ReclaimScenarios::lostMove),
                         Scenario.logs("reclaim-from-radius", ReclaimScenarios::fromRadius),
                         Scenario.logs("reclaim-after-table", ReclaimScenarios::afterTable),
@@ -65,9 +66,7 @@ final class ReclaimScenarios {
                     RadiusSession login = pool.radiusSession().ofOtherUser();
                     login.requested = null;
                     login.logInWithOffer();
-                },
-                pool::reportWidePrefix,
-                pool::useUpGenerations);
+                });
         s.maybeOneOf(
                 () -> {
                     joan.release();
@@ -87,6 +86,20 @@ final class ReclaimScenarios {
         });
     }
 
+    /** The session's claim or a loss would allow the reclaim, but the pool cannot lease the address. */
+    private static void unavailableAddress(Scenario s) {
+        ScenarioPool pool = ScenarioPool.open(s);
+        ApiSession session = pool.renewingSession().allocate();
+        pool.expireAfter(TTL_SECONDS);
+        s.maybeOneOf(
+                pool::reportWidePrefix,
+                pool::useUpGenerations,
+                () -> pool.reserveFor("john"),
+                () -> session.on(OTHER_ADDRESS).allocate());
+        s.maybe(pool::loseWrites);
+        session.reclaim();
+    }
+
     /** The restored lease is at bng-2. The time of the caller's last renewal decides whether its session is the newer one. */
     private static void lostMove(Scenario s) {
         ScenarioPool pool = ScenarioPool.open(s, s.oneOf(List.of(TTL_SECONDS, 0)));
@@ -99,7 +112,7 @@ final class ReclaimScenarios {
         session.assumeLostGrant(s.oneOf(List.of(50, 1, 0)));
         session.renewedAtSeconds += s.oneOf(List.of(0, 1, -1));
         s.oneStepOf(pool::loseWrites, pool::restore);
-        s.maybe(restored::renew);
+        s.maybeOneOf(restored::renew, () -> session.at("bng-3").reclaim().releaseWithoutGeneration());
         session.reclaim();
     }
 
@@ -119,6 +132,10 @@ final class ReclaimScenarios {
         RadiusSession radius = pool.radiusSession();
         radius.bng = BNG_2;
         s.usually(radius::logIn);
+        s.maybe(() -> {
+            radius.start();
+            s.pause(TTL_SECONDS);
+        });
         session.assumeLostGrant(s.oneOf(List.of(50, 1)));
         session.renewedAtSeconds += s.oneOf(List.of(1, 0));
         pool.loseWrites();

@@ -6,14 +6,12 @@ import io.nexus.statemachine.allocator.SegmentWorkload;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.LearningCommand;
-import io.nexus.statemachine.command.RestoreCommand;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Prefix;
-import io.nexus.statemachine.model.Restoration;
 import io.nexus.statemachine.rows.RowKeys;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -105,8 +103,7 @@ final class ScenarioPool {
 
     /** Like {@link #loseWrites}, but the rows come from a backup, so their claims lose their positions in the log. */
     void restore() {
-        PoolBackup backup = new PoolBackup(script, entry);
-        entry = new PoolEntry(entry.spec(), instance() + 10, entry.segment());
+        PoolBackup backup = backUpForNewInstance();
         script.advanceClock(1_000);
         backup.restore(entry, this::beginLearning);
         script.advanceClock(1_000);
@@ -122,19 +119,23 @@ final class ScenarioPool {
         script.apply(new LearningCommand.End(instance(), true));
     }
 
-    /** Raises the pool's generation floor to its limit, so that no further lease can begin. */
+    /** Restores the pool with its generation floor at the limit, so that no further lease can begin. It loses no writes. */
     void useUpGenerations() {
-        long backup = script.lastCommandId();
-        PoolEntry target = new PoolEntry(entry.spec(), instance(), entry.segment(), 0, true);
-        script.apply(new RestoreCommand.BeginRestore(target, false, backup, Integer.MAX_VALUE - 1, 1, 0, 0));
-        script.apply(new RestoreCommand.RestoreRows(instance(), backup, 0, 0, List.of(), Restoration.Stage.COMPLETE));
+        PoolBackup backup = backUpForNewInstance();
+        backup.restore(entry, Integer.MAX_VALUE - 3, () -> {});
+    }
+
+    private PoolBackup backUpForNewInstance() {
+        PoolBackup backup = new PoolBackup(script, entry);
+        entry = new PoolEntry(entry.spec(), instance() + 10, entry.segment());
+        return backup;
     }
 
     /** Lets a RADIUS session of a third user report a prefix that is wider than its lease, and that covers {@link #ADDRESS}. */
     void reportWidePrefix() {
         RadiusSession router = radiusSession().next("router");
         router.holder = Identity.of("router");
-        router.addresses = List.of(PoolSpecs.prefix("10.0.0.49"), PoolSpecs.prefix("10.0.0.48/30"));
+        router.addresses = List.of(PoolSpecs.prefix("10.0.0.54"), PoolSpecs.prefix("10.0.0.48/29"));
         router.update();
     }
 

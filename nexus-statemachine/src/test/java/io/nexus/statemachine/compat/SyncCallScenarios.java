@@ -2,6 +2,8 @@ package io.nexus.statemachine.compat;
 
 import static io.nexus.statemachine.compat.ScenarioPool.OTHER_ADDRESS;
 
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.TableToken;
 import java.util.List;
@@ -57,6 +59,7 @@ final class SyncCallScenarios {
         ApiSession john = jane.of("john").on(OTHER_ADDRESS).allocate();
         jane.of("joan").on(PoolSpecs.prefix("10.0.0.52")).allocate();
         bng.furtherPools = s.oneOf(List.of(List.of(Scenario.POOL), List.of(), List.of(99)));
+        s.maybe(() -> s.script().accept(new Command.SealPool(Scenario.POOL)));
         s.pause(1);
         bng.beginTable();
         s.usually(() -> bng.sendPage(0, false, jane));
@@ -118,18 +121,21 @@ final class SyncCallScenarios {
         bng.call();
     }
 
-    /** A BNG has sent its table. An outage, a restart, an operator or the passing of 15 minutes makes the next one due. */
+    /** A BNG has sent its table. An outage, a restart, an operator, a pool that learns or the passing of 15 minutes makes the next one due. */
     private static void dueTable(Scenario s) {
         ScenarioPool pool = ScenarioPool.open(s);
         SyncingBng bng = new SyncingBng(pool, "bng-1");
         bng.tenant = 5;
         ApiSession session = pool.syncingSession().allocate();
         session.disconnect();
+        s.script().accept(new LearningCommand.Begin(Scenario.POOL, 1, 0, 0));
+        s.pause(1);
         bng.sendTable(session);
         s.pauseMillis(30_000, 30_001, 0);
         s.maybeOneOf(
                 () -> bng.process++,
                 () -> bng.tenant++,
+                () -> bng.furtherPools = List.of(Scenario.POOL),
                 () -> s.script().apply(new SyncCommand.RequestTable("bng-1", 0)),
                 () -> s.script().apply(new SyncCommand.RequestTable("bng-1", 5)),
                 () -> s.script().apply(new SyncCommand.RequestTable("bng-1", 6)),

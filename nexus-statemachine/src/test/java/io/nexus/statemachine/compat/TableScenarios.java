@@ -19,6 +19,7 @@ final class TableScenarios {
                         Scenario.logs("listed-lease", TableScenarios::listedLease),
                         Scenario.logs("listed-after-move", TableScenarios::listedAfterMove),
                         Scenario.logs("listed-by-standby", TableScenarios::listedByStandby),
+                        Scenario.logs("listed-beside-radius", TableScenarios::listedBesideRadius),
                         Scenario.logs("listed-without-lease", TableScenarios::listedWithoutLease),
                         Scenario.logs("listed-after-release", TableScenarios::listedAfterRelease),
                         Scenario.logs("listed-identity", TableScenarios::listedIdentity))
@@ -76,6 +77,20 @@ final class TableScenarios {
         ApiSession listed = session.at("bng-3");
         listed.generation = s.oneOf(List.of(session.generation, session.generation + 2, 0));
         s.oneStepOf(() -> standby.finishTable(listed), () -> standby.answer(listed));
+    }
+
+    /** The subscriber has moved from RADIUS to the listing BNG, and the lease may have returned to the RADIUS session. */
+    private static void listedBesideRadius(Scenario s) {
+        ScenarioPool pool = ScenarioPool.open(s);
+        RadiusSession radius = LeaseChanges.moveToRadius(pool);
+        s.pause(1);
+        ApiSession session = pool.syncingSession().allocate();
+        s.pause(1);
+        s.maybeOneOf(session::releaseWithoutGeneration, session::releaseGateway, radius::logIn);
+        s.maybeOneOf(radius::update, radius::stop, pool::loseWrites);
+        s.pause(1);
+        session.generation += s.oneOf(List.of(0, 2));
+        new SyncingBng(pool, "bng-1").sendTable(session);
     }
 
     /** The subscriber has no lease of the listed address, and something may keep the table from creating one. */
