@@ -39,6 +39,8 @@ final class Answers {
             "staleness_ms",
             "token",
             "resume_token",
+            "table_token",
+            "next_call_ms",
             "forecast",
             "known_from",
             "owner");
@@ -46,7 +48,7 @@ final class Answers {
     /** Whether a RADIUS attribute replaces the server's own is a matter for the tests with FreeRADIUS. */
     private static final String RADIUS_OPERATOR = "op";
 
-    private static final Set<String> SET_BY_A_WRITE = Set.of("allocated_at", "last_renewed", "expires_at");
+    private static final Set<String> SET_BY_A_WRITE = Set.of("allocated_at", "last_renewed", "expires_at", "timestamp");
 
     private Answers() {}
 
@@ -68,6 +70,9 @@ final class Answers {
             answer.findValues("warnings").forEach(warnings -> warnings.forEach(Answers::maskOwnPeriod));
             if (request.equals("nexus export")) {
                 answer.get("body").forEach(Answers::maskNearExpiry);
+            }
+            if (request.startsWith("POST /sync ")) {
+                omitWhatDependsOnThePause(request, (ObjectNode) answer.at("/body/0"));
             }
             lines.add(answer.toString());
         }
@@ -130,10 +135,28 @@ final class Answers {
         node.forEach(child -> mask(child, fields));
     }
 
-    /** The answering node's start begins a misdated period, and its restore ends a period of lost writes. */
+    /**
+     * The answering node's start begins a misdated period, and its restore ends a period of lost writes. It also ends each
+     * suspicion that has run out since the backup.
+     */
     private static void maskOwnPeriod(JsonNode warning) {
         if (Set.of("MISDATED", "LOST_WRITES").contains(warning.path("kind").asText())) {
             mask(warning, Set.of("from", "to"));
+        } else if (warning.has("to")
+                && Instant.parse(warning.get("to").asText())
+                        .isAfter(Instant.now().minus(Duration.ofDays(1)))) {
+            mask(warning, Set.of("to"));
+        }
+    }
+
+    /**
+     * Nexus wants a BNG's table at fixed times and after a pause in its calls, and withholds its orders until the table has
+     * arrived. The orders are therefore certain only in the answer to a table with a new token.
+     */
+    private static void omitWhatDependsOnThePause(String request, ObjectNode response) {
+        response.remove("table_wanted");
+        if (!request.contains(Caller.LATEST_TABLE_TOKEN)) {
+            response.remove(List.of("end", "asked"));
         }
     }
 

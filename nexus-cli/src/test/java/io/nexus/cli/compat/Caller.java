@@ -16,17 +16,27 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/** Sends requests to one node. A request is a line of text: {@code nexus ARGUMENTS} or {@code METHOD PATH [BODY]}. */
+/**
+ * Sends requests to one node. A request is a line of text: {@code nexus ARGUMENTS}, {@code METHOD PATH [BODY]}, or
+ * {@code RPC NAME BODY} for the {@link ListingCalls}.
+ */
 final class Caller {
+    /** In an HTTP request, this word stands for the table token that the caller has received last. */
+    static final String LATEST_TABLE_TOKEN = "LATEST_TABLE_TOKEN";
+
+    private static final Pattern TABLE_TOKEN = Pattern.compile("\"table_token\": ?\"([^\"]+)\"");
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final NodePorts ports;
+    private String tableToken = "";
 
     /**
-     * @param status the HTTP status or the exit code
+     * @param status the HTTP status, the gRPC status code or the exit code
      * @param headers the names of the {@code X-Nexus-*} headers, in lower case
      */
     record Reply(int status, List<String> headers, String body, String errorOutput) {}
@@ -40,7 +50,19 @@ final class Caller {
     }
 
     Reply send(String request) throws IOException, InterruptedException {
-        return request.startsWith("nexus ") ? run(words(request)) : exchange(request);
+        if (request.startsWith("nexus ")) {
+            return run(words(request));
+        }
+        if (request.startsWith("RPC ")) {
+            String[] parts = request.split(" ", 3);
+            return ListingCalls.send(ports.grpc(), parts[1], parts[2], TIMEOUT);
+        }
+        Reply reply = exchange(request.replace(LATEST_TABLE_TOKEN, tableToken));
+        Matcher token = TABLE_TOKEN.matcher(reply.body());
+        if (token.find()) {
+            tableToken = token.group(1);
+        }
+        return reply;
     }
 
     /** Sends a request that must succeed, and returns the body. */

@@ -12,6 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,6 +47,7 @@ public final class FixtureGenerator {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration AGE = Duration.ofDays(10);
+    private static final Duration CLOCK_STEP = Duration.ofSeconds(20);
     private static final int POOLS_MAX = 100;
 
     /**
@@ -55,6 +58,7 @@ public final class FixtureGenerator {
     private final Instant firstPartTime = Instant.now().minus(AGE).truncatedTo(ChronoUnit.HOURS);
 
     private final Instant secondPartTime = firstPartTime.plus(Duration.ofHours(1));
+    private final SyncWorkload bngs = new SyncWorkload();
     private final Fixtures fixtures;
     private final Path launcher;
     private final Path work;
@@ -91,13 +95,16 @@ public final class FixtureGenerator {
         List<String> tokenRequests;
         try (ShiftedNode node = new ShiftedNode(launcher, data, ports, firstPartTime)) {
             Workload.writeFirstPart(caller);
+            bngs.writeFirstPart(caller);
             security.create(caller);
             awaitUsageSample(data, firstPartTime);
             caller.requireCommand("nexus backup", fixtures.backup("full"));
             node.stop();
         }
         try (ShiftedNode node = new ShiftedNode(launcher, data, ports, secondPartTime)) {
+            stepClock(node);
             Workload.writeSecondPart(caller);
+            bngs.writeSecondPart(caller);
             awaitUsageSample(data, secondPartTime);
             await().atMost(TIMEOUT)
                     .until(() ->
@@ -105,11 +112,19 @@ public final class FixtureGenerator {
             caller.requireCommand("nexus backup --since", fixtures.backup("full"), fixtures.backup("incremental"));
             export(node, ports);
             // The tokens come last, because a backup writes its time to the meta group.
-            tokenRequests = TokenRequests.issue(caller, ports);
+            tokenRequests = TokenRequests.issue(caller, ports, bngs);
         }
         Archive.pack(data, fixtures.dataArchive());
         Archive.pack(security.directory(), fixtures.securityArchive());
         return tokenRequests;
+    }
+
+    /** Moves the lease clock forward, so that the next entry of each segment's log has a {@code SkipTime} command. */
+    private void stepClock(ShiftedNode node) {
+        node.advanceClock(CLOCK_STEP);
+        String confirm = "nexus clock confirm " + LocalDate.ofInstant(secondPartTime, ZoneOffset.UTC);
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(node.caller().require(confirm)).contains("moved forward"));
     }
 
     private void writeIncidents() throws IOException, InterruptedException {
@@ -168,6 +183,7 @@ public final class FixtureGenerator {
         Files.copy(launcher.resolveSibling("../systemd/nexus-backup.service"), fixtures.backupUnit());
         Files.copy(launcher.resolveSibling("../conf/routing/nexus-blocks"), fixtures.routingScript());
 
+        RowFormats.readable().write(fixtures.rowFormats());
         RadiusSettingsFiles radius = new RadiusSettingsFiles(work.resolve("radius"));
         radius.create();
         radius.describe().write(fixtures.radiusSettings());
@@ -196,9 +212,7 @@ public final class FixtureGenerator {
         Archive.unpack(fixtures.dataArchive(), work.resolve("data"));
         try (EmbeddedNode node = EmbeddedNode.single(work.resolve("data"))) {
             node.awaitUnconfirmedClock();
-            List<String> requests = Stream.concat(Workload.questions().stream(), tokenRequests.stream())
-                    .toList();
-            Answers.record(node.caller(), requests, Set.of(), fixtures.answers("data"));
+            Answers.record(node.caller(), questions(tokenRequests), Set.of(), fixtures.answers("data"));
             assertThat(fixtures.answers("data"))
                     .content()
                     .as("a watch that resumes")
@@ -207,13 +221,20 @@ public final class FixtureGenerator {
         for (String backup : new String[] {"full", "incremental"}) {
             try (EmbeddedNode node = EmbeddedNode.single(work.resolve(backup))) {
                 node.caller().restoreAndResume(fixtures.backup(backup), work.resolve("conflicts.csv"));
-                Answers.record(node.caller(), Workload.questions(), SET_BY_A_RESTORE, fixtures.answers(backup));
+                Answers.record(node.caller(), questions(List.of()), SET_BY_A_RESTORE, fixtures.answers(backup));
             }
         }
         try (EmbeddedNode node = EmbeddedNode.single(work.resolve("export"))) {
             node.caller().requireCommand("nexus import --apply", fixtures.export());
-            Answers.record(node.caller(), Workload.questions(), SET_BY_AN_IMPORT, fixtures.answers("export"));
+            Answers.record(node.caller(), questions(List.of()), SET_BY_AN_IMPORT, fixtures.answers("export"));
         }
+    }
+
+    /** The BNGs send their new tables last, because a new table makes the token of the open one invalid. */
+    private List<String> questions(List<String> tokenRequests) {
+        return Stream.of(Workload.questions(), tokenRequests, bngs.questionsWithTables())
+                .flatMap(List::stream)
+                .toList();
     }
 
     private void recordSurface() throws Exception {

@@ -15,6 +15,9 @@ record Fixtures(Path directory) {
     /** Like {@link #FROM_LEVEL_2}, from feature level 3 on. */
     static final String FROM_LEVEL_3 = "io.nexus.cli.compat.Fixtures#fromLevel3";
 
+    /** Like {@link #FROM_LEVEL_2}, from feature level 4 on. */
+    static final String FROM_LEVEL_4 = "io.nexus.cli.compat.Fixtures#fromLevel4";
+
     static List<Fixtures> all() {
         return Release.all().stream().map(Fixtures::of).toList();
     }
@@ -25,6 +28,10 @@ record Fixtures(Path directory) {
 
     static List<Fixtures> fromLevel3() {
         return fromLevel(3);
+    }
+
+    static List<Fixtures> fromLevel4() {
+        return fromLevel(4);
     }
 
     private static List<Fixtures> fromLevel(int level) {
@@ -40,6 +47,10 @@ record Fixtures(Path directory) {
 
     boolean hasLevel3() {
         return fromLevel3().contains(this);
+    }
+
+    boolean hasLevel4() {
+        return fromLevel4().contains(this);
     }
 
     Path dataArchive() {
@@ -79,6 +90,11 @@ record Fixtures(Path directory) {
     /** Returns the packed {@link IncidentFiles}. */
     Path incidentArchive() {
         return directory.resolve("incidents.zip");
+    }
+
+    /** Returns the {@link RowFormats} that the release can read. */
+    Path rowFormats() {
+        return directory.resolve("row-formats.txt");
     }
 
     Path backupUnit() {

@@ -46,6 +46,8 @@ record RadiusSettingsFiles(Path directory) {
               netmask: route
               no_address: [nagios, Mikrotik-Group=vpn]
               ignore: ["ERX-Virtual-Router-Name=default:vpn-*", "Cisco-AVPair=ip:vrf-id=red"]
+              class: always
+              reauthenticates: true
             - name: single-values
               networks: 192.0.2.128/25
               secret_file: n1/radius.secret
@@ -60,12 +62,15 @@ record RadiusSettingsFiles(Path directory) {
               netmask: subnet
               no_address: Framed-Pool=local
               ignore: probe-*
+              reauthenticates: false
             - name: only-listed-secrets
               networks: 203.0.113.128/25
               secrets_file: table.secret
               mode: shadow
               interim_interval: auto
               netmask: auto
+              class: auto
+              reauthenticates: auto
             - name: defaults
               networks: 203.0.113.1
               secret_file: n1/radius.secret
@@ -160,7 +165,9 @@ record RadiusSettingsFiles(Path directory) {
                 .add(entry + " ignores Accounting-On: " + client.ignoresAccountingOn())
                 .add(entry + " netmask: " + client.replyRules().netmask())
                 .add(entry + " no_address: " + client.replyRules().noAddress())
-                .add(entry + " ignore: " + client.replyRules().ignored());
+                .add(entry + " ignore: " + client.replyRules().ignored())
+                .add(entry + " always sends Class: " + client.replyRules().alwaysSendsClass())
+                .add(entry + " reauthenticates: " + client.replyRules().reauthenticates());
         for (String source : SOURCES) {
             surface.add(entry + " secret of " + source + ": " + text(client.secretOf(InetAddress.getByName(source))));
         }

@@ -3,17 +3,8 @@ package io.nexus.cli.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.cluster.identity.DataDirectory;
-import io.nexus.statemachine.codec.RestartCodec;
-import io.nexus.statemachine.rows.BngRow;
-import io.nexus.statemachine.rows.ClockRow;
-import io.nexus.statemachine.rows.CollisionRow;
-import io.nexus.statemachine.rows.ExpiryGuardRow;
-import io.nexus.statemachine.rows.HistoryNoteRow;
-import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.NexusIndexRule;
-import io.nexus.statemachine.rows.ReservationRow;
 import io.nexus.statemachine.rows.RowKeys;
-import io.nexus.statemachine.rows.UnitRow;
 import io.nexus.statemachine.storage.NodeStore;
 import io.nexus.statemachine.storage.RocksNodeStore;
 import io.nexus.statemachine.storage.StoreOptions;
@@ -21,77 +12,98 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.UnaryOperator;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The fixtures contain each row format that feature level 3 added, and the current codecs reproduce those rows. */
+/** The fixtures contain the {@link RowFormats} of every release, and the current codecs reproduce those rows. */
 class ReleasedRowsTest {
-    private static final List<RowFormat> IN_DATA = List.of(
-            new RowFormat(RowKeys.ALLOCATION, 7, value -> UnitRow.decode(value).encode()),
-            new RowFormat(RowKeys.ALLOCATION, 8, value -> UnitRow.decode(value).encode()),
-            new RowFormat(
-                    RowKeys.RESERVATION,
-                    3,
-                    value -> ReservationRow.decode(value).encode()),
-            new RowFormat(
-                    RowKeys.PAST_RESERVATION,
-                    3,
-                    value -> ReservationRow.decode(value).encode()),
-            new RowFormat(RowKeys.BNG, 2, value -> BngRow.decode(value).encode()),
-            new RowFormat(
-                    RowKeys.EXPIRY_GUARD,
-                    2,
-                    value -> ExpiryGuardRow.decode(value).encode()),
-            new RowFormat(
-                    RowKeys.LEARNING, 1, value -> LearningRow.decode(value).encode()),
-            new RowFormat(
-                    RowKeys.HISTORY_NOTE,
-                    1,
-                    value -> HistoryNoteRow.decode(value).encode()));
+    /** No data directory has these formats. The command logs pin them, because their digests cover every row. */
+    private static final Set<String> ONLY_IN_COMMAND_LOGS =
+            Set.of("ALLOCATION 3", "CUTOFFS 1", "RECOVERY 1", "RECOVERY 2", "RESTORATION 1", "SEAT 1");
 
-    private static final List<RowFormat> IN_INCIDENTS = List.of(
-            new RowFormat(RowKeys.RESTARTS, 1, value -> RestartCodec.encodeRow(RestartCodec.decodeRow(value))),
-            new RowFormat(RowKeys.CLOCK, 1, value -> ClockRow.decode(value).encode()),
-            new RowFormat(
-                    RowKeys.COLLISION, 1, value -> CollisionRow.decode(value).encode()));
+    /** Every release reads these formats, but even the first one wrote version 2. */
+    private static final Set<String> NEVER_WRITTEN = Set.of("RESERVATION 1", "PAST_RESERVATION 1");
 
-    @TempDir
-    Path work;
+    /** Only a recovery writes this row, outside the engine that the command logs run. {@code BranchesRowTest} has its bytes. */
+    private static final String FORK_TABLE = "BRANCHES 1";
 
-    /** A key starts with the kind, and a value with the version. */
-    private record RowFormat(byte kind, int version, UnaryOperator<byte[]> roundTrip) {}
+    private static final List<Row> ROWS = new ArrayList<>();
 
-    @ParameterizedTest
-    @MethodSource(Fixtures.FROM_LEVEL_3)
-    void dataDirectory_hasTheRowsOfOrdinaryUse(Fixtures release) throws IOException {
-        Archive.unpack(release.dataArchive(), work);
-        assertRows(work, IN_DATA);
+    private static final class Row {
+        final Fixtures release;
+        final byte kind;
+        final byte[] value;
+
+        Row(Fixtures release, byte kind, byte[] value) {
+            this.release = release;
+            this.kind = kind;
+            this.value = value;
+        }
+
+        String format() {
+            return RowFormats.of(kind, value);
+        }
     }
 
-    @ParameterizedTest
-    @MethodSource(Fixtures.FROM_LEVEL_3)
-    void incidents_haveTheOtherRows(Fixtures release) throws IOException {
-        Archive.unpack(release.incidentArchive(), work);
-        assertRows(new IncidentFiles(work).data(), IN_INCIDENTS);
-    }
-
-    private static void assertRows(Path data, List<RowFormat> formats) {
-        try (NodeStore store =
-                RocksNodeStore.open(new DataDirectory(data).store(), new NexusIndexRule(), StoreOptions.DEFAULT)) {
-            for (RowFormat format : formats) {
-                List<byte[]> values = new ArrayList<>();
-                for (int segment = 1; segment <= NodePorts.SEGMENTS; segment++) {
-                    store.segment(segment).scan(RowKeys.allOf(format.kind), (key, value) -> values.add(value));
-                }
-                assertThat(values)
-                        .as("rows of kind 0x%02X in version %d", format.kind, format.version)
-                        .filteredOn(value -> value[0] == format.version)
-                        .isNotEmpty()
-                        .allSatisfy(value ->
-                                assertThat(format.roundTrip.apply(value)).isEqualTo(value));
+    @BeforeAll
+    static void readRows(@TempDir Path work) throws IOException {
+        for (Fixtures release : Fixtures.all()) {
+            Path data = work.resolve(release + "-data");
+            Archive.unpack(release.dataArchive(), data);
+            read(release, data);
+            if (release.hasLevel3()) {
+                IncidentFiles incidents = new IncidentFiles(work.resolve(release + "-incidents"));
+                Archive.unpack(release.incidentArchive(), incidents.directory());
+                read(release, incidents.data());
             }
         }
+    }
+
+    private static void read(Fixtures release, Path data) {
+        try (NodeStore store =
+                RocksNodeStore.open(new DataDirectory(data).store(), new NexusIndexRule(), StoreOptions.DEFAULT)) {
+            for (int segment = 1; segment <= NodePorts.SEGMENTS; segment++) {
+                for (byte kind : RowFormats.allKinds()) {
+                    store.segment(segment)
+                            .scan(RowKeys.allOf(kind), (key, value) -> ROWS.add(new Row(release, kind, value)));
+                }
+            }
+        }
+    }
+
+    @Test
+    void releasedRows_areEncodedAsTheyWereRead() {
+        assertThat(ROWS)
+                .isNotEmpty()
+                .allSatisfy(row -> assertThat(RowFormats.roundTrip(row.kind, row.value))
+                        .as("%s of %s", row.format(), row.release)
+                        .isEqualTo(row.value));
+    }
+
+    @ParameterizedTest
+    @MethodSource(Fixtures.FROM_LEVEL_4)
+    void everyFormatOfARelease_isInAFixture(Fixtures release) throws IOException {
+        Set<String> missing = new TreeSet<>(Surface.read(release.rowFormats()).lines());
+        ROWS.forEach(row -> missing.remove(row.format()));
+        missing.removeAll(ONLY_IN_COMMAND_LOGS);
+        missing.removeAll(NEVER_WRITTEN);
+        missing.remove(FORK_TABLE);
+
+        assertThat(missing)
+                .as("row formats that Workload or IncidentWorkload must write")
+                .isEmpty();
+    }
+
+    /** This also fails for a new kind of row that {@link RowFormats} cannot decode, long before its release is pinned. */
+    @ParameterizedTest
+    @MethodSource(Fixtures.FROM_LEVEL_4)
+    void everyFormatOfARelease_isStillReadable(Fixtures release) throws IOException {
+        assertThat(RowFormats.readable().lines())
+                .containsAll(Surface.read(release.rowFormats()).lines());
     }
 }

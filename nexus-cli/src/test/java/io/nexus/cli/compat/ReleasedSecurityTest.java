@@ -53,6 +53,9 @@ class ReleasedSecurityTest {
             assertThat(caller.requireCommand("nexus lookup ann --profile", files.profile("portal")))
                     .contains("homes", "prefixes");
             assertThat(lookUpWithKey(caller, "bng").body()).contains("homes").doesNotContain("prefixes");
+            if (release.hasLevel4()) {
+                assertKeyIsBoundToItsBng(caller);
+            }
             assertThat(lookUpWithKey(caller, "leaked").errorOutput()).contains("revoked");
             assertThat(caller.command("nexus lookup ann --timeout 2 --profile", files.profile("stolen"))
                             .status())
@@ -98,6 +101,16 @@ class ReleasedSecurityTest {
         environment.remove("NEXUS_PEER_ID");
         environment.put("NEXUS_PEERS", peers);
         return new EmbeddedNode(files.configuration(name), environment, ports);
+    }
+
+    private void assertKeyIsBoundToItsBng(Caller caller) {
+        String allocate = "nexus allocate newcomer --pool spare --tls-ca";
+        Object key = files.key("south");
+
+        assertThat(caller.command(allocate, files.ca(), "--api-key-file", key, "--gateway", "north")
+                        .errorOutput())
+                .contains("south");
+        caller.requireCommand(allocate, files.ca(), "--api-key-file", key, "--gateway", "south");
     }
 
     private Caller.Reply lookUpWithKey(Caller caller, String client) {

@@ -11,11 +11,13 @@ final class ShiftedNode implements AutoCloseable {
     private final SharedClock clock;
     private final Process process;
     private final Caller caller;
+    private Duration offset;
 
     /** Starts the node and waits until it is ready. It writes its clock and its log beside the data directory. */
     ShiftedNode(Path launcher, Path data, NodePorts ports, Instant time) throws IOException {
         clock = new SharedClock(data.resolveSibling("clock"));
-        clock.jump(Duration.between(Instant.now(), time));
+        offset = Duration.between(Instant.now(), time);
+        clock.jump(offset);
         ProcessBuilder builder = new ProcessBuilder(launcher.toString(), "serve")
                 .redirectErrorStream(true)
                 .redirectOutput(data.resolveSibling("node.log").toFile());
@@ -38,6 +40,12 @@ final class ShiftedNode implements AutoCloseable {
 
     SharedClock clock() {
         return clock;
+    }
+
+    /** Steps the node's wall clock forward. */
+    void advanceClock(Duration step) {
+        offset = offset.plus(step);
+        clock.jump(offset);
     }
 
     /** Stops the node with SIGTERM, so that it flushes its store. */

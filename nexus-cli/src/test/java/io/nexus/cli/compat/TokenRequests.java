@@ -22,10 +22,13 @@ final class TokenRequests {
     private TokenRequests() {}
 
     /**
-     * Obtains a consistency token, a page token and a resume token. No write may follow, because a node that restarts
-     * resumes a watch only from its last position.
+     * Obtains the tokens of a session table and of a session listing, a consistency token, a page token and a resume token.
+     * No write may follow, because a node that restarts resumes a watch only from its last position.
      */
-    static List<String> issue(Caller caller, NodePorts ports) throws IOException, InterruptedException {
+    static List<String> issue(Caller caller, NodePorts ports, SyncWorkload bngs)
+            throws IOException, InterruptedException {
+        String lastPage = bngs.openTable(caller);
+        String listing = beginListing(caller);
         String write = caller.require("POST /allocate {\"subscriber_id\":\"yan\",\"pool_id\":\"spare\"}");
         return List.of(
                 "GET /lookup?subscriber_id=yan&token=" + field(write, "token"),
@@ -33,7 +36,16 @@ final class TokenRequests {
                 "POST /allocate {\"subscriber_id\":\"" + WATCHED_SUBSCRIBER + "\",\"pool_id\":\"" + WATCHED_POOL
                         + "\"}",
                 "nexus watch -o json --count 1 --pool %s --subscriber %s --prefix %s --since=%s"
-                        .formatted(WATCHED_POOL, WATCHED_SUBSCRIBER, WATCHED_PREFIX, resumeToken(ports)));
+                        .formatted(WATCHED_POOL, WATCHED_SUBSCRIBER, WATCHED_PREFIX, resumeToken(ports)),
+                lastPage,
+                "GET /lookup?subscriber_id=hob&owner=true",
+                "RPC CompareListing {" + listing + ",\"step\":\"COMPARE\"," + Workload.LISTED_SESSIONS + "}");
+    }
+
+    /** Begins a session listing of bng-2 in the pool {@code listed}, and returns the JSON fields that its further steps need. */
+    static String beginListing(Caller caller) throws IOException, InterruptedException {
+        String fields = "\"bng\":\"bng-2\",\"pool_id\":\"listed\"";
+        return fields + ",\"token\":\"" + field(caller.require("RPC CompareListing {" + fields + "}"), "token") + "\"";
     }
 
     private static String field(String json, String name) throws IOException {

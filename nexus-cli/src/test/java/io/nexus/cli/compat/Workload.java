@@ -65,6 +65,9 @@ final class Workload {
             nexus pool share cutover --old 100.74.0.0-100.74.0.7
             nexus pool create relearnt --cidr 100.75.0.0/28 --all-addresses --ttl LIFETIME TERMS
             nexus isp set relearnt --realm relearnt.example --pool relearnt
+            nexus pool create listed --cidr 100.77.0.0/28 --all-addresses --policy lowest --ttl LIFETIME TERMS
+            nexus isp set listed --realm listed.example --pool listed
+            nexus key create north --role bng --gateway north
             """;
 
     private static final String LATER_WRITES = """
@@ -134,6 +137,7 @@ final class Workload {
             POST /allocate {"subscriber_id":"new","pool_id":"fixed"}
             POST /allocate {"subscriber_id":"new","pool_id":"cutover"}
             POST /allocate {"subscriber_id":"new","pool_id":"relearnt"}
+            POST /allocate {"subscriber_id":"new","pool_id":"listed"}
             """;
 
     /** The answers to these requests hold only for some minutes after the last write. */
@@ -143,11 +147,17 @@ final class Workload {
             GET /api/v1/pools/paused
             GET /api/v1/bngs
             GET /api/v1/allocations?pool_id=quiet
+            GET /api/v1/allocations?pool_id=synced
             GET /api/v1/events?kind=address_conflict&since=1d
             GET /api/v1/pools/quiet/usage
             POST /allocate {"subscriber_id":"new","pool_id":"shared","gateway_id":"bng-7"}
             POST /allocate {"subscriber_id":"new","pool_id":"quiet","ip":"100.72.0.0"}
             """.lines().toList();
+
+    /** The JSON field with the session listing of bng-2. */
+    static final String LISTED_SESSIONS = """
+            "entries":[{"ip":"100.77.0.0","subscriber_id":"zia@listed.example"},\
+            {"ip":"100.77.0.1","subscriber_id":"abu@listed.example"}]""";
 
     private static final BngLine MAX = new BngLine("max@dial.example", 3, 1);
     private static final BngLine MAX_SECOND = new BngLine("max@dial.example", 3, 2);
@@ -164,12 +174,13 @@ final class Workload {
     private static final BngLine RELEASED = new BngLine("wes@fixed.example", 8, 3);
     private static final BngLine UNVERIFIED = new BngLine("xia@relearnt.example", 8, 4);
     private static final BngLine RESTARTED = new BngLine("yul@fixed.example", 9, 5);
+    private static final BngLine LISTED = new BngLine("zia@listed.example", 2, 6);
 
     private Workload() {}
 
     static void writeFirstPart(Caller caller) throws IOException, InterruptedException {
         write(caller, FIRST_WRITES);
-        for (BngLine line : List.of(MAX, MAX_SECOND, OLA, HOLDER, SILENT, RELEASED, UNVERIFIED, RESTARTED)) {
+        for (BngLine line : List.of(MAX, MAX_SECOND, OLA, HOLDER, SILENT, RELEASED, UNVERIFIED, RESTARTED, LISTED)) {
             caller.require(line.login("A" + line.number()));
             caller.require(line.report("Start", "A" + line.number()));
         }
@@ -199,6 +210,12 @@ final class Workload {
         caller.require("nexus session delete " + RESTARTED.user());
         write(caller, LATER_WRITES);
         importPausedBlock(caller);
+        markListedAddresses(caller);
+    }
+
+    /** A BNG's session listing marks the address of a lease, and one that is free. */
+    private static void markListedAddresses(Caller caller) throws IOException, InterruptedException {
+        caller.require("RPC ApplyListing {" + TokenRequests.beginListing(caller) + "," + LISTED_SESSIONS + "}");
     }
 
     /** An import that binds a block pauses the blocks of its pool. */
@@ -226,12 +243,14 @@ final class Workload {
         String addresses = "100.63.0.2 100.64.0.2 100.64.0.3 100.64.0.4 100.64.0.5 100.64.0.6 100.64.0.7 100.65.0.3"
                 + " 100.65.0.4 100.66.0.2 100.66.0.3 100.67.0.2 100.67.0.3 2001:db8::1 2001:db8:0:100::1"
                 + " 100.68.0.0 100.68.0.1 100.68.0.2 100.68.0.3 100.69.0.10 100.69.0.20 2001:db8:1:1::1"
-                + " 100.70.0.0 100.70.0.16 100.73.0.11 100.73.0.12 100.73.0.4 100.73.0.5 100.75.0.0";
+                + " 100.70.0.0 100.70.0.16 100.73.0.11 100.73.0.12 100.73.0.4 100.73.0.5 100.75.0.0"
+                + " 100.77.0.0 100.77.0.1";
         for (String ip : addresses.split(" ", -1)) {
             questions.add("GET /api/v1/allocations/by-ip/" + ip);
             questions.add("GET /api/v1/explain?ip=" + ip);
             questions.add("GET /api/v1/history/" + ip + "?from=2020-01-01T00:00:00Z&to=2100-01-01T00:00:00Z");
         }
+        questions.addAll(SyncWorkload.questionsBeforeTables());
         questions.addAll(NEXT_WRITES.lines().toList());
         // A redial keeps its address, a policy rejects a second line, and a Stop frees the addresses for another line.
         questions.add(MAX_SECOND.login("B2"));
