@@ -63,6 +63,11 @@ public record Release(String commit, int featureLevel) {
         return featureLevel > 1;
     }
 
+    /** The first four releases lack {@code SyncGateway}. */
+    public boolean hasSyncGateway() {
+        return featureLevel > 3;
+    }
+
     public Path launcher() {
         return built("bin/nexus");
     }

@@ -33,7 +33,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Upgrades real nodes from each release to this build. A release that has TLS runs with certificates and keys that it
- * created itself, and also serves RADIUS over HTTPS. One that has the RADIUS endpoint serves a BNG over UDP too.
+ * created itself, and also serves RADIUS over HTTPS. One that has the RADIUS endpoint serves a BNG over UDP too,
+ * and one that has {@code SyncGateway} serves a BNG that synchronizes.
  */
 class UpgradeSystemTest {
     private static final Duration READY = Duration.ofMinutes(2);
@@ -58,6 +59,7 @@ class UpgradeSystemTest {
     // Each is null for a release that lacks the feature.
     private LocalSecurity security;
     private UdpRadiusTransport udp;
+    private SyncingBng syncing;
 
     @AfterEach
     void stop() {
@@ -154,7 +156,7 @@ class UpgradeSystemTest {
         assertThat(current.awaitConvergence(READY)).as("equal digests").isTrue();
         for (NodeProcess node : current.nodes()) {
             load.verifyOn(node.grpcAddress());
-            assertRadiusLeases(node);
+            assertBngLeases(node);
             assertThat(LocalCluster.status(node).getWarningsList()).noneMatch(warning -> warning.contains("upgrade"));
             // Repair would make the digests equal after a divergence, so the logs must show none.
             assertThat(Files.readString(node.log()))
@@ -198,14 +200,12 @@ class UpgradeSystemTest {
         succeed("n1", "pool", "create", "a", "--cidr", "10.1.0.0/29");
         succeed("n1", "pool", "create", "b", "--cidr", "10.2.0.0/16");
         succeed("n1", "group", "create", "both", "a", "b");
+        if (release.hasSyncGateway()) {
+            startSyncingBng(oldCli);
+        }
         if (security != null) {
             succeed("n1", "pool", "create", "ppp", "--range", "10.3.0.10-10.3.99.9");
-            String key = oldCli.succeed("key", "create", "radius", "--role", "bng")
-                    .lines()
-                    .filter(line -> line.startsWith("nxk_"))
-                    .findFirst()
-                    .orElseThrow();
-            assertThat(current.awaitConvergence(READY)).as("equal digests").isTrue();
+            String key = createKey(oldCli, "key", "create", "radius", "--role", "bng");
             radiusLoads.add(new RadiusLoad(
                     "https",
                     new HttpsRadiusTransport(
@@ -227,7 +227,33 @@ class UpgradeSystemTest {
         awaitLoad();
     }
 
+    /** The key is limited to the pool, so both builds must derive the same tenant from it. */
+    private void startSyncingBng(Operator oldCli) {
+        String pool = SyncingBng.POOL;
+        succeed("n1", "pool", "create", pool, "--cidr", "10.5.0.0/24", "--policy=lowest", "--hold=0", "--ttl=3600");
+        String key = createKey(
+                oldCli, "key", "create", "sync", "--role=bng", "--pool=" + pool, "--gateway=" + SyncingBng.ID);
+        syncing = new SyncingBng(
+                current.servers(),
+                ClientSecurity.tls(security.caFile()).withApiKey(key),
+                words -> succeed("n1", words));
+    }
+
+    /** Returns the key once every node knows it. */
+    private String createKey(Operator oldCli, String... command) {
+        String key = oldCli.succeed(command)
+                .lines()
+                .filter(line -> line.startsWith("nxk_"))
+                .findFirst()
+                .orElseThrow();
+        assertThat(current.awaitConvergence(READY)).as("equal digests").isTrue();
+        return key;
+    }
+
     private void awaitLoad() {
+        if (syncing != null) {
+            syncing.runRound();
+        }
         load.awaitSessions(SESSIONS_PER_STEP);
         radiusLoads.forEach(radius -> radius.awaitRounds(RADIUS_ROUNDS_PER_STEP));
     }
@@ -239,6 +265,9 @@ class UpgradeSystemTest {
 
     private void stopLoad() {
         radiusLoads.forEach(RadiusLoad::close);
+        if (syncing != null) {
+            syncing.close();
+        }
         if (load != null) {
             load.close();
         }
@@ -278,11 +307,11 @@ class UpgradeSystemTest {
         succeed(name, "isp", "set", "isp-" + name, "--realm", name + ".example", "--pool", "both");
     }
 
-    /** Also checks the RADIUS leases, because a session's next report would restore one that was lost. */
+    /** Also checks the leases of the BNGs, because a session's next report or table would restore one that was lost. */
     private void assertEqualDigests() {
         Runnable check = () -> {
             assertThat(current.awaitConvergence(READY)).as("equal digests").isTrue();
-            assertRadiusLeases(current.node("n1"));
+            assertBngLeases(current.node("n1"));
         };
         for (RadiusLoad radius : radiusLoads) {
             Runnable inner = check;
@@ -291,10 +320,13 @@ class UpgradeSystemTest {
         load.whilePaused(check);
     }
 
-    private void assertRadiusLeases(NodeProcess node) {
+    private void assertBngLeases(NodeProcess node) {
         try (NexusClient client = new NexusClient(
                 ClientSettings.only(List.of(node.grpcAddress()), READY).withSecurity(node.clientSecurity()))) {
             radiusLoads.forEach(radius -> radius.verifyOn(client));
+            if (syncing != null) {
+                syncing.verifyOn(client);
+            }
         }
     }
 
