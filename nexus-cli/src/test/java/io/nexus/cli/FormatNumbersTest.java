@@ -43,5 +43,6 @@ class FormatNumbersTest {
         assertThat(FeatureLevel.formatVersion(FeatureLevel.LEVEL_1)).isEqualTo(3);
         assertThat(FeatureLevel.formatVersion(FeatureLevel.LEVEL_2)).isEqualTo(4);
         assertThat(FeatureLevel.formatVersion(FeatureLevel.LEVEL_3)).isEqualTo(5);
+        assertThat(FeatureLevel.formatVersion(FeatureLevel.LEVEL_4)).isEqualTo(6);
     }
 }

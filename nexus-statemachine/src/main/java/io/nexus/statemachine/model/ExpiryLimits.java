@@ -17,13 +17,18 @@ public record ExpiryLimits(long silenceMillis, long graceMillis, int featureLeve
     public static final ExpiryLimits DEFAULT = new ExpiryLimits(
             Duration.ofDays(7).toMillis(), Duration.ofMinutes(5).toMillis());
 
+    /**
+     * The last level that changed the rules of a segment. Each level up to it has its own type byte for {@code SetLimits}, and
+     * its own version of the expiry guard row.
+     */
+    private static final int NEWEST_LEVEL = FeatureLevel.LEVEL_4;
+
     public ExpiryLimits(long silenceMillis, long graceMillis) {
         this(silenceMillis, graceMillis, FeatureLevel.LEVEL_2, false);
     }
 
     public ExpiryLimits {
-        if (featureLevel > FeatureLevel.LEVEL_4
-                || featureLevel < (isSuspended ? FeatureLevel.LEVEL_3 : FeatureLevel.LEVEL_2)) {
+        if (featureLevel > NEWEST_LEVEL || featureLevel < (isSuspended ? FeatureLevel.LEVEL_3 : FeatureLevel.LEVEL_2)) {
             throw new IllegalArgumentException("The feature level does not fit the limits: " + featureLevel);
         }
         if (silenceMillis < 0 || silenceMillis > MILLIS_MAX || graceMillis < 0 || graceMillis > MILLIS_MAX) {
@@ -31,8 +36,13 @@ public record ExpiryLimits(long silenceMillis, long graceMillis, int featureLeve
         }
     }
 
-    /** Returns these limits for a cluster or segment at this feature level. Level 2 suspends nothing. */
+    /**
+     * Returns these limits for a cluster or segment at this feature level. Level 2 suspends nothing. A level that has changed
+     * no rule of a segment gets the limits of the last one that has.
+     */
     public ExpiryLimits at(int level, boolean suspends) {
-        return level < FeatureLevel.LEVEL_3 ? this : new ExpiryLimits(silenceMillis, graceMillis, level, suspends);
+        return level < FeatureLevel.LEVEL_3
+                ? this
+                : new ExpiryLimits(silenceMillis, graceMillis, Math.min(level, NEWEST_LEVEL), suspends);
     }
 }

@@ -22,11 +22,14 @@ public final class FeatureLevel {
     /** The level of the fourth release. It gains no further commands, fields or row formats. */
     public static final int LEVEL_3 = 3;
 
-    /** The level of everything that no release has yet. */
+    /** The level of the fifth release. It gains no further commands, fields or row formats. */
     public static final int LEVEL_4 = 4;
 
+    /** The level of everything that no release has yet. */
+    public static final int LEVEL_5 = 5;
+
     /** The highest level that this build supports. A new cluster starts at it. */
-    public static final int HIGHEST = LEVEL_4;
+    public static final int HIGHEST = LEVEL_5;
 
     private static final int BASE_FORMAT_VERSION = 2;
 

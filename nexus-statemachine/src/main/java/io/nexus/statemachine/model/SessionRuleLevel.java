@@ -4,7 +4,7 @@ import io.nexus.crdt.Internal;
 
 /**
  * The {@link FeatureLevel} that a login or report carries, which selects its rules. A level that changes no session rule has
- * no commands of its own. For example, a cluster at level 4 proposes the logins and reports of level 3.
+ * no commands of its own. For example, a cluster at level 5 proposes the logins and reports of level 4.
  */
 @Internal
 public final class SessionRuleLevel {

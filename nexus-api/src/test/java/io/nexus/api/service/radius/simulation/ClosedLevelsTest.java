@@ -72,6 +72,11 @@ class ClosedLevelsTest {
                 .isEmpty();
     }
 
+    @Test
+    void levelFour_holdsWithItsOwnHazards() {
+        assertHolds(Setup.COMBINATIONS, seed -> Setup.of(seed, FeatureLevel.LEVEL_4, Population.AMBIGUOUS));
+    }
+
     private static LongFunction<Setup> identified(int level, Hazard hazard) {
 
         return seed -> new Setup(
