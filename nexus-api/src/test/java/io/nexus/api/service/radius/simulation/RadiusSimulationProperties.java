@@ -29,17 +29,17 @@ class RadiusSimulationProperties {
     /** The quality violations per 1,000 logins on the fixed seeds at the newest release's level. Other kinds must have almost none. */
     private static final Map<Population, Map<Kind, Double>> RELEASED_RATES = Map.of(
             Population.IDENTIFIED, Map.of(),
-            Population.ORDINARY, Map.of(Kind.ADDRESS_CHANGED, 2.9, Kind.LOGIN_REFUSED, 69.1, Kind.LEFTOVER_LEASE, 2.4),
+            Population.ORDINARY, Map.of(Kind.ADDRESS_CHANGED, 2.9, Kind.LOGIN_REFUSED, 64.4, Kind.LEFTOVER_LEASE, 0.6),
             Population.AMBIGUOUS,
                     Map.of(
                             Kind.ADDRESS_CHANGED,
-                            30.9,
+                            26.5,
                             Kind.LOGIN_REFUSED,
-                            108.7,
+                            113.5,
                             Kind.SECOND_LINE_ADMITTED,
-                            8.0,
+                            6.8,
                             Kind.LEFTOVER_LEASE,
-                            3.6));
+                            0.8));
 
     private final Logger nodeLog = (Logger) LoggerFactory.getLogger("io.nexus");
     private final Level usualLevel = nodeLog.getLevel();
