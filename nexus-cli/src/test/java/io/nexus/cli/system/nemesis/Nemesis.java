@@ -57,6 +57,7 @@ final class Nemesis implements AutoCloseable {
     private final Workload load;
     private final Leases leases;
     private final ProxyLoad proxyLoad;
+    private final GatewayLoad gateways;
     private final LookupProbe lookups;
     private final Scene scene;
     private final String loadKey = ApiKeys.generate();
@@ -120,6 +121,9 @@ final class Nemesis implements AutoCloseable {
         try {
             this.proxyLoad = new ProxyLoad(lab, load, radiusClients, settings.seed + 3);
             begin();
+            this.gateways = startGateways(security);
+            scene.letLoadRun(2000);
+            usages.sample(lab);
         } catch (IOException | RuntimeException e) {
             lab.close();
             throw e;
@@ -149,8 +153,12 @@ final class Nemesis implements AutoCloseable {
         if (settings.secure) {
             revocations = new RevocationLoad(lab, load, settings.seed + 2);
         }
-        scene.letLoadRun(2000);
-        usages.sample(lab);
+    }
+
+    private GatewayLoad startGateways(ClientSecurity security) {
+        try (NexusClient admin = scene.client()) {
+            return new GatewayLoad(lab, load, security, GatewayLoad.createPoolBeside(POOL, admin), settings.seed + 7);
+        }
     }
 
     /** The key is in no node's configuration, so every node must check it against its own replica. */
@@ -201,6 +209,7 @@ final class Nemesis implements AutoCloseable {
     void step(List<Fault> faults) throws Exception {
         scene.awaitInStep();
         endOutage();
+        gateways.awaitProgress();
         LabNode victim = victim(faults);
         Scene injected = faults.size() > 1 && lab.size() >= 5 ? scene.sparingVotersBeside(victim) : scene;
         String name = Report.name(faults);
@@ -234,6 +243,7 @@ final class Nemesis implements AutoCloseable {
             }
         }
         lab.nodes().forEach(scene::bringBack);
+        gateways.markHealed();
         scene.letLoadRun(1000);
         report.end(name, load.pauses().longestMillis(), resumed, limit);
         usages.sample(lab);
@@ -261,6 +271,7 @@ final class Nemesis implements AutoCloseable {
         load.whileSuspended(() -> {
             found.addAll(new HistoryChecker().check(load.histories()));
             found.addAll(new AddressChecker().check(load.histories(), load.addressReads()));
+            found.addAll(gateways.violations());
         });
         return found;
     }
@@ -275,6 +286,7 @@ final class Nemesis implements AutoCloseable {
         lab.healNetwork();
         lab.nodes().forEach(scene::bringBack);
         scene.letLoadRun(2000);
+        gateways.finish();
         Map<String, List<Op>> histories = checkHistory();
         if (!lab.cluster().awaitConvergence(READY)) {
             report.violation("the stores are not equal in the end");
@@ -301,6 +313,7 @@ final class Nemesis implements AutoCloseable {
     }
 
     private void stopLoad() throws InterruptedException {
+        gateways.stop();
         leases.close();
         load.close();
         proxyLoad.stop();
@@ -317,6 +330,7 @@ final class Nemesis implements AutoCloseable {
         report.violations(new AddressChecker().check(histories, load.addressReads()));
         report.violations(leases.violations());
         proxyLoad.check(report);
+        gateways.check(report);
         report.violations(usages.violations());
         report.counts(
                 load.operations(),
@@ -367,6 +381,7 @@ final class Nemesis implements AutoCloseable {
         List<String> lines = new ArrayList<>();
         load.histories().values().forEach(ops -> ops.forEach(op -> lines.add(op.toString())));
         proxyLoad.histories().values().forEach(ops -> ops.forEach(op -> lines.add(op.toString())));
+        gateways.sessions().forEach(session -> lines.add(session.toString()));
         load.addressReads().forEach(read -> lines.add(read.toString()));
         if (revocations != null) {
             revocations.lateWrites().forEach(write -> lines.add(write.toString()));

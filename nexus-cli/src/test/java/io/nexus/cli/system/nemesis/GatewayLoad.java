@@ -1,0 +1,211 @@
+package io.nexus.cli.system.nemesis;
+
+import io.nexus.api.client.ClientSecurity;
+import io.nexus.api.client.ClientSettings;
+import io.nexus.api.client.NexusClient;
+import io.nexus.api.v1.CreatePoolRequest;
+import io.nexus.api.v1.Pool;
+import io.nexus.api.v1.PoolSpec;
+import io.nexus.cli.system.lab.Lab;
+import io.nexus.statemachine.catalogue.PoolPlacement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Random;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
+
+/**
+ * Runs two {@link SyncingBng}s whose subscribers compete for a nearly full pool, and checks their sessions. The load has its own
+ * threads, and the test's thread calls all methods.
+ */
+final class GatewayLoad {
+    private static final List<String> BNG_IDS = List.of("syncing-a", "syncing-b");
+    /** The seed with which every cluster hashes pool ids; see {@code NodeSetup}. */
+    private static final long HASH_SEED = 0x6e65787573L;
+
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
+    /** The time for progress that takes a few seconds in a healthy cluster. */
+    private static final Duration PROGRESS_LIMIT = Patience.ofSeconds(60);
+
+    private static final int LINE_THREADS = 2;
+    /** There are more lines than addresses, so that the pool is often full. */
+    private static final int LINES_PER_THREAD = 9;
+
+    private static final Duration LINE_PAUSE = Duration.ofMillis(150);
+    /** The BNGs take turns, so each calls five times as often as its timer would, and orders arrive within a short run. */
+    private static final Duration SYNC_PAUSE = Duration.ofSeconds(1);
+    /** Is odd, so that the requests alternate between the two BNGs. */
+    private static final int SYNCS_PER_TABLE = 3;
+
+    /** A run with less than this proves too little. The load goes on after the faults until it has reached these counts. */
+    private static final Map<String, Integer> MINIMUM_COUNTS = Map.ofEntries(
+            Map.entry(GatewayHistory.ADDRESSES_PASSED, 20),
+            Map.entry(GatewayHistory.MOVES, 2),
+            Map.entry(SyncingBng.POOL_FULL, 10),
+            Map.entry(SyncingBng.LOST_RELEASES, 1),
+            Map.entry(TableRequester.tablesOf(BNG_IDS.get(0)), 2),
+            Map.entry(TableRequester.tablesOf(BNG_IDS.get(1)), 2));
+
+    private final Pool pool;
+    private final Workload load;
+    private final GatewayHistory history = new GatewayHistory();
+    private final NexusClient admin;
+    private final TableRequester tables;
+    private final List<SyncingBng> bngs;
+    private final List<SubscriberLine> lines = new ArrayList<>();
+    private final List<Thread> threads = new ArrayList<>();
+    private final Queue<String> violations = new ConcurrentLinkedQueue<>();
+    private int addressesPassedAtMark;
+    private volatile boolean stopped;
+
+    /**
+     * Creates the BNGs' pool in the segment of the given pool, whose leader most faults hit. The lease time is shorter than a run,
+     * so that a long session keeps its lease only because its BNG synchronizes.
+     */
+    static Pool createPoolBeside(String measuredPool, NexusClient admin) {
+        int segment = admin.getPool(measuredPool).join().getSegment();
+        int segments = admin.hashring().join().getSegmentCount();
+        String id = IntStream.range(0, 100 * segments)
+                .mapToObj(number -> "nemesis-gateways-" + number)
+                .filter(candidate -> PoolPlacement.segment(HASH_SEED, candidate, segments) == segment)
+                .findFirst()
+                .orElseThrow();
+        PoolSpec.Builder spec =
+                PoolSpec.newBuilder().setId(id).setCidr("10.28.0.0/28").setDefaultTtlSeconds(20);
+        Pool pool = admin.createPool(
+                        CreatePoolRequest.newBuilder().setSpec(spec).build())
+                .join();
+        if (pool.getSegment() != segment) {
+            throw new IllegalStateException("Pool " + id + " is not in the segment of " + measuredPool + ".");
+        }
+        return pool;
+    }
+
+    /** Starts the load in the pool that {@link #createPoolBeside} has returned. */
+    GatewayLoad(Lab lab, Workload load, ClientSecurity security, Pool pool, long seed) {
+        this.pool = pool;
+        this.load = load;
+        this.admin = lab.adminClient(lab.servers(), CALL_TIMEOUT);
+        this.tables = new TableRequester(admin, history);
+        ClientSettings settings = ClientSettings.of(lab.servers(), CALL_TIMEOUT)
+                .withoutLearningNodes()
+                .withSecurity(security);
+        this.bngs = BNG_IDS.stream()
+                .map(id -> new SyncingBng(id, pool.getSpec().getId(), settings, history))
+                .toList();
+        Random seeds = new Random(seed);
+        for (int i = 0; i < LINE_THREADS; i++) {
+            startLines("line-" + i, new Random(seeds.nextLong()));
+        }
+        repeat("sync", SYNC_PAUSE, this::synchronize);
+    }
+
+    private void startLines(String name, Random random) {
+        List<SubscriberLine> own = IntStream.range(0, LINES_PER_THREAD)
+                .mapToObj(number -> new SubscriberLine(name + "-" + number, number == 0, bngs, history, random))
+                .toList();
+        lines.addAll(own);
+        repeat(name, LINE_PAUSE, turn -> own.get(turn % own.size()).step());
+    }
+
+    private void synchronize(int turn) {
+        SyncingBng bng = bngs.get(turn % bngs.size());
+        if (turn % SYNCS_PER_TABLE == 0) {
+            tables.requestTable(bng);
+        } else {
+            bng.synchronize();
+        }
+    }
+
+    private void repeat(String name, Duration pause, IntConsumer step) {
+        Runnable loop = () -> {
+            for (int i = 0; !stopped; i++) {
+                int turn = i;
+                load.unlessSuspended(() -> step.accept(turn));
+                LockSupport.parkNanos(pause.toNanos());
+            }
+        };
+        Thread thread = new Thread(loop, "gateway-load-" + name);
+        thread.setDaemon(true);
+        thread.setUncaughtExceptionHandler((failed, e) -> violations.add(name + " failed: " + e));
+        threads.add(thread);
+        thread.start();
+    }
+
+    /** Notes that a fault has been healed, so that {@link #awaitProgress} needs new progress. */
+    void markHealed() {
+        addressesPassedAtMark = history.countOf(GatewayHistory.ADDRESSES_PASSED);
+    }
+
+    /**
+     * Waits until an address has passed to another subscriber since the last fault, or since the start. The next fault then meets
+     * working BNGs, however slow the machine is.
+     */
+    void awaitProgress() {
+        if (!await(() -> history.countOf(GatewayHistory.ADDRESSES_PASSED) > addressesPassedAtMark)) {
+            violations.add("no address passed to another subscriber in a healthy cluster: " + history.counts());
+        }
+    }
+
+    /** Ends the load and checks the final state. Call it when all faults are healed. */
+    void finish() throws InterruptedException {
+        awaitProgress();
+        if (!await(() -> shortfalls().isEmpty())) {
+            violations.addAll(shortfalls());
+        }
+        stopThreads();
+        List<SyncingBng.Session> running =
+                lines.stream().flatMap(line -> line.endOldSessions().stream()).toList();
+        violations.addAll(new GatewayFinalCheck(pool, bngs, admin, tables, PROGRESS_LIMIT).check(running));
+    }
+
+    /** Does not wait once the run has failed, so that a broken cluster does not cost the limit at every fault. */
+    private boolean await(BooleanSupplier condition) {
+        return Scene.await(PROGRESS_LIMIT, () -> !violations.isEmpty() || condition.getAsBoolean());
+    }
+
+    private List<String> shortfalls() {
+        return MINIMUM_COUNTS.entrySet().stream()
+                .filter(minimum -> history.countOf(minimum.getKey()) < minimum.getValue())
+                .map(minimum -> "the run proves too little, because it had " + history.countOf(minimum.getKey()) + " "
+                        + minimum.getKey() + " instead of at least " + minimum.getValue())
+                .toList();
+    }
+
+    /** Returns the violations so far. Call it while the load is suspended, or after {@link #stop}. */
+    List<String> violations() {
+        List<String> all = new ArrayList<>(GatewayChecker.check(history.sessions()));
+        all.addAll(violations);
+        return all.stream().map(text -> "syncing BNGs: " + text).toList();
+    }
+
+    /** Adds the counts and violations to the report. Call it after {@link #stop}. */
+    void check(Report report) {
+        report.violations(violations());
+        history.counts().forEach((event, count) -> report.tally("syncing BNGs, " + event, count));
+    }
+
+    List<GatewaySession> sessions() {
+        return history.sessions();
+    }
+
+    /** Ends the load and closes the gateways, whose timers would otherwise go on writing. May be called again. */
+    void stop() throws InterruptedException {
+        stopThreads();
+        bngs.forEach(SyncingBng::close);
+        admin.close();
+    }
+
+    private void stopThreads() throws InterruptedException {
+        stopped = true;
+        for (Thread thread : threads) {
+            thread.join();
+        }
+    }
+}
