@@ -61,6 +61,15 @@ record BrokenBuild(
             "RecentRow.Entry recorded = null;",
             null);
 
+    /** A full pool that reuses the address of a moved subscriber while the earlier BNG still has a session on it. */
+    static final BrokenBuild IGNORES_CLAIMS = new BrokenBuild(
+            "gives a claimed address to a newcomer",
+            "nexus-statemachine",
+            "io/nexus/statemachine/allocator/select/SuspectSelector.java",
+            "if (probable != null && reusableAtMillis(probable) <= transaction.clockMillis()) {",
+            "if (probable != null) {",
+            null);
+
     /**
      * @param project the directory with the modules
      * @return the launcher of the broken build

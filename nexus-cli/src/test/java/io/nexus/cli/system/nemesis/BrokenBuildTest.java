@@ -17,6 +17,8 @@ class BrokenBuildTest {
     }
 
     static BrokenBuild[] builds() {
-        return new BrokenBuild[] {BrokenBuild.STALE_OWNER, BrokenBuild.ASKS_ITSELF, BrokenBuild.FORGETS_REPEATS};
+        return new BrokenBuild[] {
+            BrokenBuild.STALE_OWNER, BrokenBuild.ASKS_ITSELF, BrokenBuild.FORGETS_REPEATS, BrokenBuild.IGNORES_CLAIMS
+        };
     }
 }

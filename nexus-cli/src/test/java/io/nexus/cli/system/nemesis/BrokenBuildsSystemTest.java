@@ -39,6 +39,11 @@ class BrokenBuildsSystemTest {
     }
 
     @Test
+    void claimedAddressThatGoesToANewcomer_isCaught() throws Exception {
+        assertCaught(BrokenBuild.IGNORES_CLAIMS, "kill -9", "syncing BNGs: .* " + GatewayChecker.DUPLICATE);
+    }
+
+    @Test
     void syncThatIsLeftOut_isCaught() throws Exception {
         assertCaught(null, "power cut of all", "lost|latest write|not found");
     }
