@@ -1,10 +1,8 @@
 package io.nexus.api.service.radius.simulation;
 
-import static io.nexus.api.service.radius.simulation.RadiusSimulationProperties.property;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.service.radius.simulation.Violation.Kind;
-import io.nexus.crdt.BaseSeed;
 import io.nexus.statemachine.model.FeatureLevel;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -15,21 +13,15 @@ class ApiSimulationProperties {
 
     @Test
     void bngsOnTheApi_areSafeAndRecover() {
-        boolean isRepeat = !System.getProperty("seed", "").isEmpty();
-        long first = property("seed", BaseSeed.get(), 0, Long.MAX_VALUE);
-        long runs = property("nexus.seeds", isRepeat ? 1 : FIXED_SEEDS, 1, 1_000_000);
-        int level = (int) property("nexus.level", FeatureLevel.HIGHEST, FeatureLevel.LEVEL_3, FeatureLevel.HIGHEST);
-        LongStream seeds = LongStream.range(first, first + runs);
+        SeedRange range = SeedRange.fromProperties(FIXED_SEEDS);
+        int level = (int)
+                SeedRange.property("nexus.level", FeatureLevel.HIGHEST, FeatureLevel.LEVEL_3, FeatureLevel.HIGHEST);
 
-        Tally tally = Tally.of(
-                runs > FIXED_SEEDS ? seeds.parallel() : seeds,
-                seed -> ApiSimulation.setup(seed, level),
-                ApiSimulation::run);
+        Tally tally = Tally.of("renewing", range, seed -> ApiSimulation.setup(seed, level), ApiSimulation::run);
 
-        System.out.println("API at level " + level + " from seed " + first + ": " + tally.summary());
-        tally.requireNoCrash();
-        tally.requireNoFailure();
-        if (first == 1 && runs == FIXED_SEEDS) {
+        System.out.println(tally.summary(level));
+        tally.requirePass();
+        if (range.isFixed()) {
             assertThat(tally.scenarios())
                     .contains(ApiScenario.values())
                     .contains(

@@ -14,7 +14,7 @@ enum Population {
     /** Lines may share a user name, a MAC address or a static address, and a gateway may show nothing of the line. */
     AMBIGUOUS;
 
-    /** True if one such violation fails a run. The others count towards a rate. */
+    /** True if one such violation is a failure of its run. {@link SeedRange} decides whether that fails the test. */
     boolean failsOn(Violation.Kind kind) {
         return this == IDENTIFIED || kind.category != Category.QUALITY;
     }

@@ -5,11 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.nexus.api.service.radius.simulation.Violation.Kind;
-import io.nexus.crdt.BaseSeed;
 import io.nexus.statemachine.model.FeatureLevel;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -86,42 +85,23 @@ class RadiusSimulationProperties {
     @ParameterizedTest
     @MethodSource("populations")
     void population_isSafeAndRecovers(Population population) {
-        boolean isRepeat = !System.getProperty("seed", "").isEmpty();
-        long first = property("seed", BaseSeed.get(), 0, Long.MAX_VALUE);
-        long runs = property("nexus.seeds", isRepeat ? 1 : FIXED_SEEDS, 1, 1_000_000);
-        int level = (int) property("nexus.level", FeatureLevel.HIGHEST, 0, FeatureLevel.HIGHEST);
-        boolean isFixed = first == 1 && runs == FIXED_SEEDS;
-        LongStream seeds = LongStream.range(first, first + runs);
+        SeedRange range = SeedRange.fromProperties(FIXED_SEEDS);
+        int level = (int) SeedRange.property("nexus.level", FeatureLevel.HIGHEST, 0, FeatureLevel.HIGHEST);
 
         Tally tally = Tally.of(
-                runs > FIXED_SEEDS ? seeds.parallel() : seeds,
+                population.name().toLowerCase(Locale.ROOT),
+                range,
                 seed -> Setup.of(seed, level, population),
                 RadiusSimulation::run);
 
-        System.out.println(population + " at level " + level + " from seed " + first + ": " + tally.summary());
-        tally.requireNoCrash();
-        // Fresh seeds keep finding packets that two ambiguous lines could have sent, so these do not block a release.
-        if (population != Population.AMBIGUOUS || isFixed || isRepeat || tally.rate(Kind.UNEXPECTED_ANSWER) > 0) {
-            tally.requireNoFailure();
-        }
-        if (isFixed) {
+        System.out.println(tally.summary(level));
+        tally.requirePass();
+        if (range.isFixed()) {
             assertRatesOfTheRelease(population, tally);
         }
-        if (isFixed && population == Population.AMBIGUOUS) {
+        if (range.isFixed() && population == Population.AMBIGUOUS) {
             assertThat(tally.scenarios()).contains(Scenario.values());
         }
-    }
-
-    static long property(String name, long fallback, long min, long max) {
-        String text = System.getProperty(name, "");
-        if (text.isEmpty()) { // the POM passes an unset property as empty
-            return fallback;
-        }
-        if (!text.matches("\\d{1,18}") || Long.parseLong(text) < min || Long.parseLong(text) > max) {
-            throw new IllegalArgumentException(
-                    "-D" + name + "=" + text + " must be a number from " + min + " to " + max);
-        }
-        return Long.parseLong(text);
     }
 
     /** A changed rule changes the traffic that follows, so a rate may exceed the release's by a quarter and by 3 per 1,000. */

@@ -1,10 +1,8 @@
 package io.nexus.api.service.radius.simulation;
 
-import static io.nexus.api.service.radius.simulation.RadiusSimulationProperties.property;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.service.radius.simulation.Violation.Kind;
-import io.nexus.crdt.BaseSeed;
 import io.nexus.statemachine.model.FeatureLevel;
 import java.util.List;
 import java.util.Optional;
@@ -21,17 +19,15 @@ class SyncSimulationProperties {
     /** A search for the harm of a broken rule gives up after this many seeds. */
     private static final int SEARCH_SEEDS = 1_000;
 
-    private final long first = property("seed", BaseSeed.get(), 0, Long.MAX_VALUE);
-    private final long runs =
-            property("nexus.seeds", System.getProperty("seed", "").isEmpty() ? FIXED_SEEDS : 1, 1, 1_000_000);
+    private final SeedRange range = SeedRange.fromProperties(FIXED_SEEDS);
 
     @Test
     void bngsThatAllSynchronize_haveTheGuarantee() {
-        Tally tally = requirePass("Synchronizing", runs, seed -> Fleet.SYNCHRONIZING);
+        Tally tally = requirePass("synchronizing", range, seed -> Fleet.SYNCHRONIZING);
 
         assertThat(tally.exemptions())
                 .isSubsetOf(Exemption.OPERATOR_ORDER, Exemption.LONG_SILENCE, Exemption.UNKNOWN_CUT_OFF_BNG);
-        if (first == 1 && runs == FIXED_SEEDS) {
+        if (range.isFixed()) {
             assertThat(tally.scenarios())
                     .contains(SyncScenario.values())
                     .contains(
@@ -50,7 +46,7 @@ class SyncSimulationProperties {
 
     @Test
     void besideRenewalsAndRadius_eachBngKeepsItsOwnGuarantee() {
-        requirePass("Mixed", Math.max(1, runs / 4), Fleet::mixed);
+        requirePass("mixed", range.firstQuarter(), Fleet::mixed);
     }
 
     @Test
@@ -64,10 +60,12 @@ class SyncSimulationProperties {
     }
 
     private static void replay(long seed, Fleet fleet) {
-        Tally tally = Tally.of(
-                LongStream.of(seed), SyncSimulationProperties::setup, setup -> ApiSimulation.run(setup, fleet));
-        tally.requireNoCrash();
-        tally.requireNoFailure();
+        Tally.of(
+                        "mixed",
+                        SeedRange.pinned(seed),
+                        SyncSimulationProperties::setup,
+                        setup -> ApiSimulation.run(setup, fleet))
+                .requirePass();
     }
 
     @ParameterizedTest
@@ -92,15 +90,14 @@ class SyncSimulationProperties {
                 .findFirst();
     }
 
-    private Tally requirePass(String name, long count, LongFunction<Fleet> fleet) {
-        LongStream seeds = LongStream.range(first, first + count);
+    private static Tally requirePass(String population, SeedRange seeds, LongFunction<Fleet> fleet) {
         Tally tally = Tally.of(
-                count > FIXED_SEEDS ? seeds.parallel() : seeds,
+                population,
+                seeds,
                 SyncSimulationProperties::setup,
                 setup -> ApiSimulation.run(setup, fleet.apply(setup.seed())));
-        System.out.println(name + " BNGs from seed " + first + ": " + tally.summary());
-        tally.requireNoCrash();
-        tally.requireNoFailure();
+        System.out.println(tally.summary(FeatureLevel.HIGHEST));
+        tally.requirePass();
         return tally;
     }
 
