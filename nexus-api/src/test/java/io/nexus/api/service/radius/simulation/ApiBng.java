@@ -230,6 +230,7 @@ final class ApiBng {
 
     void restartWithTable() {
         isUp = true;
+        observers.forEach(observer -> observer.restarted(this));
         keeper.start();
         sessions().forEach(keeper::verify);
     }
@@ -262,6 +263,7 @@ final class ApiBng {
                 table.put(session.subscriber, session);
                 session.bng = this;
                 session.gateways.add(id);
+                observers.forEach(observer -> observer.tookOver(session, failed));
                 keeper.verify(session);
             }
         }

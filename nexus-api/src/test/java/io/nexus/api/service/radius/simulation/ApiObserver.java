@@ -15,6 +15,12 @@ interface ApiObserver {
 
     default void ended(ApiSession session) {}
 
+    /** A standby with its own id has taken the session over from the failed BNG. */
+    default void tookOver(ApiSession session, ApiBng failed) {}
+
+    /** The BNG's process has started again, and may call Nexus from now on. */
+    default void restarted(ApiBng bng) {}
+
     /** The writes that follow will be lost. */
     default void backedUp() {}
 

@@ -61,6 +61,8 @@ enum Exemption {
     LONG_SILENCE(Category.SAFETY),
     /** A BNG that synchronizes began to use the pool in lost writes, and was cut off while the pool learned. */
     UNKNOWN_CUT_OFF_BNG(Category.SAFETY),
+    /** A failed BNG that synchronizes has restarted before its standby, which has its own id, has sent a complete table. */
+    RESTART_BEFORE_STANDBY_TABLE(Category.SAFETY),
 
     /** Leases whose end Nexus cannot prove fill the pools, for up to {@code leases.silent_bng_max}. */
     POOL_AWAITS_EVIDENCE(Category.RECOVERY),

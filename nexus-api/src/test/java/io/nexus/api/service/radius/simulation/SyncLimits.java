@@ -5,17 +5,21 @@ import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.UnitRow;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Causes an operator's orders and a short {@code silent_bng_max}, and decides whether one of the guarantee's three limits applies to a session. */
+/** Causes an operator's orders and a short {@code silent_bng_max}, and decides whether one of the guarantee's four limits applies to a session. */
 final class SyncLimits implements ApiObserver {
     /** The repair of one pool ends up to this long before that of the last. */
     private static final int REPAIR_MILLIS = 5_000;
+
+    private record Takeover(ApiSession session, ApiBng failed, long atMillis) {}
 
     private final Run run;
     private final SimulatedCluster cluster;
@@ -24,6 +28,8 @@ final class SyncLimits implements ApiObserver {
     private final Map<String, UnitRow> rows;
     private final Set<ApiSubscriber> released = new HashSet<>();
     private final Map<String, Long> releasedBngs = new HashMap<>();
+    private final List<Takeover> takeovers = new ArrayList<>();
+    private final Map<ApiBng, Long> restartedMillis = new HashMap<>();
     private Map<String, UnitRow> backup = Map.of();
     private long silenceMillis = ExpiryLimits.DEFAULT.silenceMillis();
     private long repairedMillis;
@@ -72,6 +78,16 @@ final class SyncLimits implements ApiObserver {
     }
 
     @Override
+    public void tookOver(ApiSession session, ApiBng failed) {
+        takeovers.add(new Takeover(session, failed, run.loop().now()));
+    }
+
+    @Override
+    public void restarted(ApiBng bng) {
+        restartedMillis.put(bng, run.loop().now());
+    }
+
+    @Override
     public void backedUp() {
         backup = Map.copyOf(rows);
     }
@@ -102,12 +118,24 @@ final class SyncLimits implements ApiObserver {
                 return Exemption.LONG_SILENCE;
             }
         }
+        if (hasFailedBngRestartedFirst(session, pool)) {
+            return Exemption.RESTART_BEFORE_STANDBY_TABLE;
+        }
         if (session.requestedMillis >= repairedMillis) {
             return null;
         }
         return session.gateways.stream().anyMatch(gateway -> isUnknownAndCutOff(gateway, pool))
                 ? Exemption.UNKNOWN_CUT_OFF_BNG
                 : hasEndedWait ? Exemption.OPERATOR_ORDER : null;
+    }
+
+    /** True if a former BNG of the session has restarted, and the pool's segment still lacks a table in which the standby lists it. */
+    private boolean hasFailedBngRestartedFirst(ApiSession session, PoolEntry pool) {
+        List<Takeover> own = takeovers.stream()
+                .filter(takeover -> takeover.session.equals(session))
+                .toList();
+        return own.stream().anyMatch(takeover -> restartedMillis.getOrDefault(takeover.failed, 0L) > takeover.atMillis)
+                && !progress.hasTableAfter(session.bng.id, pool.segment(), own.get(own.size() - 1).atMillis);
     }
 
     private Stream<Claim> restoredClaims(PoolEntry pool) {

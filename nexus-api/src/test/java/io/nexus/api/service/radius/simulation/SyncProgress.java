@@ -33,6 +33,11 @@ final class SyncProgress {
                 .allMatch(pool -> tables.getOrDefault(new Key(gateway, pool.segment()), 0L) > millis);
     }
 
+    /** True if the segment has a complete table that the BNG read after this time. */
+    boolean hasTableAfter(String gateway, int segment, long millis) {
+        return tables.getOrDefault(new Key(gateway, segment), 0L) > millis;
+    }
+
     /** Returns the longest time without a call of the BNG to the segment since this time. */
     long longestSilenceMillis(String gateway, int segment, long sinceMillis) {
         long previous = sinceMillis;

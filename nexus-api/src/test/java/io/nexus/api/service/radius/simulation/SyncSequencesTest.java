@@ -68,6 +68,35 @@ class SyncSequencesTest {
         assertThat(newcomer()).isEqualTo(Reason.POOL_EXHAUSTED);
     }
 
+    /** This is the result of level 4, and a limit of the guarantee; see {@link Exemption#RESTART_BEFORE_STANDBY_TABLE}. */
+    @Test
+    void level4Limit_failedBngThatRestartsBeforeItsStandbysTable_freesAnAddressInUse() {
+        ApiReply onStandby = allocate("a");
+        table("b");
+
+        processes.put("a", "after restart");
+        table("a");
+        cluster.run(40_000);
+        table("a");
+
+        assertThat(call(ApiRequest.allocate("bob", pool, "c", true)).address()).isEqualTo(onStandby.address());
+        assertThat(table("b", onStandby)).extracting(SessionEnd::getReason).containsExactly("CONFLICT");
+    }
+
+    @Test
+    void failedBngThatRestartsAfterItsStandbysTable_freesNothing() {
+        ApiReply onStandby = allocate("a");
+        table("b", onStandby);
+
+        processes.put("a", "after restart");
+        table("a");
+        cluster.run(40_000);
+        table("a");
+
+        assertThat(newcomer()).isEqualTo(Reason.POOL_EXHAUSTED);
+        assertThat(table("b", onStandby)).isEmpty();
+    }
+
     @Test
     void responseToAnAnswer_leavesOtherQuestionsToTheNextCall() {
         TablePage crossing = read("b", allocate("a"));

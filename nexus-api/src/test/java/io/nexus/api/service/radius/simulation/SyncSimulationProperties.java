@@ -26,7 +26,11 @@ class SyncSimulationProperties {
         Tally tally = requirePass("synchronizing", range, seed -> Fleet.SYNCHRONIZING);
 
         assertThat(tally.exemptions())
-                .isSubsetOf(Exemption.OPERATOR_ORDER, Exemption.LONG_SILENCE, Exemption.UNKNOWN_CUT_OFF_BNG);
+                .isSubsetOf(
+                        Exemption.OPERATOR_ORDER,
+                        Exemption.LONG_SILENCE,
+                        Exemption.UNKNOWN_CUT_OFF_BNG,
+                        Exemption.RESTART_BEFORE_STANDBY_TABLE);
         if (range.isFixed()) {
             assertThat(tally.scenarios())
                     .contains(SyncScenario.values())
