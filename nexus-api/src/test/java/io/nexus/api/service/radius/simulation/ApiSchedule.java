@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -22,17 +21,15 @@ final class ApiSchedule {
     private final SimulatedCluster cluster;
     private final Outages outages;
     private final ApiTopology topology;
-    private final SyncProgress progress;
     private long endMillis;
 
-    ApiSchedule(Run run, SimulatedCluster cluster, Outages outages, ApiTopology topology, SyncProgress progress) {
+    ApiSchedule(Run run, SimulatedCluster cluster, Outages outages, ApiTopology topology) {
         this.run = run;
         this.loop = run.loop();
         this.random = run.scheduleRandom();
         this.cluster = cluster;
         this.outages = outages;
         this.topology = topology;
-        this.progress = progress;
     }
 
     /** Returns when all faults are over. */
@@ -116,21 +113,7 @@ final class ApiSchedule {
             standby.takeOver(bng);
         }
         bng.sessions().forEach(bng::drop);
-        long failedMillis = loop.now();
-        // A standby with its own id is covered once it has listed the sessions.
-        loop.after(
-                millis,
-                () -> restartWhen(
-                        bng,
-                        () -> !hasStandby || !bng.synchronizes() || progress.hasTableAfter(standby.id, failedMillis)));
-    }
-
-    private void restartWhen(ApiBng bng, BooleanSupplier isAllowed) {
-        if (isAllowed.getAsBoolean()) {
-            bng.restartEmpty();
-        } else {
-            loop.after(1_000, () -> restartWhen(bng, isAllowed));
-        }
+        loop.after(millis, bng::restartEmpty);
     }
 
     private void loseQuorum(Set<Integer> segments) {

@@ -57,7 +57,7 @@ final class ApiSimulation {
             }
 
             SyncProgress progress = new SyncProgress(run.loop(), cluster);
-            ApiSchedule schedule = new ApiSchedule(run, cluster, outages, topology, progress);
+            ApiSchedule schedule = new ApiSchedule(run, cluster, outages, topology);
             ApiRecovery recovery = new ApiRecovery(run, cluster, topology, spare);
             if (fleet.has(ApiBng.Protocol.SYNC)) {
                 SyncRecovery tables = watchSynchronization(run, cluster, topology, progress, source);

@@ -10,13 +10,11 @@ final class SyncProgress {
     private record Key(String gateway, int segment) {}
 
     private final EventLoop loop;
-    private final SimulatedCluster cluster;
     private final Map<Key, List<Long>> calls = new HashMap<>();
     private final Map<Key, Long> tables = new HashMap<>();
 
     SyncProgress(EventLoop loop, SimulatedCluster cluster) {
         this.loop = loop;
-        this.cluster = cluster;
         cluster.listenToSyncRows((segment, row) -> {
             Key key = new Key(row.key().gateway(), segment);
             calls.computeIfAbsent(key, first -> new ArrayList<>())
@@ -25,12 +23,6 @@ final class SyncProgress {
                 tables.put(key, row.complete().token().atMillis());
             }
         });
-    }
-
-    /** True if all segments have a complete table that the BNG read after this time. */
-    boolean hasTableAfter(String gateway, long millis) {
-        return cluster.pools().stream()
-                .allMatch(pool -> tables.getOrDefault(new Key(gateway, pool.segment()), 0L) > millis);
     }
 
     /** True if the segment has a complete table that the BNG read after this time. */
