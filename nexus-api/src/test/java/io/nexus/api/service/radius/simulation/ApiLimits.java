@@ -1,6 +1,5 @@
 package io.nexus.api.service.radius.simulation;
 
-import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
@@ -18,12 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Decides whether a limit of docs/concepts/guarantees.md excuses a wrong result on the API. Each {@code of} method returns null if none does. */
 final class ApiLimits implements ApiObserver {
     /** A subscriber has got an address that was not its own. */
-    private record Reuse(
-            String address,
-            String subscriber,
-            long atMillis,
-            @Nullable UnitRow before,
-            boolean isLastResort) {}
+    private record Reuse(String address, String subscriber, long atMillis, boolean isLastResort) {}
 
     /** An Allocate or Confirm has changed a row. Its retry age dated it to {@code apparentMillis}. */
     private record Grant(ApiChannel.Attempt attempt, long apparentMillis) {}
@@ -35,6 +29,7 @@ final class ApiLimits implements ApiObserver {
     private final Map<String, UnitRow> rows = new HashMap<>();
     private final List<Reuse> reuses = new ArrayList<>();
     private final List<Grant> grants = new ArrayList<>();
+    private final UnprovenReleases releases = new UnprovenReleases();
 
     /** The sessions on a standby whose subscriber has dialled at the BNG that Nexus still takes for theirs. */
     private final Set<ApiSession> mistaken = new HashSet<>();
@@ -65,10 +60,14 @@ final class ApiLimits implements ApiObserver {
     /** Must hear of a change before {@link SpareAddresses} does. */
     void rowChanged(String address, @Nullable UnitRow row) {
         UnitRow before = row == null ? rows.remove(address) : rows.put(address, row);
-        if (!(row instanceof AllocationRow) || !(loop.message() instanceof ApiChannel.Attempt attempt)) {
+        if (!(loop.message() instanceof ApiChannel.Attempt attempt)) {
             return;
         }
-        if (attempt.request().beginsSession()) {
+        releases.applied(attempt, address, loop.now());
+        if (!(row instanceof AllocationRow)) {
+            return;
+        }
+        if (attempt.request().type() == ApiRequest.Type.BEGINS_SESSION) {
             // An Access-Request has no retry age.
             boolean isRadius = topology.bngs.stream()
                     .anyMatch(bng -> bng.id.equals(attempt.gateway()) && bng.protocol == ApiBng.Protocol.RADIUS);
@@ -82,7 +81,6 @@ final class ApiLimits implements ApiObserver {
                     address,
                     row.holder().subscriber(),
                     loop.now(),
-                    before,
                     wasSuspect
                             && !spare.hasSpareSince(
                                     Answer.attributeOf(address),
@@ -168,7 +166,7 @@ final class ApiLimits implements ApiObserver {
         if (lastResortsOf(session).findAny().isPresent()
                 || (doubled.contains(session)
                         && (forgotten.contains(session)
-                                || reusesOf(session).anyMatch(reuse -> hasEndedClaim(session, reuse))))) {
+                                || reusesOf(session).anyMatch(reuse -> releases.haveHit(session, reuse.atMillis))))) {
             return Exemption.FULL_POOL;
         }
         if (isForgottenAndNotAwaited(session)
@@ -211,21 +209,13 @@ final class ApiLimits implements ApiObserver {
                         && reuse.atMillis >= session.renewedMillis);
     }
 
-    /** Even a full pool must wait for the session's deadline, unless a release has ended its claim or the claim is lost. */
+    /** Even a full pool must wait for the session's deadline, unless one of the {@link UnprovenReleases} has hit its claim, or the pool has lost the claim and need not await it. */
     private Stream<Reuse> lastResortsOf(ApiSession session) {
         return reusesOf(session)
                 .filter(reuse -> reuse.isLastResort
                         && (reuse.atMillis >= session.deadlineMillis()
-                                || forgotten.contains(session)
-                                || hasEndedClaim(session, reuse)));
-    }
-
-    private static boolean hasEndedClaim(ApiSession session, Reuse reuse) {
-        return reuse.before != null
-                && reuse.before
-                        .claims()
-                        .has(claim -> claim.end() != Claim.End.NONE
-                                && claim.gateway().equals(session.allocation().getGatewayId()));
+                                || isForgottenAndNotAwaited(session)
+                                || releases.haveHit(session, reuse.atMillis)));
     }
 
     /** A RADIUS session has no claim that the next lease of its address could inherit. */

@@ -17,9 +17,17 @@ import org.jspecify.annotations.Nullable;
  * A request to the services behind gRPC and HTTP, without its request id and retry age.
  *
  * @param name describes the request in a trace
- * @param beginsSession the request is an Allocate or a Confirm
  */
-record ApiRequest(String name, boolean beginsSession, Call call) {
+record ApiRequest(String name, Type type, Call call) {
+    /** The kinds of request that the exemptions distinguish. */
+    enum Type {
+        /** An Allocate, a Confirm or an Access-Request. */
+        BEGINS_SESSION,
+        RELEASE_WITHOUT_TOKEN,
+        RELEASE_OF_BNG,
+        OTHER
+    }
+
     /** Serves one attempt. */
     interface Call {
         CompletableFuture<ApiReply> at(SimulatedNode node, String requestId, int ageMillis);
@@ -36,7 +44,7 @@ record ApiRequest(String name, boolean beginsSession, Call call) {
     private static ApiRequest allocate(AllocateRequest.Builder request) {
         return new ApiRequest(
                 "Allocate",
-                true,
+                Type.BEGINS_SESSION,
                 (node, id, age) -> node.allocations
                         .allocate(request.setRequestId(id).setRetryAgeMs(age).build(), node.context())
                         .thenApply(granted -> ApiReply.of(granted.view(), granted.token())));
@@ -55,7 +63,7 @@ record ApiRequest(String name, boolean beginsSession, Call call) {
         AllocateRequest.Builder request = allocation(subscriber, pool, gateway).setSynchronizes(synchronizes);
         return new ApiRequest(
                 "Offer",
-                false,
+                Type.OTHER,
                 (node, id, age) -> node.allocations
                         .offer(request.setRequestId(id).setRetryAgeMs(age).build(), node.context())
                         .thenApply(granted -> ApiReply.of(granted.view(), granted.token())));
@@ -77,7 +85,7 @@ record ApiRequest(String name, boolean beginsSession, Call call) {
                 .setGatewayId(gateway);
         return new ApiRequest(
                 "Confirm",
-                true,
+                Type.BEGINS_SESSION,
                 (node, id, age) -> node.allocations
                         .confirm(request.setRequestId(id).setRetryAgeMs(age).build(), node.context())
                         .thenApply(renewed -> ApiReply.of(renewed.view(), renewed.token())));
@@ -101,7 +109,7 @@ record ApiRequest(String name, boolean beginsSession, Call call) {
                 .setGatewayId(gateway);
         return new ApiRequest(
                 name + " g" + stored.getGeneration() + (gateway.isEmpty() ? " unnamed" : ""),
-                false,
+                Type.OTHER,
                 (node, id, age) -> node.allocations
                         .renew(request.setRequestId(id).setRetryAgeMs(age).build(), node.context())
                         .thenApply(renewed -> ApiReply.of(renewed.view(), renewed.token())));
@@ -116,7 +124,7 @@ record ApiRequest(String name, boolean beginsSession, Call call) {
                 .setToken(token);
         return new ApiRequest(
                 "Release g" + stored.getGeneration() + (token.isEmpty() ? "" : " with token"),
-                false,
+                token.isEmpty() ? Type.RELEASE_WITHOUT_TOKEN : Type.OTHER,
                 (node, id, age) -> node.allocations
                         .release(request.setRequestId(id).setRetryAgeMs(age).build(), node.context())
                         .thenApply(released -> ApiReply.DONE));
@@ -125,7 +133,7 @@ record ApiRequest(String name, boolean beginsSession, Call call) {
     static ApiRequest releaseGateway(String gateway, String pool) {
         return new ApiRequest(
                 "ReleaseGateway",
-                false,
+                Type.RELEASE_OF_BNG,
                 (node, id, age) -> node.gateways
                         .release(gateway, pool, id, age, node.context())
                         .thenApply(released -> ApiReply.DONE));
@@ -140,7 +148,7 @@ record ApiRequest(String name, boolean beginsSession, Call call) {
         }
         return new ApiRequest(
                 page == null ? "Sync" : describe(page),
-                false,
+                Type.OTHER,
                 (node, id, age) -> node.sync
                         .sync(request.build(), node.context())
                         .handle((response, thrown) -> thrown == null
