@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -17,7 +18,11 @@ import org.jspecify.annotations.Nullable;
 /** Decides whether a limit of docs/concepts/guarantees.md excuses a wrong result on the API. Each {@code of} method returns null if none does. */
 final class ApiLimits implements ApiObserver {
     /** A subscriber has got an address that was not its own. */
-    private record Reuse(String address, String subscriber, long atMillis, boolean isLastResort) {}
+    private record Reuse(String address, String subscriber, long atMillis, boolean isLastResort) {
+        boolean isBy(ApiSession session) {
+            return subscriber.equals(session.subscriber.name);
+        }
+    }
 
     /** An Allocate or Confirm has changed a row. Its retry age dated it to {@code apparentMillis}. */
     private record Grant(ApiChannel.Attempt attempt, long apparentMillis) {}
@@ -135,6 +140,7 @@ final class ApiLimits implements ApiObserver {
                 .forEach(withLostGrant::add);
         forgotten.addAll(withLostGrant);
         lostMillis = loop.now();
+        releases.writesLost();
     }
 
     @Override
@@ -144,18 +150,21 @@ final class ApiLimits implements ApiObserver {
 
     @Nullable
     Exemption ofDuplicate(ApiSession earlier, ApiSession later) {
-        if (hasLostRadiusAddress(earlier)
-                || lastResortsOf(earlier).anyMatch(reuse -> reuse.subscriber.equals(later.subscriber.name))
-                || lastResortsOf(later).anyMatch(reuse -> reuse.subscriber.equals(earlier.subscriber.name))) {
+        Exemption reuse = Stream.concat(
+                        limitsOf(earlier, reusesOf(earlier).filter(each -> isRadius(earlier) || each.isBy(later))),
+                        limitsOf(later, reusesOf(later).filter(each -> each.isBy(earlier))))
+                .findFirst()
+                .orElse(null);
+        if (reuse != null) {
             doubled.add(later);
-            return Exemption.FULL_POOL;
+            return reuse;
         }
         return isForgottenAndNotAwaited(earlier) ? Exemption.FORGOTTEN_ADDRESS : ofStandby(earlier);
     }
 
     @Nullable
     Exemption ofUnprotected(ApiSession session) {
-        if (hasLostRadiusAddress(session)) {
+        if (isRadius(session) && limitsOf(session, reusesOf(session)).findAny().isPresent()) {
             return Exemption.FULL_POOL;
         }
         return forgotten.contains(session) ? Exemption.FORGOTTEN_ADDRESS : ofStandby(session);
@@ -163,10 +172,13 @@ final class ApiLimits implements ApiObserver {
 
     @Nullable
     Exemption ofRefusal(ApiSession session) {
-        if (lastResortsOf(session).findAny().isPresent()
-                || (doubled.contains(session)
-                        && (forgotten.contains(session)
-                                || reusesOf(session).anyMatch(reuse -> releases.haveHit(session, reuse.atMillis))))) {
+        Exemption reuse = limitsOf(session, reusesOf(session)).findFirst().orElse(null);
+        if (reuse != null) {
+            return reuse;
+        }
+        if (doubled.contains(session)
+                && (forgotten.contains(session)
+                        || reusesOf(session).anyMatch(each -> releases.limitOf(session, each.atMillis) != null))) {
             return Exemption.FULL_POOL;
         }
         if (isForgottenAndNotAwaited(session)
@@ -209,19 +221,22 @@ final class ApiLimits implements ApiObserver {
                         && reuse.atMillis >= session.renewedMillis);
     }
 
-    /** Even a full pool must wait for the session's deadline, unless one of the {@link UnprovenReleases} has hit its claim, or the pool has lost the claim and need not await it. */
-    private Stream<Reuse> lastResortsOf(ApiSession session) {
-        return reusesOf(session)
-                .filter(reuse -> reuse.isLastResort
-                        && (reuse.atMillis >= session.deadlineMillis()
-                                || isForgottenAndNotAwaited(session)
-                                || releases.haveHit(session, reuse.atMillis)));
+    /**
+     * Returns the limit for each of these reuses that a limit permits. Even a full pool must wait for the session's deadline, unless
+     * one of the {@link UnprovenReleases} has hit its claim, or the pool has lost the claim and need not await it.
+     */
+    private Stream<Exemption> limitsOf(ApiSession session, Stream<Reuse> ofItsAddress) {
+        return ofItsAddress
+                .filter(Reuse::isLastResort)
+                .map(reuse -> reuse.atMillis >= session.deadlineMillis() || isForgottenAndNotAwaited(session)
+                        ? Exemption.FULL_POOL
+                        : releases.limitOf(session, reuse.atMillis))
+                .filter(Objects::nonNull);
     }
 
-    /** A RADIUS session has no claim that the next lease of its address could inherit. */
-    private boolean hasLostRadiusAddress(ApiSession session) {
-        return session.bng.protocol == ApiBng.Protocol.RADIUS
-                && lastResortsOf(session).findAny().isPresent();
+    /** A RADIUS session has no claim that the next lease of its address could inherit, so one reuse leaves it unprotected from all. */
+    private static boolean isRadius(ApiSession session) {
+        return session.bng.protocol == ApiBng.Protocol.RADIUS;
     }
 
     private boolean isOvertaken(ApiSession session) {

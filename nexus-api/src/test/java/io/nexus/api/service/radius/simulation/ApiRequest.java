@@ -23,6 +23,7 @@ record ApiRequest(String name, Type type, Call call) {
     enum Type {
         /** An Allocate, a Confirm or an Access-Request. */
         BEGINS_SESSION,
+        RELEASE_WITH_TOKEN,
         RELEASE_WITHOUT_TOKEN,
         RELEASE_OF_BNG,
         OTHER
@@ -124,7 +125,7 @@ record ApiRequest(String name, Type type, Call call) {
                 .setToken(token);
         return new ApiRequest(
                 "Release g" + stored.getGeneration() + (token.isEmpty() ? "" : " with token"),
-                token.isEmpty() ? Type.RELEASE_WITHOUT_TOKEN : Type.OTHER,
+                token.isEmpty() ? Type.RELEASE_WITHOUT_TOKEN : Type.RELEASE_WITH_TOKEN,
                 (node, id, age) -> node.allocations
                         .release(request.setRequestId(id).setRetryAgeMs(age).build(), node.context())
                         .thenApply(released -> ApiReply.DONE));

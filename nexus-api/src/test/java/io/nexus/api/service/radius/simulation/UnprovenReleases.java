@@ -2,32 +2,44 @@ package io.nexus.api.service.radius.simulation;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Records the two kinds of release that may end the claim of a running session on the API, as docs/concepts/guarantees.md admits.
+ * Records the releases that may end the claim of a running session on the API, as docs/concepts/guarantees.md admits.
  * The record comes from the requests that the BNGs have sent, so a claim that Nexus has ended by mistake cannot excuse itself.
  */
 final class UnprovenReleases {
-    private record Release(String address, ApiChannel.Attempt attempt, long appliedMillis) {}
+    private record Release(String address, ApiChannel.Attempt attempt, long appliedMillis, Exemption limit) {}
 
     private final List<Release> releases = new ArrayList<>();
+    private boolean hasLostWrites;
+
+    void writesLost() {
+        hasLostWrites = true;
+    }
 
     /** Notes that the attempt has changed the row of the address. */
     void applied(ApiChannel.Attempt attempt, String address, long nowMillis) {
         ApiRequest.Type type = attempt.request().type();
         if (type == ApiRequest.Type.RELEASE_WITHOUT_TOKEN || type == ApiRequest.Type.RELEASE_OF_BNG) {
-            releases.add(new Release(address, attempt, nowMillis));
+            releases.add(new Release(address, attempt, nowMillis, Exemption.FULL_POOL));
+        } else if (type == ApiRequest.Type.RELEASE_WITH_TOKEN && hasLostWrites) {
+            releases.add(new Release(address, attempt, nowMillis, Exemption.TOKEN_IGNORED_AFTER_LOSS));
         }
     }
 
-    /** True if Nexus has applied such a release to the session's claim between its last renewal and the given time. */
-    boolean haveHit(ApiSession session, long untilMillis) {
+    /** Returns the limit under which a release may have ended the session's claim between its last renewal and the given time, or null. */
+    @Nullable
+    Exemption limitOf(ApiSession session, long untilMillis) {
         return releases.stream()
-                .anyMatch(release -> release.address.equals(session.address)
+                .filter(release -> release.address.equals(session.address)
                         && release.appliedMillis >= session.renewedMillis
                         && release.appliedMillis <= untilMillis
                         && release.attempt.gateway().equals(session.allocation().getGatewayId())
-                        && mayPassForReleaseOf(session, release.attempt));
+                        && mayPassForReleaseOf(session, release.attempt))
+                .map(Release::limit)
+                .findFirst()
+                .orElse(null);
     }
 
     /** Either the failed BNG has released all its leases while its standby has the session, or the subscriber has redialled. */
