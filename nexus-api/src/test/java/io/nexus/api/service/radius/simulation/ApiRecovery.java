@@ -2,7 +2,6 @@ package io.nexus.api.service.radius.simulation;
 
 import io.nexus.api.service.radius.simulation.Violation.Kind;
 import io.nexus.statemachine.model.PoolEntry;
-import io.nexus.statemachine.rows.LearningRow;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -46,15 +45,10 @@ record ApiRecovery(Run run, SimulatedCluster cluster, ApiTopology topology, Spar
 
     private void resumeStalledPools() {
         List<PoolEntry> learning = cluster.learningPools();
+        LearningLimits limits = new LearningLimits(loop(), cluster, topology);
         for (PoolEntry pool : learning) {
             run.finding(Kind.POOL_DID_NOT_RESUME, null, null)
-                    .unless(
-                            Exemption.LEARNING_AWAITS_SILENT_BNG,
-                            cluster.learning(pool).bngs().stream()
-                                    .anyMatch(bng -> !bng.isDone() && !bng.awaitsTable() && !renewsIn(pool, bng)))
-                    .unless(
-                            Exemption.LEARNING_AWAITS_SILENT_BNG,
-                            hasRadius() && cluster.learning(pool).untilMillis() > loop().now())
+                    .unless(limits.ofWait(pool))
                     .report(pool.spec().cidr() + " still learns: " + cluster.learning(pool));
         }
         if (!learning.isEmpty()) {
@@ -63,30 +57,11 @@ record ApiRecovery(Run run, SimulatedCluster cluster, ApiTopology topology, Spar
         }
     }
 
-    private boolean hasRadius() {
-        return topology.bngs.stream().anyMatch(bng -> bng.protocol == ApiBng.Protocol.RADIUS);
-    }
-
-    /** A lease that RADIUS has begun in a pool without a lease time lasts a day, so its BNG need not renew it during the run. */
-    private boolean renewsIn(PoolEntry pool, LearningRow.BngProgress awaited) {
-        boolean hasLongLease = hasRadius() && awaited.bng().isOnApi() && awaited.intervalMillis() > LEASE_MILLIS;
-        return !hasLongLease
-                && topology.sessions()
-                        .anyMatch(session -> !session.isPermanent()
-                                && awaited.bng().isOnApi() == (session.bng.protocol != ApiBng.Protocol.RADIUS)
-                                && session.allocation()
-                                        .getGatewayId()
-                                        .equals(awaited.bng().name())
-                                && session.allocation()
-                                        .getPoolId()
-                                        .equals(pool.spec().id()));
-    }
-
     /** The tables decide. Without a lease time, or at a silent RADIUS BNG, a lost release keeps its address, so the rows decide there. */
     private boolean hasRoom(long sinceMillis) {
         PoolEntry pool = cluster.pools().iterator().next();
         String family = Answer.attributeOf(pool.spec().cidr().toString());
-        boolean rowsDecide = pool.spec().defaultTtlSeconds() == 0 || hasRadius();
+        boolean rowsDecide = pool.spec().defaultTtlSeconds() == 0 || topology.hasRadius();
         return offline().stream().anyMatch(subscriber -> subscriber.permanentAddress != null)
                 || (rowsDecide
                         ? spare.hasAvailableSince(family, sinceMillis, Set.of())

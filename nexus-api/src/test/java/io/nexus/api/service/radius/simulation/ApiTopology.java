@@ -45,6 +45,10 @@ final class ApiTopology {
         return subscriber;
     }
 
+    boolean hasRadius() {
+        return bngs.stream().anyMatch(bng -> bng.protocol == ApiBng.Protocol.RADIUS);
+    }
+
     Stream<ApiSession> sessions() {
         return bngs.stream().flatMap(bng -> bng.sessions().stream());
     }

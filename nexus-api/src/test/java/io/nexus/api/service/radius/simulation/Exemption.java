@@ -74,6 +74,10 @@ enum Exemption {
     COLLISION_AWAITS_OPERATOR(Category.RECOVERY),
     /** A learning pool waits for a BNG that no longer reports to it, until the operator ends the wait. */
     LEARNING_AWAITS_SILENT_BNG(Category.RECOVERY),
+    /** A learning pool that RADIUS shares with the API gives unknown RADIUS sessions up to 2.5 assumed intervals to report. */
+    LEARNING_AWAITS_RADIUS_REPORTS(Category.RECOVERY),
+    /** A BNG that renews has taken over a RADIUS lease of a pool without a lease time, so the pool learns for up to 18 hours. */
+    LEARNING_AWAITS_DAY_LONG_LEASE(Category.RECOVERY),
     /** A BNG that Nexus cannot ask has the subscriber's lease, so only a claim protects the session at a BNG that synchronizes. */
     LEASE_AT_UNASKED_BNG(Category.RECOVERY),
 

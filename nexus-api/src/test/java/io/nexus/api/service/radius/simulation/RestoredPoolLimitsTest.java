@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Reason;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -61,6 +62,43 @@ class RestoredPoolLimitsTest {
         ApiReply running = call(ApiRequest.allocate("ann", pool, "a"));
         call(ApiRequest.release(ended.allocation(), pool, "a", ended.token()));
         return running;
+    }
+
+    /** See {@link Exemption#LEARNING_AWAITS_DAY_LONG_LEASE}. The BNG calls far more often than its lease requires. */
+    @Test
+    void level4Limit_radiusLeaseThatARenewingBngHasTakenOver_makesAPoolWithoutTtlLearnFor18Hours() {
+        String pool = pool("10.0.0.0/29", 0);
+        String user = "ann@" + Isp.REALM;
+        cluster.await(RadiusEndpoint.putIsp(cluster.nodes().get(0), run.isp(), List.of(pool)));
+        radius(user, Map.of());
+        radius(user, report("Start"));
+        ApiReply moved = call(ApiRequest.allocate(user, pool, "a"));
+        radius(user, report("Stop"));
+        restore();
+
+        for (int hour = 0; hour < 18; hour++) {
+            assertThat(call(ApiRequest.renew(moved.allocation(), pool, "a")).refusal())
+                    .isNull();
+            assertThat(call(ApiRequest.allocate("bob", pool, "a")).refusal()).isEqualTo(Reason.SEGMENT_RECOVERING);
+            cluster.run(Duration.ofHours(1).toMillis());
+        }
+        call(ApiRequest.renew(moved.allocation(), pool, "a"));
+
+        assertThat(call(ApiRequest.allocate("bob", pool, "a")).refusal()).isNull();
+    }
+
+    private static Map<String, List<String>> report(String status) {
+        return Map.of("Acct-Status-Type", List.of(status), Answer.IPV4, List.of("10.0.0.2"));
+    }
+
+    /** Sends a packet of the user's only RADIUS session. Without further attributes, that is its login. */
+    private void radius(String user, Map<String, List<String>> further) {
+        Map<String, List<String>> packet = new HashMap<>(further);
+        packet.put("User-Name", List.of(user));
+        packet.put("NAS-Identifier", List.of("radius"));
+        packet.put("Acct-Session-Id", List.of(user));
+        cluster.await(new RadiusEndpoint(run.loop(), cluster.nodes().get(0), run.isp(), "0", false)
+                .overHttp(packet, further.isEmpty(), run.loop().now()));
     }
 
     private String pool(String cidr, int ttlSeconds) {
