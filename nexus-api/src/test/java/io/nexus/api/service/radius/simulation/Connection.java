@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * One PPP or IPoE connection from its Access-Accept to its end. It uses all its addresses for that whole time, while its
@@ -95,6 +96,11 @@ final class Connection {
 
     boolean hasHadSession(String id) {
         return opened.stream().anyMatch(session -> session.id().equals(id));
+    }
+
+    /** Returns the ids of the running sessions. */
+    Stream<String> sessionIds() {
+        return sessions.stream().map(AccountingSession::id);
     }
 
     boolean hasSession(String id) {

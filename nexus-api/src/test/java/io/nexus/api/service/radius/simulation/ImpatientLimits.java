@@ -7,6 +7,7 @@ import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,8 +26,7 @@ final class ImpatientLimits implements Limits {
     private final Map<String, ForcedGrant> forcedGrants = new HashMap<>();
     private final IdentityHashMap<Packet, Long> receivedMillis = new IdentityHashMap<>();
     private final IdentityHashMap<Packet, SimulatedNode> receivers = new IdentityHashMap<>();
-    private final Map<AccessLine, Long> lossMillis = new HashMap<>();
-    private final Map<Bng, Long> accountingOnMillis = new HashMap<>();
+    private final UnconfirmedSessions unconfirmed;
 
     /** When the first report of each session of a connection was committed. */
     private final Map<Connection, Map<String, Long>> committedMillis = new HashMap<>();
@@ -39,6 +39,7 @@ final class ImpatientLimits implements Limits {
         this.run = run;
         this.loop = run.loop();
         this.seen = seen;
+        unconfirmed = new UnconfirmedSessions(run, seen);
     }
 
     @Override
@@ -61,7 +62,10 @@ final class ImpatientLimits implements Limits {
 
     @Override
     public @Nullable Exemption ofLeaseEnd(AddressUse use, @Nullable UnitRow row) {
-        Exemption inference = whyItMayLoseALease(use.connection);
+        Exemption inference = whyItMayLoseItsLease(use);
+        if (inference == null && !use.line.equals(seen.leases().latest(use.address).line)) {
+            inference = use.whyLeaseEnded; // another line has held the address since the session's own lease ended
+        }
         boolean isByStop = loop.cause() != null && loop.cause().isStop();
         if (inference == null
                 && isByStop
@@ -87,7 +91,7 @@ final class ImpatientLimits implements Limits {
             return Exemption.NO_QUORUM;
         }
         Connection connection = report.line().connection();
-        Exemption ended = whyItSeemsEnded(connection);
+        Exemption ended = whyItSeemsEnded(connection, receivers.get(report).replicatedUntilMillis());
         return ended == null && mayBeUnlisted.contains(connection) ? Exemption.MISSED_START : ended;
     }
 
@@ -96,28 +100,24 @@ final class ImpatientLimits implements Limits {
     public @Nullable Exemption ofReauthentication(Connection connection, Login login, Answer answer) {
         Exemption taken = whyUnprotected(connection);
         return taken == null && connection.changedAttributes().containsKey(Bng.REMOTE_ID)
-                ? whyItSeemsEnded(connection)
+                ? whyItSeemsEnded(connection, login.sentMillis() - run.faults().lagMillisMax())
                 : taken;
     }
 
-    private @Nullable Exemption whyItMayLoseALease(Connection connection) {
-        Exemption ended = whyItSeemsEnded(connection);
-        boolean isUnreported = committedMillis.getOrDefault(connection, Map.of()).keySet().stream()
-                .noneMatch(connection::hasSession);
-        return ended == null && isUnreported ? Exemption.UNREPORTED_SESSION : ended;
+    private @Nullable Exemption whyItMayLoseItsLease(AddressUse use) {
+        Exemption doubt = unconfirmed.doubtOf(use, loop.now());
+        boolean isUnreported = committedMillis.getOrDefault(use.connection, Map.of()).keySet().stream()
+                .noneMatch(use.connection::hasSession);
+        return doubt == null && isUnreported ? Exemption.UNREPORTED_SESSION : doubt;
     }
 
-    private @Nullable Exemption whyItSeemsEnded(Connection connection) {
-        long since = connection.login().sentMillis();
-        if (accountingOnMillis.getOrDefault(connection.bng(), 0L) >= since) {
-            return Exemption.FALSE_RESTART;
-        }
-        if (lossMillis.getOrDefault(connection.line(), 0L) >= since) {
-            return Exemption.LOST_REPORTS;
-        }
+    /** A connection also seems ended for as long as one of its leases has not come back. */
+    private @Nullable Exemption whyItSeemsEnded(Connection connection, long knownUntilMillis) {
         return seen.tables()
                 .usesOf(connection)
-                .map(use -> use.whyLeaseEnded)
+                .flatMap(use -> Stream.of(
+                        unconfirmed.doubtOf(use, knownUntilMillis),
+                        unconfirmed.hasOwnLeaseSince(use, knownUntilMillis) ? null : use.whyLeaseEnded))
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null);
@@ -153,7 +153,7 @@ final class ImpatientLimits implements Limits {
 
     /** A report is lost, although its path works and the session's previous report may be lost too. */
     void lost(Packet report) {
-        lossMillis.put(report.line(), loop.now());
+        unconfirmed.reportLost(report.line());
     }
 
     /** The node could not commit the report, and stays silent. */
@@ -165,7 +165,7 @@ final class ImpatientLimits implements Limits {
     public void received(Packet packet) {
         receivedMillis.putIfAbsent(packet, loop.now());
         if (packet.line() == null) {
-            accountingOnMillis.put(packet.bng(), loop.now());
+            unconfirmed.accountingOnReceived(packet.bng());
         }
     }
 
@@ -175,7 +175,7 @@ final class ImpatientLimits implements Limits {
         if (use != null
                 && !use.line.equals(packet.line())
                 && use.address.equals(packet.line().staticAddress())
-                && whyItMayLoseALease(use.connection) != null) {
+                && whyItMayLoseItsLease(use) != null) {
             granted(use.address, packet); // a line of the same user name takes over the lease, so no new lease begins
         }
         if (!packet.isAccessRequest()
@@ -185,6 +185,7 @@ final class ImpatientLimits implements Limits {
             committedMillis
                     .computeIfAbsent(packet.line().connection(), first -> new HashMap<>())
                     .putIfAbsent(packet.sessionId(), loop.now());
+            unconfirmed.committed(packet, receivedMillis.get(packet));
         }
     }
 
