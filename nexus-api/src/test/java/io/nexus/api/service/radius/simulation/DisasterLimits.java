@@ -2,35 +2,48 @@ package io.nexus.api.service.radius.simulation;
 
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.UnitRow;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The limits of a {@link DisasterSchedule}. A full pool is none of them. An address is <em>forgotten</em> if only lost writes show its use.
+ * The limits of a {@link DisasterSchedule}. A full pool alone is none of them. An address is <em>forgotten</em> if only lost writes show its use.
  * Until a report names it, such an address is protected only for 1.25 requested intervals after the repair, or until the operator ends
  * the wait. If the pool still knows a running session of its BNG, that time counts from the return of the BNG's accounting.
  */
 final class DisasterLimits implements Limits {
+    /** These end a restored lease too early. They leave its address suspect, so only a full pool may give it to another line. */
+    private static final Set<Exemption> EARLY_ENDS =
+            Set.of(Exemption.FORGOTTEN_SIBLING, Exemption.MISDATED_REPLAY, Exemption.RELEARNT_NAME);
+
     private final Run run;
     private final EventLoop loop;
+    private final SimulatedCluster cluster;
     private final SessionTables tables;
+    private final SpareAddresses spare;
     private final BooleanSupplier isMisdatedReplay;
     private final IdentityHashMap<Packet, Long> receivedMillis = new IdentityHashMap<>();
 
     /** The lines whose latest report has conflicted with a restored lease. */
     private final Set<AccessLine> inConflict = new HashSet<>();
 
+    /** When a login last got each address while its pools had no spare one. */
+    private final Map<String, Long> lastResortMillis = new HashMap<>();
+
     private long repairedMillis;
 
-    DisasterLimits(Run run, SessionTables tables, BooleanSupplier isMisdatedReplay) {
+    DisasterLimits(Run run, SimulatedCluster cluster, Observations seen, BooleanSupplier isMisdatedReplay) {
         this.isMisdatedReplay = isMisdatedReplay;
         this.run = run;
         this.loop = run.loop();
-        this.tables = tables;
+        this.cluster = cluster;
+        this.tables = seen.tables();
+        this.spare = seen.spare();
     }
 
     void outageBegan() {
@@ -140,6 +153,11 @@ final class DisasterLimits implements Limits {
         Packet cause = loop.cause();
         if (cause != null && !cause.isAccessRequest() && !cause.isStop()) {
             reported(tables.useOf(lease.address), cause);
+        } else if (cause != null
+                && cause.isAccessRequest()
+                && !spare.hasSpareSince(
+                        Answer.attributeOf(lease.address), receivedMillis.get(cause), cluster.reservations())) {
+            lastResortMillis.put(lease.address, loop.now());
         }
     }
 
@@ -181,9 +199,18 @@ final class DisasterLimits implements Limits {
 
     @Override
     public @Nullable Exemption ofDuplicate(AddressUse earlier, Connection later) {
-        return earlier.whyUnprotected == null && seemsToBeRestoredSession(later.line(), later.login(), earlier)
-                ? Exemption.RESTORED_SESSION_ID
-                : earlier.whyUnprotected;
+        Exemption why = earlier.whyUnprotected;
+        if (why != null && EARLY_ENDS.contains(why)) {
+            if (lastResortMillis.getOrDefault(earlier.address, 0L) >= earlier.unprotectedMillis) {
+                return why;
+            }
+            if (earlier.address.equals(later.line().staticAddress())) {
+                return Exemption.STATIC_REQUEST;
+            }
+        } else if (why != null) {
+            return why;
+        }
+        return seemsToBeRestoredSession(later.line(), later.login(), earlier) ? Exemption.RESTORED_SESSION_ID : null;
     }
 
     /** True if the login has the id and the attributes of a session that had the address before its forgotten user. */

@@ -62,7 +62,8 @@ final class DisasterSchedule implements FaultSchedule {
         server = new RadiusServer(run, cluster, outages);
         limits = new DisasterLimits(
                 run,
-                seen.tables(),
+                cluster,
+                seen,
                 () -> server.detailFile().isMisdated(loop.cause(), cluster.clocks.wrongUntilMillis()));
     }
 
