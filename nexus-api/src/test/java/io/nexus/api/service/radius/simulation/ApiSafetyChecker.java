@@ -15,6 +15,7 @@ final class ApiSafetyChecker implements ApiObserver {
     private final Run run;
     private final SimulatedCluster cluster;
     private final ApiTopology topology;
+    private final SpareAddresses spare;
     private final ApiLimits limits;
 
     /** A newer session of the subscriber, and when it came up on the same address. */
@@ -23,10 +24,11 @@ final class ApiSafetyChecker implements ApiObserver {
     private final Map<ApiSession, Move> displaced = new HashMap<>();
     private int logins;
 
-    ApiSafetyChecker(Run run, SimulatedCluster cluster, ApiTopology topology, ApiLimits limits) {
+    ApiSafetyChecker(Run run, SimulatedCluster cluster, ApiTopology topology, SpareAddresses spare, ApiLimits limits) {
         this.run = run;
         this.cluster = cluster;
         this.topology = topology;
+        this.spare = spare;
         this.limits = limits;
     }
 
@@ -39,9 +41,15 @@ final class ApiSafetyChecker implements ApiObserver {
         logins++;
         for (ApiSession earlier : usersOf(session.address)) {
             if (!earlier.subscriber.equals(session.subscriber)) {
-                finding(Kind.ADDRESS_ON_TWO_LINES, earlier)
+                Exemption excuse = finding(Kind.ADDRESS_ON_TWO_LINES, earlier)
                         .unless(limits.ofDuplicate(earlier, session))
                         .report(earlier + ", and " + session);
+                if (excuse == Exemption.FULL_POOL) {
+                    run.verdict()
+                            .fullPoolUse
+                            .add(spare.percentOfFamily(
+                                    session.address, topology.sessions().map(each -> each.address)));
+                }
             } else if (!earlier.equals(session)) {
                 displaced.put(earlier, new Move(session, run.loop().now()));
             }

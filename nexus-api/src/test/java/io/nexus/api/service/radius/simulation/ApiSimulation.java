@@ -44,7 +44,7 @@ final class ApiSimulation {
             ApiTopology topology = new ApiTopology(run, cluster, source, fleet);
             SpareAddresses spare = new SpareAddresses(run.loop(), cluster.capacities());
             ApiLimits limits = new ApiLimits(run, cluster, topology, spare);
-            ApiSafetyChecker safety = new ApiSafetyChecker(run, cluster, topology, limits);
+            ApiSafetyChecker safety = new ApiSafetyChecker(run, cluster, topology, spare, limits);
             topology.observers.addAll(List.of(limits, safety));
             cluster.listenToRows(limits::rowChanged);
             cluster.listenToRows(spare::rowChanged);
@@ -80,6 +80,7 @@ final class ApiSimulation {
                     verdict.failures,
                     verdict.counts,
                     verdict.excused,
+                    verdict.fullPoolUse,
                     run.trace().scenarios(),
                     safety.logins(),
                     run.loop().tasks());

@@ -67,6 +67,7 @@ final class RadiusSimulation {
             List<Violation> failures,
             Map<Kind, Integer> counts,
             Map<Verdict.Excuse, Integer> excused,
+            List<Integer> fullPoolUse,
             Set<Enum<?>> scenarios,
             int logins,
             long tasks) {}
@@ -109,6 +110,7 @@ final class RadiusSimulation {
                     verdict.failures,
                     verdict.counts,
                     verdict.excused,
+                    verdict.fullPoolUse,
                     run.trace().scenarios(),
                     quality.logins(),
                     run.loop().tasks());

@@ -24,6 +24,7 @@ final class SafetyChecker implements Observer {
     private final SimulatedCluster cluster;
     private final SessionTables tables;
     private final Leases leases;
+    private final SpareAddresses spare;
     private final Lookalikes lookalikes;
     private final Limits limits;
 
@@ -38,6 +39,7 @@ final class SafetyChecker implements Observer {
         this.cluster = cluster;
         this.tables = seen.tables();
         this.leases = seen.leases();
+        this.spare = seen.spare();
         this.lookalikes = new Lookalikes(run.isp(), seen.heard());
         this.limits = limits;
     }
@@ -67,12 +69,18 @@ final class SafetyChecker implements Observer {
     }
 
     private void duplicated(AddressUse earlier, Connection later) {
-        run.finding(Kind.ADDRESS_ON_TWO_LINES, earlier.line, earlier.address)
+        Exemption excuse = run.finding(Kind.ADDRESS_ON_TWO_LINES, earlier.line, earlier.address)
                 .unless(
                         Exemption.LOOKALIKE_LINE,
                         lookalikes.areIndistinguishable(later.line(), later.login(), earlier.connection))
                 .unless(limits.ofDuplicate(earlier, later))
                 .report(later.line() + " and " + earlier.line + " use " + earlier.address);
+        if (excuse == Exemption.FULL_POOL) {
+            run.verdict()
+                    .fullPoolUse
+                    .add(spare.percentOfFamily(
+                            earlier.address, tables.current().stream().map(use -> use.address)));
+        }
         leases.latest(earlier.address).isDisputed = true;
     }
 

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashSet;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -27,6 +28,7 @@ final class Tally {
     private final Map<Kind, Integer> counts = new EnumMap<>(Kind.class);
     private final Map<Kind, Integer> affectedRuns = new EnumMap<>(Kind.class);
     private final Map<Exemption, Map<Kind, Integer>> excused = new EnumMap<>(Exemption.class);
+    private final IntSummaryStatistics fullPoolUse = new IntSummaryStatistics();
     private final Set<Enum<?>> scenarios = new HashSet<>();
     private final NavigableMap<Long, RadiusSimulation.Result> failed = new TreeMap<>();
 
@@ -73,6 +75,7 @@ final class Tally {
     private synchronized void add(Setup setup, RadiusSimulation.Result result, Consumer<String> progress) {
         runs++;
         logins += result.logins();
+        result.fullPoolUse().forEach(fullPoolUse::accept);
         scenarios.addAll(result.scenarios());
         result.counts().forEach((kind, count) -> {
             counts.merge(kind, count, Integer::sum);
@@ -161,6 +164,14 @@ final class Tally {
         for (Exemption exemption : excused.keySet()) {
             text.append(String.format(
                     Locale.ROOT, "%-9s %-27s %s\n", exemption.category, exemption, excused.get(exemption)));
+        }
+        if (fullPoolUse.getCount() > 0) {
+            text.append(String.format(
+                    Locale.ROOT,
+                    "At the duplicates of FULL_POOL, sessions used %d to %d %% of the addresses, and %.0f %% on average.\n",
+                    fullPoolUse.getMin(),
+                    fullPoolUse.getMax(),
+                    fullPoolUse.getAverage()));
         }
         rateLines().forEach(line -> text.append(line).append('\n'));
         return text.toString();

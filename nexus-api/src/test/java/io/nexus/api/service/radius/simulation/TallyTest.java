@@ -77,7 +77,8 @@ class TallyTest {
                     .getOrDefault(setup.seed(), List.of())
                     .forEach(kind -> run.finding(kind, null, null).report("a wrong result"));
             Verdict verdict = run.verdict();
-            return new RadiusSimulation.Result("", verdict.failures, verdict.counts, verdict.excused, Set.of(), 1, 0);
+            return new RadiusSimulation.Result(
+                    "", verdict.failures, verdict.counts, verdict.excused, verdict.fullPoolUse, Set.of(), 1, 0);
         });
     }
 

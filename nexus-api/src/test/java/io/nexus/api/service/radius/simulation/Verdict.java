@@ -62,6 +62,9 @@ final class Verdict {
     final Map<Kind, Integer> counts = new EnumMap<>(Kind.class);
     final Map<Excuse, Integer> excused = new HashMap<>();
 
+    /** For each duplicate that {@link Exemption#FULL_POOL} has excused, the percentage of the addresses that sessions really used. */
+    final List<Integer> fullPoolUse = new ArrayList<>();
+
     private final Population population;
     private final Trace trace;
 
