@@ -195,8 +195,22 @@ final class SafetyChecker implements Observer {
                                 && answer.refusal() != Reason.SEGMENT_RECOVERING
                                 && (login.bng().profile.looksLikeTwins()
                                         || own.stream().anyMatch(lease -> lease.isDisputed)))
+                .unless(Exemption.ONE_LINE_POLICY, passesForSecondLine(connection, login, answer))
                 .report(line + " uses " + connection.addresses().values() + " and got " + answer);
         others.forEach(grant -> readdressed.put(grant, excuse));
+    }
+
+    /** The pool of the missing family has no lease by which it could recognize the session, but knows another line of its name. */
+    private boolean passesForSecondLine(Connection connection, Login login, Answer answer) {
+        AccessLine line = connection.line();
+        return answer.refusal() == Reason.SUBSCRIBER_LIMIT
+                && run.isp().rejectsSecondLine()
+                && login.visible().mac().isEmpty()
+                && login.visible().circuit().isEmpty()
+                && connection.addresses().size() < run.isp().families()
+                && tables.current().stream()
+                        .anyMatch(
+                                use -> !use.line.equals(line) && use.line.user().equals(line.user()));
     }
 
     /** True if only the holder of the connection's other lease led its reports to this one, and that name is lost. */
