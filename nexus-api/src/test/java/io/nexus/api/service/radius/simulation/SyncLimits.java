@@ -126,7 +126,9 @@ final class SyncLimits implements ApiObserver {
         }
         return session.gateways.stream().anyMatch(gateway -> isUnknownAndCutOff(gateway, pool))
                 ? Exemption.UNKNOWN_CUT_OFF_BNG
-                : hasEndedWait ? Exemption.OPERATOR_ORDER : null;
+                : hasEndedWait && !progress.hasTableAfter(session.bng.id, pool.segment(), repairedMillis)
+                        ? Exemption.OPERATOR_ORDER
+                        : null;
     }
 
     /** True if a former BNG of the session has restarted, and the pool's segment still lacks a table in which the standby lists it. */

@@ -3,6 +3,7 @@ package io.nexus.api.service.radius.simulation;
 import io.nexus.api.service.radius.simulation.Violation.Kind;
 import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.UnitRow;
 import java.util.HashMap;
@@ -93,12 +94,29 @@ final class SyncSafetyChecker implements ApiObserver {
     void rowChanged(String address, @Nullable UnitRow row) {
         sessions().filter(session -> session.address.equals(address)).forEach(session -> {
             requireClaim(session);
+            if (isOnlyUser(session, row)) {
+                exposed.remove(session);
+            }
             if (!session.isStale()
                     && row != null
                     && row.claims().has(claim -> claim.isAt(session.bng.id) && claim.is(Claim.State.CONTESTED))) {
                 run.trace().reached(SyncScenario.LATE_GRANT_AFTER_MOVE);
             }
         });
+    }
+
+    /** True if the session has the lease, and no other session or grant has the address. An earlier limit then excuses nothing more. */
+    private boolean isOnlyUser(ApiSession session, @Nullable UnitRow row) {
+        return row instanceof AllocationRow lease
+                && lease.holder().subscriber().equals(session.subscriber.name)
+                && lease.claims().all().size() == 1
+                && lease.claims()
+                        .has(claim ->
+                                claim.isAt(session.bng.id) && claim.is(Claim.State.ACTIVE) && claim.isSynchronized())
+                && topology.sessions()
+                        .filter(other ->
+                                other.address.equals(session.address) || other.subscriber.equals(session.subscriber))
+                        .allMatch(session::equals);
     }
 
     /** This finds a fault even if no newcomer happens to take the address. */
