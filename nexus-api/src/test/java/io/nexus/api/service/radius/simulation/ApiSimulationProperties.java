@@ -21,6 +21,7 @@ class ApiSimulationProperties {
 
         System.out.println(tally.summary(level));
         tally.requirePass();
+        tally.requireWithin(ExemptionCeilings.read(), level);
         if (range.isFixed()) {
             assertThat(tally.scenarios())
                     .contains(ApiScenario.values())

@@ -96,6 +96,7 @@ class RadiusSimulationProperties {
 
         System.out.println(tally.summary(level));
         tally.requirePass();
+        tally.requireWithin(ExemptionCeilings.read(), level);
         if (range.isFixed()) {
             assertRatesOfTheRelease(population, tally);
         }

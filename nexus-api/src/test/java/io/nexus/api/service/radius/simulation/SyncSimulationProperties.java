@@ -102,6 +102,7 @@ class SyncSimulationProperties {
                 setup -> ApiSimulation.run(setup, fleet.apply(setup.seed())));
         System.out.println(tally.summary(FeatureLevel.HIGHEST));
         tally.requirePass();
+        tally.requireWithin(ExemptionCeilings.read(), FeatureLevel.HIGHEST);
         return tally;
     }
 

@@ -1,9 +1,11 @@
 package io.nexus.api.service.radius.simulation;
 
 import io.nexus.api.service.radius.simulation.Violation.Kind;
+import io.nexus.statemachine.model.FeatureLevel;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IntSummaryStatistics;
 import java.util.List;
@@ -122,6 +124,16 @@ final class Tally {
             String traces =
                     first.failures().stream().map(Violation::description).collect(Collectors.joining("\n\n"));
             throw new AssertionError("Failing seeds: " + failed.keySet() + "\n" + traces + "\n" + first.setup());
+        }
+    }
+
+    /** The ceilings describe the fixed seeds at the highest feature level, so any other range or level passes. */
+    synchronized void requireWithin(ExemptionCeilings ceilings, int featureLevel) {
+        if (range.isFixed() && featureLevel == FeatureLevel.HIGHEST) {
+            Map<Verdict.Excuse, Integer> totals = new HashMap<>();
+            excused.forEach((exemption, kinds) ->
+                    kinds.forEach((kind, count) -> totals.put(new Verdict.Excuse(kind, exemption), count)));
+            ceilings.require(population, totals);
         }
     }
 

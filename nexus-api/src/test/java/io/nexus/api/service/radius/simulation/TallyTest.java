@@ -69,6 +69,32 @@ class TallyTest {
         assertThatThrownBy(tally::requirePass).hasMessageContaining("-Dseed=100 has crashed");
     }
 
+    @Test
+    void ceilings_applyToTheSumOfTheFixedSeedsAtTheHighestLevelOnly() {
+        ExemptionCeilings ceilings =
+                new ExemptionCeilings(List.of("exemption kind example", "FULL_POOL ADDRESS_ON_TWO_LINES 3"));
+        Function<Setup, RadiusSimulation.Result> excusesOneDuplicate = setup -> {
+            Run run = new Run(setup);
+            run.finding(Kind.ADDRESS_ON_TWO_LINES, null, null)
+                    .unless(Exemption.FULL_POOL)
+                    .report("two lines");
+            return result(run.verdict());
+        };
+        Tally fixed = tally(FIXED, Population.IDENTIFIED, excusesOneDuplicate);
+
+        assertThatThrownBy(() -> fixed.requireWithin(ceilings, FeatureLevel.HIGHEST))
+                .hasMessageEndingWith("has excused 4 ADDRESS_ON_TWO_LINES, and its ceiling is 3");
+        fixed.requireWithin(ceilings, FeatureLevel.LEVEL_3);
+        for (SeedRange other : List.of(FRESH, new SeedRange(1, 10, 4, false))) {
+            tally(other, Population.IDENTIFIED, excusesOneDuplicate).requireWithin(ceilings, FeatureLevel.HIGHEST);
+        }
+    }
+
+    private static RadiusSimulation.Result result(Verdict verdict) {
+        return new RadiusSimulation.Result(
+                "", verdict.failures, verdict.counts, verdict.excused, verdict.fullPoolUse, Set.of(), 1, 0);
+    }
+
     /** Each run finds the violations that are listed for its seed, in that order. */
     private static Tally tally(SeedRange range, Population population, Map<Long, List<Kind>> violations) {
         return tally(range, population, setup -> {
@@ -76,9 +102,7 @@ class TallyTest {
             violations
                     .getOrDefault(setup.seed(), List.of())
                     .forEach(kind -> run.finding(kind, null, null).report("a wrong result"));
-            Verdict verdict = run.verdict();
-            return new RadiusSimulation.Result(
-                    "", verdict.failures, verdict.counts, verdict.excused, verdict.fullPoolUse, Set.of(), 1, 0);
+            return result(run.verdict());
         });
     }
 
