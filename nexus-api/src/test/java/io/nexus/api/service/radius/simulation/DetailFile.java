@@ -98,6 +98,11 @@ final class DetailFile {
                 && (packet.equals(entry.packet()) || entry.writtenMillis() <= writtenByMillis);
     }
 
+    /** True while new reports wait behind old ones, which the reader replays without their time in the file. */
+    boolean hasUndatedBacklog() {
+        return mode == Mode.QUEUE && !addsDelayTime && replayed != null && !entries.isEmpty();
+    }
+
     private void replayNext() {
         Entry entry = entries.peek();
         if (entry == null) {

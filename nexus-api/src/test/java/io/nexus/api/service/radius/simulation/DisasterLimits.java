@@ -7,7 +7,6 @@ import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -17,16 +16,16 @@ import org.jspecify.annotations.Nullable;
  * the wait. If the pool still knows a running session of its BNG, that time counts from the return of the BNG's accounting.
  */
 final class DisasterLimits implements Limits {
-    /** These end a restored lease too early. They leave its address suspect, so only a full pool may give it to another line. */
-    private static final Set<Exemption> EARLY_ENDS =
-            Set.of(Exemption.FORGOTTEN_SIBLING, Exemption.MISDATED_REPLAY, Exemption.RELEARNT_NAME);
+    /** These end a lease too early. They leave its address suspect, so only a full pool may give it to another line. */
+    private static final Set<Exemption> EARLY_ENDS = Set.of(
+            Exemption.FORGOTTEN_SIBLING, Exemption.MISDATED_REPLAY, Exemption.RELEARNT_NAME, Exemption.UNDATED_BACKLOG);
 
     private final Run run;
     private final EventLoop loop;
     private final SimulatedCluster cluster;
     private final SessionTables tables;
     private final SpareAddresses spare;
-    private final BooleanSupplier isMisdatedReplay;
+    private final DetailFile detailFile;
     private final IdentityHashMap<Packet, Long> receivedMillis = new IdentityHashMap<>();
 
     /** The lines whose latest report has conflicted with a restored lease. */
@@ -37,8 +36,8 @@ final class DisasterLimits implements Limits {
 
     private long repairedMillis;
 
-    DisasterLimits(Run run, SimulatedCluster cluster, Observations seen, BooleanSupplier isMisdatedReplay) {
-        this.isMisdatedReplay = isMisdatedReplay;
+    DisasterLimits(Run run, SimulatedCluster cluster, Observations seen, DetailFile detailFile) {
+        this.detailFile = detailFile;
         this.run = run;
         this.loop = run.loop();
         this.cluster = cluster;
@@ -180,8 +179,14 @@ final class DisasterLimits implements Limits {
     @Override
     public @Nullable Exemption ofLeaseEnd(AddressUse use, @Nullable UnitRow row) {
         Packet cause = loop.cause();
-        if (use.hasOutlivedLoss && isMisdatedReplay.getAsBoolean()) {
+        if (use.hasOutlivedLoss && detailFile.isMisdated(cause, cluster.clocks.wrongUntilMillis())) {
             use.loseProtection(Exemption.MISDATED_REPLAY, loop.now());
+        }
+        boolean hasExpiredAsSuspect = cause == null && row != null && row.suspicion() != null;
+        if (hasExpiredAsSuspect
+                && detailFile.hasUndatedBacklog()
+                && !use.connection.wasAcknowledgedBefore(loop.now())) {
+            use.loseProtection(Exemption.UNDATED_BACKLOG, loop.now());
         }
         boolean isStopOfSibling = cause != null
                 && cause.isStop()

@@ -60,11 +60,7 @@ final class DisasterSchedule implements FaultSchedule {
         this.history = history;
         random = run.scheduleRandom();
         server = new RadiusServer(run, cluster, outages);
-        limits = new DisasterLimits(
-                run,
-                cluster,
-                seen,
-                () -> server.detailFile().isMisdated(loop.cause(), cluster.clocks.wrongUntilMillis()));
+        limits = new DisasterLimits(run, cluster, seen, server.detailFile());
     }
 
     @Override

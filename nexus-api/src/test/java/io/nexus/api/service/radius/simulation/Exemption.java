@@ -33,6 +33,8 @@ enum Exemption {
     FORGOTTEN_SIBLING(Category.SAFETY),
     /** A replayed packet seems newer than a restored session, because it omits its delay or the nodes' clocks were wrong. */
     MISDATED_REPLAY(Category.SAFETY),
+    /** A session's reports wait in a buffer that replays older ones without their delay, so its lease expires for want of a Start. */
+    UNDATED_BACKLOG(Category.SAFETY),
     /** A BNG has given the id of a restored session to a new login that looks the same. */
     RESTORED_SESSION_ID(Category.SAFETY, Population.ORDINARY),
     /** A learning pool cannot find a session that authenticates again by its user name, session id and BNG. */
