@@ -58,6 +58,9 @@
     <!-- fuzz tests, profile fuzz only -->
     <jazzer.version>0.30.0</jazzer.version>
     <exec-plugin.version>3.5.0</exec-plugin.version>
+    <!-- mutation testing, profile mutants only -->
+    <pitest.version>1.30.2</pitest.version>
+    <pitest-junit5.version>1.2.3</pitest-junit5.version>
     <!-- build; the newest that run on JDK 17 and Maven 3.8 -->
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
@@ -398,6 +401,32 @@
                 </configuration>
               </execution>
             </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- PIT with its default mutators. .ci/mutants runs it, and sets targetClasses and targetTests. -->
+    <profile>
+      <id>mutants</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <version>${pitest.version}</version>
+            <dependencies>
+              <dependency><groupId>org.pitest</groupId><artifactId>pitest-junit5-plugin</artifactId><version>${pitest-junit5.version}</version></dependency>
+            </dependencies>
+            <configuration>
+              <!-- A module without any of the classes is only compiled. -->
+              <failWhenNoMutations>false</failWhenNoMutations>
+              <outputFormats><format>CSV</format><format>XML</format><format>HTML</format></outputFormats>
+              <!-- A timeout counts as a kill, so the limit has to cover a cold JVM on a busy machine. -->
+              <timeoutConstant>10000</timeoutConstant>
+              <parseSurefireConfig>false</parseSurefireConfig>
+              <parseSurefireArgLine>false</parseSurefireArgLine>
+              <argLine>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Djava.net.preferIPv4Stack=true</argLine>
+            </configuration>
           </plugin>
         </plugins>
       </build>

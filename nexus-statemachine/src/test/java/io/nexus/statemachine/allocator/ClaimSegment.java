@@ -34,7 +34,7 @@ public final class ClaimSegment {
     /** {@code silent_bng_max}, in seconds. */
     public static final int SILENCE = 3_600;
 
-    public final TestSegment segment = new TestSegment();
+    public final TestSegment segment;
 
     /** Creates a pool that gives out its lowest free address, and holds no address after a release. */
     public ClaimSegment() {
@@ -42,6 +42,11 @@ public final class ClaimSegment {
     }
 
     public ClaimSegment(PoolSpec pool) {
+        this(new TestSegment(), pool);
+    }
+
+    public ClaimSegment(TestSegment segment, PoolSpec pool) {
+        this.segment = segment;
         segment.with(POOL, pool);
         segment.accepted(new ExpiryCommand.SetLimits(
                 new ExpiryLimits(SILENCE * 1_000L, 60_000).at(FeatureLevel.LEVEL_4, false)));
@@ -77,6 +82,11 @@ public final class ClaimSegment {
         segment.accepted(new LearningCommand.Begin(POOL, segment.newId(), 0, 0));
         segment.accepted(new LearningCommand.End(POOL, false));
         segment.pass(1);
+    }
+
+    /** Returns the address with this number in the pool's network, which starts at 10.0.0.0. */
+    public static Prefix address(int unit) {
+        return TestSegment.address("10.0.0." + unit);
     }
 
     /** Releases the lease without a gateway id, as an operator does. */

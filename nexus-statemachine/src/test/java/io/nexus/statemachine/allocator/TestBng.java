@@ -14,6 +14,7 @@ import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.TableToken;
 import io.nexus.statemachine.rows.RowKeys;
 import java.util.ArrayList;
@@ -43,6 +44,12 @@ public record TestBng(TestSegment segment, String gateway, long process) {
         List<Allocation> allocations = ((Outcome.Accepted) outcome).allocations();
         assertThat(allocations).hasSize(1);
         return allocations.get(0);
+    }
+
+    /** Returns the reason of an outcome, which must be a rejection. */
+    public static Reason refused(Outcome outcome) {
+        assertThat(outcome).isInstanceOf(Outcome.Rejected.class);
+        return ((Outcome.Rejected) outcome).reason();
     }
 
     /** Returns a request for this address, or for any if it is null. A lease time of 0 selects the pool's. */

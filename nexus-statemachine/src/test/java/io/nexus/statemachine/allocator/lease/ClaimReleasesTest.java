@@ -11,6 +11,8 @@ import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Identity;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which claim the release of a BNG means, and whether the release proves the end of that claim. */
 final class ClaimReleasesTest {
@@ -56,5 +58,19 @@ final class ClaimReleasesTest {
 
         assertThat(bng.call().asked()).containsExactly(ann.prefix());
         assertThat(pool.fill()).hasSize(3).doesNotContain(ann.prefix());
+    }
+
+    /** The generation of a first grant identifies the session, but a BNG that synchronizes must also quote its token. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void releaseWithATokenFromBeforeTheGrant_endsOnlyTheLeaseOfABngThatDoesNotSynchronize(boolean synchronizes) {
+        if (synchronizes) {
+            bng.list();
+        }
+        Allocation ann = bng.allocate("ann");
+
+        bng.release(ann, ann.generation(), new Token(TestSegment.SEGMENT, ann.incarnation(), ann.seq() - 1));
+
+        assertThat(pool.isLeased(ann)).isEqualTo(synchronizes);
     }
 }

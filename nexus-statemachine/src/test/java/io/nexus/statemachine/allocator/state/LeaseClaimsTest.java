@@ -4,13 +4,16 @@ import static io.nexus.statemachine.allocator.ClaimSegment.TTL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.statemachine.allocator.ClaimSegment;
+import io.nexus.statemachine.allocator.TestBng;
 import io.nexus.statemachine.allocator.TestSegment;
+import io.nexus.statemachine.command.Reclaim;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Claims;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Prefix;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -37,5 +40,21 @@ final class LeaseClaimsTest {
 
         pool.run(2);
         assertThat(pool.fill()).containsExactly(address);
+    }
+
+    /** The restored row knew ann's session only as a conflict. Her reclaim shows that she was given the address. */
+    @Test
+    void reclaimOfARestoredLease_keepsOnlyTheClaimsOfOtherSubscribersAsLapsedOnes() {
+        TestBng bng = pool.bng("bng-1");
+        Allocation bob = pool.bng("bng-2").allocate("bob");
+        Reclaim ann = bng.inUse("ann", bob.prefix(), 41);
+        bng.list(ann);
+        pool.loseWrites();
+
+        TestBng.granted(bng.send(ann));
+
+        assertThat(pool.row(bob).claims().all())
+                .extracting(claim -> claim.gateway() + " " + claim.state())
+                .containsExactly("bng-2 DISPLACED", "bng-1 ACTIVE");
     }
 }

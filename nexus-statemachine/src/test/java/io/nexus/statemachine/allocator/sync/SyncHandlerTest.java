@@ -1,16 +1,22 @@
 package io.nexus.statemachine.allocator.sync;
 
+import static io.nexus.statemachine.allocator.ClaimSegment.POOL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.statemachine.allocator.ClaimSegment;
 import io.nexus.statemachine.allocator.TestBng;
 import io.nexus.statemachine.allocator.TestSegment;
+import io.nexus.statemachine.command.ClaimCommand;
+import io.nexus.statemachine.command.LearningCommand;
+import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.TableToken;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests which tables and answers of a BNG may end its claims. */
+/** Tests which tables and answers of a BNG may end its claims, and what the response asks of the BNG. */
 final class SyncHandlerTest {
     private final ClaimSegment pool = new ClaimSegment();
     private final TestSegment segment = pool.segment;
@@ -56,5 +62,67 @@ final class SyncHandlerTest {
 
         assertThat(bng.list().wantsTable()).isFalse();
         assertThat(pool.isLeased(ann)).isFalse();
+    }
+
+    @Test
+    void waiverOfOneBng_keepsThePoolWaitingForAnother() {
+        bng.list();
+        bng.allocate("ann");
+        TestBng other = pool.bng("bng-2");
+        other.list();
+        other.allocate("bob");
+        segment.accepted(new LearningCommand.Begin(POOL, 1, 0, 0));
+        pool.run(60, bng, other);
+
+        segment.accepted(new SyncCommand.Waive(POOL, bng.gateway()));
+        assertThat(bng.send(bng.request(Identity.of("carl"), null, 0))).isInstanceOf(Outcome.Rejected.class);
+
+        segment.accepted(new SyncCommand.Waive(POOL, other.gateway()));
+        assertThat(pool.isLeased(bng.allocate("carl"))).isTrue();
+    }
+
+    /** The node that took the table did not know the pool yet. */
+    @Test
+    void learningPoolThatACompleteTableHasLeftOut_asksForAnother() {
+        segment.accepted(new LearningCommand.Begin(POOL, 1, 60_000, 0));
+        segment.pass(1);
+        TableToken token = callWithoutPools(null).token();
+        assertThat(callWithoutPools(bng.page(token, List.of(), List.of())).wantsTable()).isFalse();
+
+        assertThat(bng.call().wantsTable()).isTrue();
+    }
+
+    /** The call that makes a table due also returns its token, so both have the same time. */
+    @Test
+    void sessionToEnd_isNamedOnceTheTableOfTheFirstTokenIsComplete_alsoDuringTheNextTable() {
+        Allocation ann = bng.allocate("ann");
+        TableToken first = bng.call().token();
+        segment.accepted(new ClaimCommand.Disconnect(POOL, ann.holder(), 0));
+        assertThat(bng.call().endings()).isEmpty();
+        bng.list(first, ann);
+
+        SyncCommand.Page page = new SyncCommand.Page(bng.token(), 99, 0, false, 0, List.of(), List.of(), List.of());
+
+        assertThat(bng.call(page).endings()).extracting(SyncCommand.Ending::address).containsExactly(ann.prefix());
+    }
+
+    @Test
+    void sessionToEnd_isNamedToANewProcessOnceItHasSentATable() {
+        bng.list();
+        Allocation ann = bng.allocate("ann");
+        segment.accepted(new ClaimCommand.Disconnect(POOL, ann.holder(), 0));
+        segment.pass(1);
+        TestBng restarted = bng.otherProcess();
+        Outcome.Synchronized first = restarted.call();
+        assertThat(first.endings()).isEmpty();
+
+        assertThat(restarted.list(first.token(), ann).endings())
+                .extracting(SyncCommand.Ending::address)
+                .containsExactly(ann.prefix());
+    }
+
+    private Outcome.Synchronized callWithoutPools(SyncCommand.Page page) {
+        return (Outcome.Synchronized)
+                segment.apply(new SyncCommand.Call(bng.gateway(), 0, bng.process(), List.of(), page));
     }
 }
