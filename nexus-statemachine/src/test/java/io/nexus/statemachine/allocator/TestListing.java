@@ -13,8 +13,12 @@ import java.util.List;
 public record TestListing(TestSegment segment, String bng) {
     /** Begins a listing now, and applies one step to an address that it has under this user name. */
     public ListingStep.Verdict apply(ListingStep.Action action, Prefix address, String userName) {
-        TableToken token = step(ListingStep.Action.BEGIN, new TableToken(0, 0, 0, 0), List.of()).token();
-        return step(action, token, List.of(new ListingStep.Entry(address, userName))).findings().get(0).verdict();
+        TableToken token = step(ListingStep.Action.BEGIN, new TableToken(0, 0, 0, 0), List.of())
+                .token();
+        return step(action, token, List.of(new ListingStep.Entry(address, userName)))
+                .findings()
+                .get(0)
+                .verdict();
     }
 
     private Outcome.Compared step(ListingStep.Action action, TableToken token, List<ListingStep.Entry> entries) {

@@ -132,7 +132,8 @@ final class ClaimReclaimsTest {
 
         Envelope reclaim = new Envelope(segment.newId(), new ClaimCommand.Call(bng.inUse(ann)));
 
-        assertThat(TestBng.refused(segment.applyUnchecked(List.of(reclaim)).outcomes().get(0)))
+        assertThat(TestBng.refused(
+                        segment.applyUnchecked(List.of(reclaim)).outcomes().get(0)))
                 .isEqualTo(Reason.POOL_EXHAUSTED);
     }
 

@@ -75,9 +75,11 @@ final class AddressSelectorTest {
     @CsvSource({"SOFT, 10", "STRICT, 70"})
     void fullPool_grantsAReleasedAddressAtTheMomentThatItNamesInItsRejection(HoldPolicy policy, int seconds) {
         TestSegment full = new TestSegment()
-                .with(POOL, TestSegment.with(
-                        TestSegment.spec("10.0.0.0/30", 32, 0),
-                        new PoolTerms(AllocPolicy.LOWEST, policy, 60, 10, 600, 30, 0, 86_400)));
+                .with(
+                        POOL,
+                        TestSegment.with(
+                                TestSegment.spec("10.0.0.0/30", 32, 0),
+                                new PoolTerms(AllocPolicy.LOWEST, policy, 60, 10, 600, 30, 0, 86_400)));
         Allocation ann = full.allocation(TestSegment.allocate(POOL, "ann"));
         full.accepted(TestSegment.release(POOL, "ann"));
 
@@ -94,7 +96,8 @@ final class AddressSelectorTest {
         listing.apply(ListingStep.Action.PROTECT, LISTED, "bob");
 
         segment.rejected(TestSegment.exactly(POOL, "ann", LISTED), Reason.ADDRESS_HELD);
-        assertThat(segment.allocation(TestSegment.exactly(POOL, "bob", LISTED)).prefix()).isEqualTo(LISTED);
+        assertThat(segment.allocation(TestSegment.exactly(POOL, "bob", LISTED)).prefix())
+                .isEqualTo(LISTED);
     }
 
     @Test
@@ -104,7 +107,8 @@ final class AddressSelectorTest {
         segment.clock += SILENCE * 1_000L - 1;
         segment.rejected(TestSegment.exactly(POOL, "ann", LISTED), Reason.ADDRESS_HELD);
         segment.clock++;
-        assertThat(segment.allocation(TestSegment.exactly(POOL, "ann", LISTED)).prefix()).isEqualTo(LISTED);
+        assertThat(segment.allocation(TestSegment.exactly(POOL, "ann", LISTED)).prefix())
+                .isEqualTo(LISTED);
     }
 
     @ParameterizedTest

@@ -87,7 +87,8 @@ final class SyncHandlerTest {
         segment.accepted(new LearningCommand.Begin(POOL, 1, 60_000, 0));
         segment.pass(1);
         TableToken token = callWithoutPools(null).token();
-        assertThat(callWithoutPools(bng.page(token, List.of(), List.of())).wantsTable()).isFalse();
+        assertThat(callWithoutPools(bng.page(token, List.of(), List.of())).wantsTable())
+                .isFalse();
 
         assertThat(bng.call().wantsTable()).isTrue();
     }
@@ -103,7 +104,9 @@ final class SyncHandlerTest {
 
         SyncCommand.Page page = new SyncCommand.Page(bng.token(), 99, 0, false, 0, List.of(), List.of(), List.of());
 
-        assertThat(bng.call(page).endings()).extracting(SyncCommand.Ending::address).containsExactly(ann.prefix());
+        assertThat(bng.call(page).endings())
+                .extracting(SyncCommand.Ending::address)
+                .containsExactly(ann.prefix());
     }
 
     @Test
