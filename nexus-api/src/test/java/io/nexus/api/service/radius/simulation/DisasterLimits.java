@@ -185,6 +185,7 @@ final class DisasterLimits implements Limits {
         boolean hasExpiredAsSuspect = cause == null && row != null && row.suspicion() != null;
         if (hasExpiredAsSuspect
                 && detailFile.hasUndatedBacklog()
+                && loop.now() - use.login.sentMillis() >= run.isp().shortestLeaseMillis()
                 && !use.connection.wasAcknowledgedBefore(loop.now())) {
             use.loseProtection(Exemption.UNDATED_BACKLOG, loop.now());
         }

@@ -96,6 +96,7 @@ final class SyncSafetyChecker implements ApiObserver {
             requireClaim(session);
             if (isOnlyUser(session, row)) {
                 exposed.remove(session);
+                affected.remove(session);
             }
             if (!session.isStale()
                     && row != null
