@@ -8,9 +8,6 @@ attempts=.nexus/ci/release/attempts-since-$newest_release.txt
 mkdir -p "$(dirname "$attempts")"
 touch "$attempts"
 
-# These stages are long and have few inputs. The newest release has passed them, and that result stands until an input changes.
-inherited=' tours kubernetes systemd '
-
 # Usage: record_attempt STAGE COMMIT SEED RESULT
 record_attempt() {
   echo "$*" >>"$attempts"
@@ -18,9 +15,7 @@ record_attempt() {
 
 # Prints the commit, the seed and the result of a stage's last attempt, and the number of its attempts.
 last_attempt() {
-  local none='- - none'
-  if [[ $inherited == *" $1 "* ]]; then none="$newest_release - passed"; fi
-  awk -v stage="$1" -v last="$none" '$1 == stage { last = $2 " " $3 " " $4; count++ } END { print last, count + 0 }' "$attempts"
+  awk -v stage="$1" -v last='- - none' '$1 == stage { last = $2 " " $3 " " $4; count++ } END { print last, count + 0 }' "$attempts"
 }
 
 # Prints the base seed of a stage's last attempt if that has failed.

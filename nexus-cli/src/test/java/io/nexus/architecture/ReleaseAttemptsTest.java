@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -50,10 +49,8 @@ final class ReleaseAttemptsTest {
     }
 
     @Test
-    void firstRun_skipsOnlyTheStagesThatInheritTheResultOfTheRelease() throws Exception {
-        commit(ALLOCATOR);
-        List<String> expected = new ArrayList<>(allStages());
-        expected.removeAll(List.of("tours", "kubernetes", "systemd"));
+    void firstRun_runsAllStages_andTheSecondNone() throws Exception {
+        List<String> expected = allStages();
 
         assertThat(release().exitCode()).isZero();
         assertThat(stagesThatRan()).containsExactlyInAnyOrderElementsOf(expected);
@@ -69,8 +66,12 @@ final class ReleaseAttemptsTest {
         Result result = release();
         assertThat(stagesThatRan()).containsExactly("kubernetes");
         String head = succeed("git rev-parse --short HEAD").strip();
-        assertThat(result.output()).containsPattern("kubernetes +" + head + " +1 +passed");
+        assertThat(result.output()).containsPattern("kubernetes +" + head + " +2 +passed");
         assertThat(result.output()).containsPattern("faults +(?!" + head + ")\\w+ +1 +passed");
+
+        commit("nexus-api/src/test/resources/radius-scripts/new.txt");
+        release();
+        assertThat(stagesThatRan()).containsExactlyInAnyOrder("radius-seeds", "api-seeds", "sync-seeds");
 
         commit("some/new/file");
         assertThat(release("--status").exitCode()).isOne();
@@ -103,6 +104,19 @@ final class ReleaseAttemptsTest {
         assertThat(release("faults").exitCode()).isZero();
 
         assertThat(release("--status").output()).containsPattern("faults +- +0 +has not run");
+    }
+
+    @Test
+    void failureWithAChosenSeed_orAnUncommittedChange_failsTheStatus() throws Exception {
+        release();
+        assertThat(release("--status").exitCode()).isZero();
+        Files.writeString(clone.resolve("pom.xml"), "changed");
+        assertThat(release("--status").exitCode()).isOne();
+        succeed("git checkout pom.xml");
+
+        Files.createFile(clone.resolve(".nexus/fail-api-seeds"));
+        bash("BASE_SEED=5 bash .ci/release api-seeds");
+        assertThat(release("--status").output()).containsPattern("api-seeds .* failed with the base seed 5");
     }
 
     @Test
