@@ -103,10 +103,15 @@ final class SafetyChecker implements Observer {
                         || (use.line.hasHad(Exemption.LOST_WRITES)
                                 && !cause.isAccessRequest()
                                 && use.line.equals(cause.line())));
+        // A login that finds no spare address expires an overdue lease itself, before the timer does.
+        boolean mayHaveExpired = cause == null
+                || (cause.isAccessRequest()
+                        && !spare.hasSpareSince(
+                                Answer.attributeOf(use.address), run.loop().now(), cluster.reservations()));
         Exemption excuse = run.finding(Kind.LEASE_ENDED_IN_USE, use.line, use.address)
                 .unless(Exemption.LEASE_PASSED_ON, isPassedOn && run.featureLevel() >= FeatureLevel.LEVEL_2)
                 .unless(limits.ofLeaseEnd(use, row))
-                .unless(Exemption.RELEARNT_NAME, (cause == null || cause.isStop()) && isCutOffFromReports(use))
+                .unless(Exemption.RELEARNT_NAME, (mayHaveExpired || cause.isStop()) && isCutOffFromReports(use))
                 .report(use.line + " uses " + use.address);
         if (excuse != Exemption.LEASE_PASSED_ON) {
             use.whyLeaseEnded = excuse;
