@@ -84,7 +84,7 @@ final class SyncingBng implements AutoCloseable {
         for (JsonNode sync : new ObjectMapper()
                 .readTree(operator.apply(new String[] {"bng", "list", "-o", "json"}))
                 .findValues("sync")) {
-            if (sync.isObject()) {
+            if (sync.path("last_call_ms").asLong() > 0) { // the RADIUS BNGs are listed too, with zeros
                 return sync;
             }
         }
