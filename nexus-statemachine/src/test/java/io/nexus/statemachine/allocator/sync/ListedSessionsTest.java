@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.statemachine.allocator.ClaimSegment;
 import io.nexus.statemachine.allocator.TestBng;
 import io.nexus.statemachine.allocator.TestSegment;
+import io.nexus.statemachine.command.Reclaim;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.TableToken;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.RowKeys;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests the claims that the sessions of a table get. */
@@ -30,5 +34,21 @@ final class ListedSessionsTest {
         assertThat(pool.row(ann).claims().all())
                 .extracting(claim -> claim.gateway() + " " + claim.state())
                 .containsExactly("bng-1 ACTIVE", "bng-2 CONTESTED");
+    }
+
+    /** The ids are stored, so replicas of two releases must number the leases of one page alike. */
+    @Test
+    void leasesThatOnePageCreates_getAscendingIds() {
+        List<Reclaim> sessions =
+                List.of(bng.inUse("ann", ClaimSegment.address(0), 1), bng.inUse("bob", ClaimSegment.address(1), 1));
+
+        bng.call(bng.page(bng.token(), sessions, List.of()));
+
+        assertThat(leaseIdOf(1)).isEqualTo(leaseIdOf(0) + 1);
+    }
+
+    private long leaseIdOf(long unit) {
+        return AllocationRow.decode(segment.rows.get(RowKeys.allocation(ClaimSegment.POOL, unit)))
+                .commandId();
     }
 }
