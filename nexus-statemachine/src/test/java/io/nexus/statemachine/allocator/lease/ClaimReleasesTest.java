@@ -73,4 +73,24 @@ final class ClaimReleasesTest {
 
         assertThat(pool.isLeased(ann)).isEqualTo(synchronizes);
     }
+
+    /** If the release has hit the second session, its BNG may notice that only at its deadline, and then needs time to reclaim. */
+    @Test
+    void unprovenRelease_leavesTheAddressSuspectForTwoLeaseTimes_althoughTheBngKeepsCalling() {
+        Allocation bob = bng.allocate("bob");
+        bng.allocate("ann");
+        Allocation ann = bng.allocate("ann");
+        bng.release(ann, ann.generation(), null);
+
+        for (int seconds = 0; seconds < 2 * TTL; seconds += 30) {
+            assertThat(pool.isSuspect(ann)).as("after %d s", seconds).isTrue();
+            pool.run(30);
+            bng.renew(bob);
+        }
+        pool.run(TTL / 2);
+        bng.renew(bob);
+        pool.run(TTL / 2);
+
+        assertThat(pool.isSuspect(ann)).isFalse();
+    }
 }

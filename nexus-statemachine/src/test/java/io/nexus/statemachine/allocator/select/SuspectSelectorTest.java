@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.statemachine.allocator.ClaimSegment;
 import io.nexus.statemachine.allocator.TestBng;
 import io.nexus.statemachine.allocator.TestSegment;
+import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.HoldPolicy;
 import org.junit.jupiter.api.Test;
@@ -24,5 +25,21 @@ final class SuspectSelectorTest {
         bng.release(ann);
 
         assertThat(bng.allocate("ann").prefix()).isNotEqualTo(ann.prefix());
+    }
+
+    /** Ann's earlier BNG measures her lease time with its own clock, which has not stepped. */
+    @Test
+    void fullPool_waitsForTheClaimOfAnEarlierBng_evenAfterAClockStep() {
+        Allocation ann = bng.allocate("ann");
+        other.release(other.allocate("ann"));
+
+        segment.pass(2 * TTL);
+        segment.accepted(new ExpiryCommand.SkipTime(segment.clock - 2 * TTL * 1_000L));
+
+        assertThat(pool.fill()).hasSize(3).doesNotContain(ann.prefix());
+        segment.pass(TTL - 1);
+        assertThat(pool.fill()).doesNotContain(ann.prefix());
+        segment.pass(3);
+        assertThat(pool.fill()).contains(ann.prefix());
     }
 }
