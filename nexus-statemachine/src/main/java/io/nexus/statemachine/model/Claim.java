@@ -10,6 +10,55 @@ import org.jspecify.annotations.Nullable;
  * Says that one BNG on the API may be using an address. A grant adds the claim, and only that BNG's own release proves its
  * end. Needs feature level 4.
  *
+ * <p>The {@link State} says how the BNG's session stands to the lease. These are all of its transitions. "This BNG" is the
+ * claim's, and "-" means that the BNG has no claim.
+ *
+ * <pre>
+ * From                 To            Trigger                                                     Class
+ * -                    OFFERED       An Offer to this BNG, unless it has a live session          ClaimGrants
+ * - or any             ACTIVE        An Allocate, Confirm or takeover by this BNG succeeds       ClaimGrants
+ *                                    A renewal with in_use gets the lease back                   ClaimReclaims
+ *                                    This BNG's table takes or creates the lease                 ListedSession
+ * OFFERED              ACTIVE        A Confirm without a gateway id may have been this BNG's     ClaimGrants
+ * CONTESTED            ACTIVE        The newer session's claim ends before that session came up  ClaimReleases
+ * ACTIVE               HANDED_OVER   Another BNG renews, reclaims or lists the same session      LeaseClaims
+ * ACTIVE, HANDED_OVER  CONTESTED     The holder gets a newer session at another BNG, by the API  LeaseClaims
+ *                                    or by RADIUS, and this BNG synchronizes
+ *                      DISPLACED     The same, and this BNG does not synchronize                 LeaseClaims
+ * DISCONNECTED         DISPLACED     The holder gets a newer session at another BNG              LeaseClaims
+ * CONTESTED            DISPLACED     The newer session renews, is listed or sends its Start      Claims
+ * - or any             CONTESTED     This BNG's table has a session that gets no lease           ListedSession
+ * - or any             DISPLACED     This BNG lists or reclaims another subscriber's address     ListedSession, ClaimReclaims
+ * any but OFFERED      DISPLACED     Another subscriber reclaims a restored lease's address      LeaseClaims
+ * ACTIVE, HANDED_OVER  DISCONNECTED  An operator disconnects the session                         ClaimGrants
+ * any                  DISCONNECTED  An operator releases the lease, and this BNG synchronizes   ClaimReleases
+ *                                    This BNG lists a session whose claim has the end RELEASED   ListedSession
+ * any                  -             This BNG's release proves the end of the session            ClaimReleases
+ *                                    The claim has ended, and the time for a reclaim is over     ClaimLiveness
+ *                                    This BNG does not synchronize, and uses the lease by RADIUS LeaseClaims
+ *                                    An operator has released it, and another subscriber's       LeaseClaims
+ *                                    lease of the address begins
+ *                                    The row has too many claims, so one stands for the oldest   LeaseClaims
+ * OFFERED              -             The owner declines, or a running session gets the address   ClaimReleases, ClaimReclaims
+ * </pre>
+ *
+ * <p>A claim can also end without proof. It then stays in the row and keeps its state, and its {@link End} says why:
+ *
+ * <pre>
+ * To                Trigger                                                                      Class
+ * UNPROVEN_RELEASE  A release or a RADIUS Stop of this BNG may be that of another session        ClaimReleases
+ *                   This BNG's table has the session, but the address has changed since          ListedSession
+ * UNLISTED          This BNG's complete table, or its answer to a question, lacks the session    ClaimSweeper
+ * GATEWAY_RELEASED  Somebody releases all leases of this BNG                                     LeaseClaims
+ * RELEASED          An operator releases the lease, and this BNG does not synchronize            ClaimReleases
+ * NONE              This BNG renews, reclaims or lists the session after all                     as above
+ * </pre>
+ *
+ * <p>A claim also lapses at its deadline, and then keeps the end NONE. Three further marks are independent of all this. A claim
+ * {@linkplain #isSynchronized has no deadline} once its BNG synchronizes, until that BNG is silent for {@code silent_bng_max}.
+ * Its grant may be a {@linkplain Grant#isRepeat repeat}. It has {@linkplain #otherHolder another holder} once the address has
+ * passed to another subscriber.
+ *
  * @param attachment the BNG and the circuit. The gateway id is empty if the claim stands for those that did not fit the row.
  * @param mac the device's MAC address as a number; 0 if unknown
  * @param otherHolder the subscriber of the BNG's session if that is not the holder of the row; otherwise null
@@ -76,6 +125,11 @@ public record Claim(
             }
         }
 
+        /** False for a grant that this log has not made: an imported or restored one, or one that a table has added. */
+        public boolean hasLogPosition() {
+            return seq != 0;
+        }
+
         public boolean isAfter(Token token) {
             return incarnation == token.incarnation() ? seq > token.seq() : incarnation > token.incarnation();
         }
@@ -120,8 +174,8 @@ public record Claim(
         return attachment.gateway();
     }
 
-    /** True if the claim has this state, and is for the holder of the row. */
-    public boolean is(State wanted) {
+    /** True if the claim is for the holder of the row, and has this state. */
+    public boolean isHolders(State wanted) {
         return state == wanted && otherHolder == null;
     }
 
@@ -132,7 +186,7 @@ public record Claim(
 
     /** True if the claim is that of the holder's newest session, which may renew or reclaim the lease. */
     public boolean mayContinue() {
-        return (is(State.ACTIVE) || is(State.HANDED_OVER)) && end != End.RELEASED;
+        return (isHolders(State.ACTIVE) || isHolders(State.HANDED_OVER)) && end != End.RELEASED;
     }
 
     /** True if the session may know this generation, or if the argument is 0. */

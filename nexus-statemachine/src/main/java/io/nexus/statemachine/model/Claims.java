@@ -69,7 +69,7 @@ public record Claims(List<Claim> all, int firstGeneration, boolean isProvisioned
 
     /** Returns the claims after the newest session has shown itself, so that the earlier ones have to end. */
     public Claims afterSessionCameUp() {
-        return changing(claim -> claim.is(Claim.State.CONTESTED), claim -> claim.in(Claim.State.DISPLACED));
+        return changing(claim -> claim.isHolders(Claim.State.CONTESTED), claim -> claim.in(Claim.State.DISPLACED));
     }
 
     public boolean hasRepeat(int generation) {
@@ -77,7 +77,7 @@ public record Claims(List<Claim> all, int firstGeneration, boolean isProvisioned
     }
 
     public boolean mayHaveNewestSession() {
-        return has(claim -> claim.is(Claim.State.ACTIVE) && claim.end() != Claim.End.UNLISTED);
+        return has(claim -> claim.isHolders(Claim.State.ACTIVE) && claim.end() != Claim.End.UNLISTED);
     }
 
     public Claims withAll(List<Claim> next) {

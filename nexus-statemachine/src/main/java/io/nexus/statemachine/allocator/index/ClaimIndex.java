@@ -112,7 +112,7 @@ public final class ClaimIndex {
                 || claim.otherHolder() != null
                 || claim.hasToEnd()
                 || claim.end() != Claim.End.NONE
-                || (claim.is(Claim.State.ACTIVE) && lease.claims().has(other -> other.is(Claim.State.CONTESTED)));
+                || (claim.isHolders(Claim.State.ACTIVE) && lease.claims().has(other -> other.isHolders(Claim.State.CONTESTED)));
     }
 
     /** Returns the units about which a BNG that synchronizes has to be asked. The caller must not modify them. */

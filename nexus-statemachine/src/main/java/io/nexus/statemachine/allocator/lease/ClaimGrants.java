@@ -52,7 +52,7 @@ public record ClaimGrants(BatchTransaction transaction, RenewHandler renewHandle
         boolean isOffer = lease.row().stage().isOffer();
         Claim earlier = claims.newest(claim -> claim.isAt(at.gateway())
                 && isLive(lease, claim)
-                && (claim.is(State.OFFERED) || (claim.is(State.ACTIVE) && !isOffer)));
+                && (claim.isHolders(State.OFFERED) || (claim.isHolders(State.ACTIVE) && !isOffer)));
         if (isOffer) {
             renewHandler.extend(lease, terms, lease.row().stage(), at);
         } else {
@@ -62,7 +62,7 @@ public record ClaimGrants(BatchTransaction transaction, RenewHandler renewHandle
         Claim next = earlier != null
                 ? earlier.on(at, mac).with(grant)
                 : new Claim(State.OFFERED, at, mac, null, grant, 0, 0, Claim.End.NONE);
-        if (next.is(State.OFFERED)) {
+        if (next.isHolders(State.OFFERED)) {
             next = next.renewed(
                     0, isOffer ? lease.row().expiresAtMillis() : terms.deadlineMillis(transaction.clockMillis()));
         }
@@ -84,7 +84,7 @@ public record ClaimGrants(BatchTransaction transaction, RenewHandler renewHandle
     Rejected overtaken(PoolState pool, UnitRow row, Attachment at) {
         long sentMillis = transaction.clockMillis() - transaction.call().ageMillis();
         return row.claims()
-                        .has(claim -> claim.is(State.ACTIVE)
+                        .has(claim -> claim.isHolders(State.ACTIVE)
                                 && !claim.isAt(at.gateway())
                                 && claim.grant().atMillis() > sentMillis)
                 ? Rejections.newerSession(Reason.RETRY_EXPIRED, pool, row.holder())
@@ -97,15 +97,15 @@ public record ClaimGrants(BatchTransaction transaction, RenewHandler renewHandle
         String gateway = at.gateway();
         Claims others = claims.without(claim -> claim.isAt(gateway));
         Claim latest = claims.newest(claim -> claim.isAt(gateway));
-        Claim session = claims.newest(claim -> claim.isAt(gateway) && claim.is(State.ACTIVE) && claim.mayContinue());
+        Claim session = claims.newest(claim -> claim.isAt(gateway) && claim.isHolders(State.ACTIVE) && claim.mayContinue());
         boolean moves = session == null
                 && others.has(
-                        claim -> claim.mayContinue() || claim.is(State.DISCONNECTED) || claim.is(State.CONTESTED));
+                        claim -> claim.mayContinue() || claim.isHolders(State.DISCONNECTED) || claim.isHolders(State.CONTESTED));
         int generation = moves ? claims().nextGeneration(lease) : lease.row().generation();
         boolean isRepeat = (latest == null && !moves && mayHaveReleased(lease))
                 || claims.has(claim -> claim.isAt(gateway)
                         && claim.grant().generation() == generation
-                        && (claim.grant().isRepeat() || !claim.is(State.OFFERED)));
+                        && (claim.grant().isRepeat() || !claim.isHolders(State.OFFERED)));
         Claim.Grant grant = new Claim.Grant(
                 session == null ? generation : session.grant().firstGeneration(),
                 generation,
@@ -113,7 +113,7 @@ public record ClaimGrants(BatchTransaction transaction, RenewHandler renewHandle
                 transaction.seq(),
                 grantedMillis,
                 isRepeat);
-        boolean keepsLine = latest != null && (latest.is(State.OFFERED) || latest.is(State.ACTIVE));
+        boolean keepsLine = latest != null && (latest.isHolders(State.OFFERED) || latest.isHolders(State.ACTIVE));
         renewHandler.extend(
                 lease,
                 terms,
@@ -152,17 +152,17 @@ public record ClaimGrants(BatchTransaction transaction, RenewHandler renewHandle
         Claims claims = claims().of(lease);
         if (transaction.call().heardFrom(lease.pool(), at.gateway())) {
             Claim latest = claims.newest(
-                    claim -> claim.isAt(at.gateway()) && (!claim.is(State.OFFERED) || isLive(lease, claim)));
+                    claim -> claim.isAt(at.gateway()) && (!claim.isHolders(State.OFFERED) || isLive(lease, claim)));
             Rejected refused = latest == null ? null : refusal(lease, latest);
             return refused != null ? refused : allocate(lease, terms, at, 0);
         }
         long offeredSince = transaction.clockMillis()
                 - TimeUnit.SECONDS.toMillis(lease.pool().terms().offerSeconds());
-        Predicate<Claim> isOffer = claim -> claim.is(State.OFFERED)
+        Predicate<Claim> isOffer = claim -> claim.isHolders(State.OFFERED)
                 && (isLive(lease, claim) || lease.row().stage().isOffer());
         List<Claim> senders = filter(
                 claims.all(),
-                isOffer.or(claim -> claim.is(State.ACTIVE)
+                isOffer.or(claim -> claim.isHolders(State.ACTIVE)
                         && claim.grant().isRepeat()
                         && claim.grant().atMillis() > offeredSince));
         if (senders.size() == 1
@@ -185,8 +185,8 @@ public record ClaimGrants(BatchTransaction transaction, RenewHandler renewHandle
         }
         Claim latest = at.gateway().isEmpty()
                 ? null
-                : claims.newest(claim -> claim.isAt(at.gateway()) && !(namesSession && claim.is(State.OFFERED)));
-        if ((isOffer && !namesSession) || (latest != null && latest.is(State.OFFERED) && isLive(lease, latest))) {
+                : claims.newest(claim -> claim.isAt(at.gateway()) && !(namesSession && claim.isHolders(State.OFFERED)));
+        if ((isOffer && !namesSession) || (latest != null && latest.isHolders(State.OFFERED) && isLive(lease, latest))) {
             return confirm(lease, terms, at);
         }
         // With the current generation, the BNG of an earlier session is the standby of the newest.
@@ -202,7 +202,7 @@ public record ClaimGrants(BatchTransaction transaction, RenewHandler renewHandle
         String gateway = at.gateway();
         Claim session = claims.newest(Claim::mayContinue);
         if (session == null
-                && claims.has(claim -> claim.is(State.DISCONNECTED)
+                && claims.has(claim -> claim.isHolders(State.DISCONNECTED)
                         && claim.isAt(lease.row().attachment().gateway()))) {
             return Rejections.disconnected(lease.row().holder());
         }
@@ -212,7 +212,7 @@ public record ClaimGrants(BatchTransaction transaction, RenewHandler renewHandle
         renewHandler.extend(lease, terms, Stage.ACTIVE, new Attachment(owner, at.circuit()));
         AllocationRow row = lease.row();
         Predicate<Claim> isSender = claim -> claim.mayContinue()
-                && (gateway.isEmpty() ? claim.end() == Claim.End.NONE : claim.isAt(gateway) && claim.is(State.ACTIVE));
+                && (gateway.isEmpty() ? claim.end() == Claim.End.NONE : claim.isAt(gateway) && claim.isHolders(State.ACTIVE));
         if (claims.has(isSender)) {
             claims().write(
                             lease,
@@ -223,7 +223,7 @@ public record ClaimGrants(BatchTransaction transaction, RenewHandler renewHandle
                                                     claim.isAt(owner) ? claim.on(row.attachment(), 0) : claim, row)));
         } else if (!gateway.isEmpty()) {
             // The release of the standby's unused offer has the same generation, and may still be under way.
-            boolean hadOffer = claims.has(claim -> claim.isAt(gateway) && claim.is(State.OFFERED));
+            boolean hadOffer = claims.has(claim -> claim.isAt(gateway) && claim.isHolders(State.OFFERED));
             Claim.Grant grant = grant(
                     row.generation(),
                     session,

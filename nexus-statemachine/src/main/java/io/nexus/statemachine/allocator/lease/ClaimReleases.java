@@ -78,12 +78,12 @@ public record ClaimReleases(BatchTransaction transaction) {
         if (rest.equals(claims)) {
             return isOwner ? Result.OUTDATED : Result.NOT_OWNER;
         }
-        boolean hadOffer = claims.has(claim -> (claim.is(State.OFFERED) || claim.is(State.ACTIVE))
+        boolean hadOffer = claims.has(claim -> (claim.isHolders(State.OFFERED) || claim.isHolders(State.ACTIVE))
                 && !rest.all().contains(claim));
         boolean mayRecur =
                 claims.hasRepeat(row.generation()) || (isOwner && !row.stage().isOffer());
         Claims marked = mayRecur ? withRepeatedOffers(rest) : rest;
-        return !stays(lease, declines && isOwner ? marked.without(claim -> claim.is(State.OFFERED)) : marked, gateway)
+        return !stays(lease, declines && isOwner ? marked.without(claim -> claim.isHolders(State.OFFERED)) : marked, gateway)
                 ? Result.LEASE_ENDS
                 : isOwner || hadOffer ? Result.LEASE_STAYS : Result.NOT_OWNER;
     }
@@ -91,7 +91,7 @@ public record ClaimReleases(BatchTransaction transaction) {
     /** An offer keeps the generation for the next session, while a release with that generation may still be under way. */
     private static Claims withRepeatedOffers(Claims claims) {
         return claims.changing(
-                claim -> claim.is(State.OFFERED),
+                claim -> claim.isHolders(State.OFFERED),
                 claim -> claim.with(claim.grant()
                         .repeated(claim.grant().firstGeneration(), claim.grant().generation())));
     }
@@ -118,7 +118,7 @@ public record ClaimReleases(BatchTransaction transaction) {
             if (rest.all().isEmpty()
                     && suspicion.isOfClaims()
                     && former.claims()
-                            .has(claim -> claim.is(State.ACTIVE))) { // the history then shows the use until now
+                            .has(claim -> claim.isHolders(State.ACTIVE))) { // the history then shows the use until now
                 transaction.suspects().update(unit, before -> before.withClaims(rest, 0, 0));
                 transaction.suspects().confirm(unit, transaction.clockMillis());
             } else {
@@ -177,7 +177,7 @@ public record ClaimReleases(BatchTransaction transaction) {
                             : generation == grant.generation() && !(grant.isRepeat() && isNewer));
         };
         // A BNG that synchronizes may release an unused grant while its earlier session goes on, so it is asked.
-        boolean hasOffer = claims.has(claim -> claim.isAt(gateway) && claim.is(State.OFFERED));
+        boolean hasOffer = claims.has(claim -> claim.isAt(gateway) && claim.isHolders(State.OFFERED));
         Predicate<Claim> isProved = claim -> claim.isSynchronized()
                 ? claim.grant().seq() != 0
                         && !mayBeLost
@@ -206,7 +206,7 @@ public record ClaimReleases(BatchTransaction transaction) {
                         || !lease.row().attachment().gateway().equals(gateway)
                         || remaining.mayHaveNewestSession()
                 ? null
-                : remaining.newest(claim -> claim.is(State.CONTESTED) && claim.end() == Claim.End.NONE);
+                : remaining.newest(claim -> claim.isHolders(State.CONTESTED) && claim.end() == Claim.End.NONE);
         Claims rest =
                 earlier == null ? remaining : remaining.without(earlier::equals).plus(earlier.in(State.ACTIVE));
         AllocationRow row = lease.row();
@@ -214,8 +214,8 @@ public record ClaimReleases(BatchTransaction transaction) {
         if (row.attachment().gateway().equals(gateway)) {
             Claim active = row.stage().isOffer()
                     ? null
-                    : rest.newest(claim -> claim.is(State.ACTIVE) && liveness.isLive(claim));
-            Claim offer = rest.newest(claim -> claim.is(State.OFFERED) && liveness.isLive(claim));
+                    : rest.newest(claim -> claim.isHolders(State.ACTIVE) && liveness.isLive(claim));
+            Claim offer = rest.newest(claim -> claim.isHolders(State.OFFERED) && liveness.isLive(claim));
             Attachment radius = radiusSessionElsewhere(row);
             if (active != null || rest.isProvisioned()) {
                 pass(

@@ -413,7 +413,7 @@ public final class PoolGroupBindingHandler {
                     lease,
                     claims.of(lease)
                             .without(claim -> claim.isAt(at.gateway())
-                                    && claim.is(Claim.State.OFFERED)
+                                    && claim.isHolders(Claim.State.OFFERED)
                                     && !claim.grant().isRepeat()));
         } else if (!keep.isOffer()
                 && at.gateway().isEmpty()

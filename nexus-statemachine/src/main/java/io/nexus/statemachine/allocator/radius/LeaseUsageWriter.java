@@ -42,7 +42,7 @@ public record LeaseUsageWriter(BatchTransaction transaction, CommandDeduplicator
     void endClaimsAt(UnitState lease, Bng bng) {
         Claims claims = lease.row().claims();
         Claims ended = claims.changing(
-                claim -> claim.is(Claim.State.ACTIVE) && bng.hasLabel(claim.gateway()),
+                claim -> claim.isHolders(Claim.State.ACTIVE) && bng.hasLabel(claim.gateway()),
                 claim -> transaction.claims().ended(claim, Claim.End.UNPROVEN_RELEASE));
         if (!ended.equals(claims)) {
             transaction.claims().write(lease, ended);

@@ -15,7 +15,7 @@ import io.nexus.statemachine.allocator.session.RuleListener;
 import io.nexus.statemachine.allocator.session.SessionList;
 import io.nexus.statemachine.allocator.session.SessionLiveness;
 import io.nexus.statemachine.allocator.session.SessionStates;
-import io.nexus.statemachine.allocator.session.SuspectClaim;
+import io.nexus.statemachine.allocator.session.SuspectMatch;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.CommandScope;
 import io.nexus.statemachine.allocator.state.PoolState;
@@ -164,21 +164,21 @@ public final class LoginHandler {
         return any(rows, unit -> LoginRules.isLaterHold(unit.currentRow(), Objects.requireNonNull(suspect.former())));
     }
 
-    private SuspectClaim claimOn(UnitState unit, Identity holder, LoginRules rules, boolean isNameShared) {
+    private SuspectMatch claimOn(UnitState unit, Identity holder, LoginRules rules, boolean isNameShared) {
         Suspicion suspicion = Objects.requireNonNull(unit.suspicion());
-        SuspectClaim claim = suspicion.lease().holder().subscriber().equals(holder.subscriber())
+        SuspectMatch claim = suspicion.lease().holder().subscriber().equals(holder.subscriber())
                 ? rules.claimOn(
                         Objects.requireNonNull(unit.former()),
                         isNameShared,
                         transaction.guard().liveness(unit.pool()))
-                : SuspectClaim.OTHER_LINE;
+                : SuspectMatch.OTHER_LINE;
         if (suspicion.listedUntilMillis() != 0
-                && (claim != SuspectClaim.OWN_LINE
+                && (claim != SuspectMatch.OWN_LINE
                         || ListingMark.mayBeOfOtherLine(suspicion.lease().usage()))) {
-            return SuspectClaim.OTHER_LINE;
+            return SuspectMatch.OTHER_LINE;
         }
-        return claim == SuspectClaim.POSSIBLY_OWN && isNameShared && isRestartDisproved(unit, suspicion)
-                ? SuspectClaim.OTHER_LINE
+        return claim == SuspectMatch.POSSIBLY_OWN && isNameShared && isRestartDisproved(unit, suspicion)
+                ? SuspectMatch.OTHER_LINE
                 : claim;
     }
 

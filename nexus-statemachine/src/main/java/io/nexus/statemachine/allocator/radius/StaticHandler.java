@@ -118,7 +118,7 @@ public record StaticHandler(BatchTransaction transaction, ReserveHandler reserve
     }
 
     private static boolean isOfApi(AllocationRow lease, ReservationRow row) {
-        if (lease.claims().has(claim -> claim.end() == Claim.End.NONE && claim.is(Claim.State.ACTIVE))) {
+        if (lease.claims().has(claim -> claim.end() == Claim.End.NONE && claim.isHolders(Claim.State.ACTIVE))) {
             return true;
         }
         return lease.type() == AllocType.PERMANENT

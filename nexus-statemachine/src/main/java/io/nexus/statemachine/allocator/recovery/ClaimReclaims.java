@@ -64,26 +64,26 @@ public record ClaimReclaims(
         String gateway = inUse.attachment().gateway();
         RequestedLease terms = RequestedLease.ofRenewal(
                 target.row(), inUse.ttlSeconds(), target.pool().ttlSeconds());
-        Claim newest = claims.newest(claim -> claim.is(State.ACTIVE) || claim.is(State.DISCONNECTED));
+        Claim newest = claims.newest(claim -> claim.isHolders(State.ACTIVE) || claim.isHolders(State.DISCONNECTED));
         Predicate<Claim> isRestoredHere = claim -> mayBeLost && claim.mayContinue() && claim.isAt(gateway);
         boolean isKnown =
                 claims.has(isRestoredHere.or(claim -> claim.mayContinue() && claim.mayKnow(command.generation())));
         // Without a generation, only its own claim tells an earlier session from a standby.
         boolean isEarlier =
-                command.generation() == 0 && claims.has(claim -> claim.isAt(gateway) && claim.is(State.DISPLACED));
+                command.generation() == 0 && claims.has(claim -> claim.isAt(gateway) && claim.isHolders(State.DISPLACED));
         // A reclaim in the last second of the loss seems lost itself, but the claim shows that a newer session has
         // followed it.
         boolean isDisplaced = claims.has(claim -> claim.isAt(gateway)
-                && claim.is(State.DISPLACED)
+                && claim.isHolders(State.DISPLACED)
                 && claim.grant().generation() == command.generation());
         if (mayBeLost
                 && !isDisplaced
-                && !claims.has(isRestoredHere.and(claim -> claim.is(State.ACTIVE)))
+                && !claims.has(isRestoredHere.and(claim -> claim.isHolders(State.ACTIVE)))
                 && (newest == null
                         ? target.pool().lostWrites().isUnverified(target.row())
                                 || target.row().attachment().gateway().isEmpty()
                                 || mayFollowRadiusSessions()
-                        : newest.is(State.ACTIVE) && (isAfter(newest, claims) || isOfEarlierListedSession(newest)))) {
+                        : newest.isHolders(State.ACTIVE) && (isAfter(newest, claims) || isOfEarlierListedSession(newest)))) {
             renewHandler.grants().begin(target, terms, inUse.attachment(), Claim.macOf(inUse.mac()), renewedMillis());
             return Accepted.of(true, target.allocation());
         }
@@ -117,7 +117,7 @@ public record ClaimReclaims(
     /** True if the caller's last renewal followed the grant of this claim, so that the move to the caller was lost. */
     private boolean isAfter(Claim newest, Claims claims) {
         long grantedSeconds = TimeUnit.MILLISECONDS.toSeconds(newest.grant().atMillis());
-        return claims.has(claim -> claim.isAt(command.inUse().attachment().gateway()) && !claim.is(State.OFFERED))
+        return claims.has(claim -> claim.isAt(command.inUse().attachment().gateway()) && !claim.isHolders(State.OFFERED))
                 ? command.renewedAtSeconds() > grantedSeconds
                 : command.renewedAtSeconds() >= grantedSeconds;
     }
@@ -134,7 +134,7 @@ public record ClaimReclaims(
                 && !transaction
                         .claims()
                         .ofAny(target)
-                        .has(each -> !each.is(State.OFFERED)
+                        .has(each -> !each.isHolders(State.OFFERED)
                                 && each.grant().seq() != 0
                                 && each.grant().atMillis() >= lost.endedMillis());
     }
@@ -149,7 +149,7 @@ public record ClaimReclaims(
         return former != null
                 && former.holder().equals(command.inUse().holder())
                 && former.claims()
-                        .has(claim -> claim.is(State.ACTIVE)
+                        .has(claim -> claim.isHolders(State.ACTIVE)
                                 && !claim.mayKnow(command.generation())
                                 && !isOfEarlierListedSession(claim)
                                 && claim.grant().atMillis()
@@ -165,13 +165,13 @@ public record ClaimReclaims(
                 ? Claims.NONE
                 : row.claims().changing(claim -> true, claim -> claim.moved(row.holder(), inUse.holder()));
         Claim claim = claims.newest(each -> each.otherHolder() == null
-                && !each.is(State.OFFERED)
+                && !each.isHolders(State.OFFERED)
                 && each.mayKnow(command.generation())
                 && (command.generation() != 0 || each.isAt(inUse.attachment().gateway())));
         HistoryUpdates.Entry last = lastOwnEntry();
         if (claim == null
                 && (claims.has(each ->
-                                each.otherHolder() == null && !(each.is(State.DISPLACED) && hasEarlierGeneration(each)))
+                                each.otherHolder() == null && !(each.isHolders(State.DISPLACED) && hasEarlierGeneration(each)))
                         || !hasEndedWithoutProof(last))) {
             return Rejections.noAllocation(pool, inUse.holder(), inUse.requested());
         }

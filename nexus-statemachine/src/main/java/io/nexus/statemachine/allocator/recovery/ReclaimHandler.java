@@ -172,13 +172,11 @@ public record ReclaimHandler(
 
     private static boolean isOutdated(UnitState lease, Reclaim command) {
         AllocationRow row = lease.row();
-        boolean isFromAccountingTable =
-                row.renewedAtMillis() == lease.pool().lostWrites().endedMillis() - 1;
         return lease.pool().lostWrites().isUnverified(row)
                 && row.usage().foreignUseUntilMillis() == 0
                 && (command.renewedAtSeconds() == 0
                         ? row.type() != AllocType.PERMANENT && UnboundLeases.isOpenToRadius(row)
-                        : isFromAccountingTable
+                        : lease.pool().lostWrites().isFromAccountingTable(row)
                                 || TimeUnit.MILLISECONDS.toSeconds(row.renewedAtMillis())
                                         <= command.renewedAtSeconds());
     }

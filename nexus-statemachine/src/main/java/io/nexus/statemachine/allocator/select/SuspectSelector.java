@@ -6,7 +6,7 @@ import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.index.UnitBitmap;
 import io.nexus.statemachine.allocator.session.ClaimLiveness;
 import io.nexus.statemachine.allocator.session.RuleListener;
-import io.nexus.statemachine.allocator.session.SuspectClaim;
+import io.nexus.statemachine.allocator.session.SuspectMatch;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.LostWrites;
 import io.nexus.statemachine.allocator.state.PoolState;
@@ -39,7 +39,7 @@ public final class SuspectSelector {
     private final BatchTransaction transaction;
     private boolean mayReuse = true;
     private List<UnitState> ofName = List.of();
-    private Function<UnitState, SuspectClaim> claims = unit -> SuspectClaim.OTHER_LINE;
+    private Function<UnitState, SuspectMatch> matches = unit -> SuspectMatch.OTHER_LINE;
     private boolean isForLogin;
     private @Nullable FormerRow taken;
     private boolean hasTakenOwn;
@@ -52,17 +52,17 @@ public final class SuspectSelector {
     public void beginCommand(boolean isLastResort) {
         mayReuse = isLastResort;
         ofName = List.of();
-        claims = unit -> SuspectClaim.OTHER_LINE;
+        matches = unit -> SuspectMatch.OTHER_LINE;
         isForLogin = false;
         taken = null;
         hasTakenOwn = false;
     }
 
-    /** Gives a login its claims on the suspect units, of which its user name has these. */
-    public void forLogin(List<UnitState> units, Function<UnitState, SuspectClaim> claimOn) {
+    /** Says how a login matches the suspect units, of which its user name has these. */
+    public void forLogin(List<UnitState> units, Function<UnitState, SuspectMatch> matchOf) {
         ofName = new ArrayList<>(units);
         ofName.sort(Comparator.comparingLong(unit -> former(unit).endedAtMillis()));
-        claims = claimOn;
+        matches = matchOf;
         isForLogin = true;
     }
 
@@ -71,9 +71,9 @@ public final class SuspectSelector {
         if (!isForLogin && pool.holds().suspectCount() > 0) {
             ofName = filter(
                     transaction.subscribers().rowsOf(pool, holder.subscriber()), unit -> unit.suspicion() != null);
-            claims = unit -> returnsTo(unit, holder) ? SuspectClaim.OWN_LINE : SuspectClaim.OTHER_LINE;
+            matches = unit -> returnsTo(unit, holder) ? SuspectMatch.OWN_LINE : SuspectMatch.OTHER_LINE;
         }
-        List<UnitState> own = claimed(pool, SuspectClaim.OWN_LINE);
+        List<UnitState> own = matching(pool, SuspectMatch.OWN_LINE);
         return own.isEmpty() ? UnitBitmap.NONE : own.get(own.size() - 1).unit();
     }
 
@@ -104,7 +104,7 @@ public final class SuspectSelector {
     /** Selects in a pool without another address: one that may be the line's, or else the oldest, and a
      * probable end before any inferred one. Null if there is none. */
     AddressSelector.@Nullable Selection last(PoolState pool, String gateway) {
-        List<UnitState> possible = claimed(pool, SuspectClaim.POSSIBLY_OWN);
+        List<UnitState> possible = matching(pool, SuspectMatch.POSSIBLY_OWN);
         if (!possible.isEmpty()) {
             return reuse(possible.get(0).unit(), 0);
         }
@@ -115,7 +115,7 @@ public final class SuspectSelector {
         UnitState first = first(pool, false);
         return first != null
                         && (reusableAtMillis(first) <= transaction.clockMillis()
-                                || claims.apply(first) != SuspectClaim.OTHER_LINE)
+                                || matches.apply(first) != SuspectMatch.OTHER_LINE)
                 ? reuse(first.unit(), former(first).endedAtMillis())
                 : null;
     }
@@ -160,7 +160,7 @@ public final class SuspectSelector {
             return;
         }
         taken = former(unit);
-        hasTakenOwn = claims.apply(unit) == SuspectClaim.OWN_LINE;
+        hasTakenOwn = matches.apply(unit) == SuspectMatch.OWN_LINE;
         if (!hasTakenOwn) {
             transaction.suspects().announce(RuleListener.SuspectEvent.REUSED, suspicion, unit);
         }
@@ -202,13 +202,13 @@ public final class SuspectSelector {
         return hasTakenOwn;
     }
 
-    private List<UnitState> claimed(PoolState pool, SuspectClaim claim) {
+    private List<UnitState> matching(PoolState pool, SuspectMatch match) {
         return filter(
                 ofName,
                 unit -> unit.pool() == pool
                         && !pool.plan().isOffLimits(unit.unit())
                         && !isBlocked(pool, unit.unit())
-                        && claims.apply(unit) == claim);
+                        && matches.apply(unit) == match);
     }
 
     /** Prefers a stopped session's unit in the BNG's blocks, which needs no host route. */

@@ -275,7 +275,7 @@ public class LoginRules {
      *
      * @param isNameShared the name has a lease, another suspect address or a {@linkplain #isLaterHold later hold}
      */
-    public final SuspectClaim claimOn(FormerRow suspect, boolean isNameShared, SessionLiveness liveness) {
+    public final SuspectMatch claimOn(FormerRow suspect, boolean isNameShared, SessionLiveness liveness) {
         Suspicion suspicion = Objects.requireNonNull(suspect.suspicion());
         AllocationRow lease = suspicion.lease();
         LineRule rule = matcher.match(lease, isNameShared, false, liveness.withoutInference());
@@ -283,20 +283,20 @@ public class LoginRules {
             // An operator may release a lease to move the line, so a new session returns only as it would after a Stop.
             boolean returns = rule == LineRule.SAME_SESSION_ID
                     || (rule.isSameLine() && suspect.isHeldOrQuarantined(liveness.nowMillis()));
-            return returns ? SuspectClaim.OWN_LINE : SuspectClaim.POSSIBLY_OWN;
+            return returns ? SuspectMatch.OWN_LINE : SuspectMatch.POSSIBLY_OWN;
         }
         boolean isOnlyLine = !isNameShared && lease.holder().iaid() == 0;
         AccessLine line = lease.usage().lines().get(0);
         if (rule == LineRule.SAME_SESSION_ID
                 && suspicion.cause() == Suspicion.Cause.RESTART
                 && mayHaveReusedId(lease)) {
-            return SuspectClaim.OTHER_LINE;
+            return SuspectMatch.OTHER_LINE;
         }
         boolean isAlike = rule == LineRule.NO_PROOF
                 && line.equals(login.line())
                 && suspicion.bng().mayBe(login.bng());
         if (rule.isSameLine() || (isAlike && isOnlyLine && suspicion.cause().isStop())) {
-            return SuspectClaim.OWN_LINE;
+            return SuspectMatch.OWN_LINE;
         }
         boolean hasSameId = (isOnlyLine && line.hasSameDevice(login.line()))
                 || AccessLine.agree(line.agentCircuit(), login.line().agentCircuit());
@@ -304,14 +304,14 @@ public class LoginRules {
                 && suspicion.cause() == Suspicion.Cause.STOP_WITHOUT_CLASS
                 && suspect.isHeldOrQuarantined(liveness.nowMillis());
         if (suspicion.isFromUnprovenStop() && rule != LineRule.TWIN_DEVICES && (hasSameId || isHeldForName)) {
-            return SuspectClaim.OWN_LINE; // the line has stopped, so it may have another port, BNG or router by now
+            return SuspectMatch.OWN_LINE; // the line has stopped, so it may have another port, BNG or router by now
         }
         if (rule == LineRule.UNUSED
                 && suspicion.isOfClaims()
                 && lease.usage().binding() != null
                 && !lease.claims().has(claim -> claim.otherHolder() != null)
                 && (hasSameId || (line.equals(login.line()) && (isOnlyLine || line.mac() != 0)))) {
-            return SuspectClaim
+            return SuspectMatch
                     .OWN_LINE; // the line has stopped, and only its earlier session on the API keeps the address
             // suspect
         }
@@ -320,8 +320,8 @@ public class LoginRules {
                         || suspicion.cause() == Suspicion.Cause.STOP_WITHOUT_CLASS
                         || (isRelabelled && hasSameId)
                         || (!isNameShared && mayBeLinkOf(lease))
-                ? SuspectClaim.POSSIBLY_OWN
-                : SuspectClaim.OTHER_LINE;
+                ? SuspectMatch.POSSIBLY_OWN
+                : SuspectMatch.OTHER_LINE;
     }
 
     /** A lease is bound to the line of only one link of its bundle, and any link may be the first to return. */

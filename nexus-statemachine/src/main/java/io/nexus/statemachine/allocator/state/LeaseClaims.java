@@ -70,7 +70,7 @@ public record LeaseClaims(BatchTransaction transaction) {
         if (!row.claims().isNone()) { // a restore or a postponed expiry rewrites the lease alone
             return row.claims()
                     .changing(
-                            claim -> claim.is(State.ACTIVE)
+                            claim -> claim.isHolders(State.ACTIVE)
                                     && claim.isAt(gateway)
                                     && !claim.isSynchronized()
                                     && claim.end() == Claim.End.NONE
@@ -192,14 +192,14 @@ public record LeaseClaims(BatchTransaction transaction) {
                 ? lease
                 : lease.withClaims(lease.claims()
                         .changing(
-                                claim -> claim.is(State.ACTIVE)
+                                claim -> claim.isHolders(State.ACTIVE)
                                         && claim.isAt(sender.bng().name())
                                         && claim.end() == Claim.End.NONE,
                                 Claim::synchronize));
         Claim owner = row.claims()
                 .newest(claim -> claim.isAt(row.attachment().gateway())
                         && claim.end() == Claim.End.NONE
-                        && !claim.is(State.OFFERED));
+                        && !claim.isHolders(State.OFFERED));
         boolean isSynchronized =
                 owner != null && owner.isSynchronized() && !row.stage().isOffer();
         if (row.type() == AllocType.PERMANENT || isSynchronized == row.isSynchronized()) {
@@ -221,7 +221,7 @@ public record LeaseClaims(BatchTransaction transaction) {
             return rest;
         }
         List<Claim> merged = rest.all().stream()
-                .sorted(Comparator.comparing((Claim claim) -> claim.is(State.ACTIVE)))
+                .sorted(Comparator.comparing((Claim claim) -> claim.isHolders(State.ACTIVE)))
                 .limit(rest.all().size() - Claims.MAX + 1)
                 .toList();
         Claim longest = Collections.max(merged, Comparator.comparingLong(Claim::expiresAtMillis));
@@ -259,7 +259,7 @@ public record LeaseClaims(BatchTransaction transaction) {
             old = old.without(claim -> claim.otherHolder() != null && claim.end() == Claim.End.RELEASED);
         }
         if (!row.stage().isOffer() && !row.claims().isNone()) {
-            Claim same = old.newest(claim -> claim.isAt(gateway) && claim.is(State.ACTIVE) && claim.mayContinue());
+            Claim same = old.newest(claim -> claim.isAt(gateway) && claim.isHolders(State.ACTIVE) && claim.mayContinue());
             if (same != null) { // the request may be a late one, while the earlier session goes on
                 own = own.changing(
                         claim -> true,

@@ -2,6 +2,7 @@ package io.nexus.statemachine.allocator.state;
 
 import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
@@ -50,6 +51,30 @@ public final class LostWrites {
 
     public long endedMillis() {
         return row.loss().endedMillis();
+    }
+
+    /** True if the pool has ever lost writes. */
+    public boolean hasOccurred() {
+        return endedMillis() != 0;
+    }
+
+    /** True if this time is before the end of the last restore or recovery, so that a write of that time may be lost. */
+    public boolean precedesRepair(long millis) {
+        return millis < endedMillis();
+    }
+
+    public boolean followsRepair(long millis) {
+        return millis > endedMillis();
+    }
+
+    /** True if the current log has made this grant, after the last restore or recovery. */
+    public boolean isGrantedSinceLoss(Claim.Grant grant) {
+        return grant.hasLogPosition() && followsRepair(grant.atMillis());
+    }
+
+    /** True for a lease that was rebuilt from an AAA server's accounting table. It is dated just before the end of the repair. */
+    public boolean isFromAccountingTable(AllocationRow lease) {
+        return lease.renewedAtMillis() == endedMillis() - 1;
     }
 
     /** True if a lost write may have replaced this row, which is null for a free unit. */

@@ -186,7 +186,7 @@ final class ListedSessions {
         }
 
         private boolean isOwn(Claim claim) {
-            return claim.isAt(gateway) && !claim.is(State.OFFERED);
+            return claim.isAt(gateway) && !claim.isHolders(State.OFFERED);
         }
 
         /** An answer adds no claim, because an older table that is still under way would end it. */
@@ -197,15 +197,15 @@ final class ListedSessions {
             boolean isLost = isLostGrant();
             boolean hasLease = target.isAllocated() && target.row().holder().equals(holder);
             Claim owner = claims.newest(claim ->
-                    claim.is(State.ACTIVE) && leaseClaims.liveness(pool).isLive(claim));
+                    claim.isHolders(State.ACTIVE) && leaseClaims.liveness(pool).isLive(claim));
             boolean isOwned = hasLease
                     && !target.row().stage().isOffer()
-                    && (owner != null || (isAtOtherRadiusBng() && (own == null || !own.is(State.ACTIVE))));
+                    && (owner != null || (isAtOtherRadiusBng() && (own == null || !own.isHolders(State.ACTIVE))));
             // A standby may still have the claim of an earlier session, whose state says nothing about the listed one.
             boolean isKnown = own != null
                     && !isLost
                     && listed.generation() <= own.grant().generation()
-                    && !(own.is(State.DISPLACED) && own.end() == Claim.End.UNLISTED);
+                    && !(own.isHolders(State.DISPLACED) && own.end() == Claim.End.UNLISTED);
             if (own != null && isKnown && (own.hasToEnd() || own.end() == Claim.End.RELEASED)) {
                 keep(own.hasToEnd() ? own : own.in(State.DISCONNECTED));
             } else if (own != null
@@ -237,7 +237,7 @@ final class ListedSessions {
                     && (isOwned
                             ? owner == null || !owner.mayKnow(listed.generation())
                             : own != null
-                                    && own.is(State.CONTESTED)
+                                    && own.isHolders(State.CONTESTED)
                                     && claims.without(this::isOfListedSession).mayHaveNewestSession())) {
                 protect(claim(State.CONTESTED));
             } else if (hasLease) {
@@ -254,7 +254,7 @@ final class ListedSessions {
                     && listed.generation() < GENERATION_MAX
                     && (lost.isUnverified(target.currentRow()) || !claims.all().isEmpty())
                     && !claims.has(claim -> claim.otherHolder() == null
-                            && !claim.is(State.OFFERED)
+                            && !claim.isHolders(State.OFFERED)
                             && (claim.grant().generation() >= listed.generation()
                                     || isGrantedAfter(claim, lost.endedMillis())));
         }
@@ -298,15 +298,15 @@ final class ListedSessions {
 
         private void agree(Claim claim) {
             keep(claim);
-            if (claim.is(State.ACTIVE)
+            if (claim.isHolders(State.ACTIVE)
                     && claim.mayKnow(listed.generation())
-                    && claims.has(other -> other.is(State.CONTESTED))) {
+                    && claims.has(other -> other.isHolders(State.CONTESTED))) {
                 leaseClaims.write(
                         target,
                         leaseClaims
                                 .of(target)
                                 .changing(
-                                        other -> other.is(State.CONTESTED) && isEarlier(other, claim),
+                                        other -> other.isHolders(State.CONTESTED) && isEarlier(other, claim),
                                         other -> other.in(State.DISPLACED)));
             }
             verify();
@@ -460,7 +460,7 @@ final class ListedSessions {
                     || !isSpellingOf(Identity.of(target.row().holder().subscriber()))) {
                 return false;
             }
-            boolean wasSpared = own != null && own.is(State.CONTESTED) && own.end() == Claim.End.NONE;
+            boolean wasSpared = own != null && own.isHolders(State.CONTESTED) && own.end() == Claim.End.NONE;
             return target.row().usage().sessions().stream()
                     .filter(AccountingSession::isUser)
                     .anyMatch(session ->

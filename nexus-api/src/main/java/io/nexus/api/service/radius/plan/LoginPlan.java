@@ -20,7 +20,7 @@ import io.nexus.statemachine.allocator.session.LineRule;
 import io.nexus.statemachine.allocator.session.LoginRules;
 import io.nexus.statemachine.allocator.session.RuleListener;
 import io.nexus.statemachine.allocator.session.SessionLiveness;
-import io.nexus.statemachine.allocator.session.SuspectClaim;
+import io.nexus.statemachine.allocator.session.SuspectMatch;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AllocType;
@@ -405,7 +405,7 @@ public class LoginPlan {
                                     ended,
                                     isNameShared || units.size() > 1 || hasLaterHold(source, ended),
                                     liveness(unit))
-                            == SuspectClaim.OWN_LINE) {
+                            == SuspectMatch.OWN_LINE) {
                 poolId = unit.pool().spec().id();
                 latest = ended.endedAtMillis();
             }
