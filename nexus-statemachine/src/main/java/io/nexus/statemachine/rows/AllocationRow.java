@@ -191,22 +191,9 @@ public record AllocationRow(
 
     @Internal
     public AllocationRow withDeadline(long millis) {
-        return new AllocationRow(
-                type,
-                causalLength,
-                incarnation,
-                seq,
-                commandId,
-                owner,
-                mac,
-                allocatedAtMillis,
-                renewedAtMillis,
-                Math.max(millis, renewedAtMillis),
-                stage,
-                attachment,
-                attachedAtMillis,
-                leaseMillis,
-                usage);
+        return new LeaseBuilder(this)
+                .expiresAt(Math.max(millis, renewedAtMillis))
+                .build();
     }
 
     @Internal
@@ -216,42 +203,19 @@ public record AllocationRow(
 
     @Internal
     public AllocationRow with(int generation, LeaseUsage next, int changeIncarnation, long changeSeq) {
-        return new AllocationRow(
-                type,
-                generation,
-                changeIncarnation,
-                changeSeq,
-                commandId,
-                owner,
-                mac,
-                allocatedAtMillis,
-                renewedAtMillis,
-                expiresAtMillis,
-                stage,
-                attachment,
-                attachedAtMillis,
-                leaseMillis,
-                next);
+        return new LeaseBuilder(this)
+                .generation(generation)
+                .position(changeIncarnation, changeSeq)
+                .usage(next)
+                .build();
     }
 
     /** Returns this allocation as used by another device from the given time on. */
     public AllocationRow withDevice(byte[] nextMac, long sinceMillis) {
-        return new AllocationRow(
-                type,
-                causalLength,
-                incarnation,
-                seq,
-                commandId,
-                owner,
-                nextMac,
-                allocatedAtMillis,
-                renewedAtMillis,
-                expiresAtMillis,
-                stage,
-                attachment,
-                Math.max(attachedAtMillis, sinceMillis),
-                leaseMillis,
-                usage);
+        return new LeaseBuilder(this)
+                .device(nextMac)
+                .attachedAt(Math.max(attachedAtMillis, sinceMillis))
+                .build();
     }
 
     public AllocationRow {

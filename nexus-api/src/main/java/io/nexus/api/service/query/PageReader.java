@@ -2,7 +2,6 @@ package io.nexus.api.service.query;
 
 import io.nexus.api.service.AllocationView;
 import io.nexus.statemachine.model.AddressPlan;
-import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolEntry;
@@ -11,6 +10,7 @@ import io.nexus.statemachine.model.UnitRange;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.CutoffsRow;
 import io.nexus.statemachine.rows.FormerRow;
+import io.nexus.statemachine.rows.LeaseBuilder;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.rows.SegmentPool;
 import io.nexus.statemachine.rows.Suspicion;
@@ -157,17 +157,12 @@ final class PageReader {
                 // The row's holder may not be the user, and must not get the address.
                 String name =
                         "suspect-" + AddressPlan.of(entry.spec()).prefix(unit).address();
-                AllocationRow lease = new AllocationRow(
-                        AllocType.SESSION,
-                        Math.max(1, former.generation() - 1),
-                        former.incarnation(),
-                        former.seq(),
-                        0,
-                        Identity.of(name),
-                        new byte[0],
-                        former.endedAtMillis(),
-                        former.endedAtMillis(),
-                        former.freeAtMillis());
+                AllocationRow lease = new LeaseBuilder(
+                                0, Identity.of(name), Math.max(1, former.generation() - 1), former.endedAtMillis())
+                        .position(former.incarnation(), former.seq())
+                        .expiresAt(former.freeAtMillis())
+                        .leaseTime(former.freeAtMillis() - former.endedAtMillis())
+                        .build();
                 if (filter.matches(lease, nowMillis)) {
                     found.add(new AllocationView(lease.toAllocation(entry, unit), entry, name, former.freeAtMillis()));
                 }

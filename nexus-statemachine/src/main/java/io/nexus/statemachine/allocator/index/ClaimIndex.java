@@ -112,7 +112,8 @@ public final class ClaimIndex {
                 || claim.otherHolder() != null
                 || claim.hasToEnd()
                 || claim.end() != Claim.End.NONE
-                || (claim.isHolders(Claim.State.ACTIVE) && lease.claims().has(other -> other.isHolders(Claim.State.CONTESTED)));
+                || (claim.isHolders(Claim.State.ACTIVE)
+                        && lease.claims().has(other -> other.isHolders(Claim.State.CONTESTED)));
     }
 
     /** Returns the units about which a BNG that synchronizes has to be asked. The caller must not modify them. */

@@ -261,8 +261,7 @@ public final class AllocateHandler {
             suspectSelector.taking(target);
         }
         FormerRow hold = former != null ? former : suspectSelector.releasedHold(target, request.holder);
-        AllocationRow row =
-                newRow(commandId, request, pool.nextCausalLength(), request.isOffer ? offerStage(hold) : Stage.ACTIVE);
+        AllocationRow row = newRow(pool, commandId, request, request.isOffer ? offerStage(hold) : Stage.ACTIVE);
         if (request.isOffer) {
             row = suspectSelector.rememberingSuspicion(row, target);
         }
@@ -342,21 +341,18 @@ public final class AllocateHandler {
         return former.kind() == FormerRow.Kind.KEPT ? Stage.OFFERED_KEPT : Stage.OFFERED_AGAIN;
     }
 
-    private AllocationRow newRow(long commandId, Request request, int causalLength, Stage stage) {
+    private AllocationRow newRow(PoolState pool, long commandId, Request request, Stage stage) {
         long now = transaction.clockMillis();
-        return new AllocationRow(
-                request.lease.type(),
-                causalLength,
-                transaction.incarnation(),
-                transaction.seq(),
-                commandId,
-                request.holder,
-                request.mac,
-                now,
-                now,
-                request.lease.deadlineMillis(now),
-                stage,
-                request.attachment);
+        long deadline = request.lease.deadlineMillis(now);
+        return transaction
+                .newLease(pool, commandId, request.holder)
+                .type(request.lease.type())
+                .device(request.mac)
+                .at(request.attachment)
+                .stage(stage)
+                .expiresAt(deadline)
+                .leaseTime(deadline == 0 ? 0 : deadline - now)
+                .build();
     }
 
     /** Handles a new request from a subscriber that already holds the unit. */

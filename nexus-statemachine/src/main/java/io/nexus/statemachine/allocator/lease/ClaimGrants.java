@@ -97,10 +97,11 @@ public record ClaimGrants(BatchTransaction transaction, RenewHandler renewHandle
         String gateway = at.gateway();
         Claims others = claims.without(claim -> claim.isAt(gateway));
         Claim latest = claims.newest(claim -> claim.isAt(gateway));
-        Claim session = claims.newest(claim -> claim.isAt(gateway) && claim.isHolders(State.ACTIVE) && claim.mayContinue());
+        Claim session =
+                claims.newest(claim -> claim.isAt(gateway) && claim.isHolders(State.ACTIVE) && claim.mayContinue());
         boolean moves = session == null
-                && others.has(
-                        claim -> claim.mayContinue() || claim.isHolders(State.DISCONNECTED) || claim.isHolders(State.CONTESTED));
+                && others.has(claim ->
+                        claim.mayContinue() || claim.isHolders(State.DISCONNECTED) || claim.isHolders(State.CONTESTED));
         int generation = moves ? claims().nextGeneration(lease) : lease.row().generation();
         boolean isRepeat = (latest == null && !moves && mayHaveReleased(lease))
                 || claims.has(claim -> claim.isAt(gateway)
@@ -186,7 +187,8 @@ public record ClaimGrants(BatchTransaction transaction, RenewHandler renewHandle
         Claim latest = at.gateway().isEmpty()
                 ? null
                 : claims.newest(claim -> claim.isAt(at.gateway()) && !(namesSession && claim.isHolders(State.OFFERED)));
-        if ((isOffer && !namesSession) || (latest != null && latest.isHolders(State.OFFERED) && isLive(lease, latest))) {
+        if ((isOffer && !namesSession)
+                || (latest != null && latest.isHolders(State.OFFERED) && isLive(lease, latest))) {
             return confirm(lease, terms, at);
         }
         // With the current generation, the BNG of an earlier session is the standby of the newest.
@@ -212,7 +214,9 @@ public record ClaimGrants(BatchTransaction transaction, RenewHandler renewHandle
         renewHandler.extend(lease, terms, Stage.ACTIVE, new Attachment(owner, at.circuit()));
         AllocationRow row = lease.row();
         Predicate<Claim> isSender = claim -> claim.mayContinue()
-                && (gateway.isEmpty() ? claim.end() == Claim.End.NONE : claim.isAt(gateway) && claim.isHolders(State.ACTIVE));
+                && (gateway.isEmpty()
+                        ? claim.end() == Claim.End.NONE
+                        : claim.isAt(gateway) && claim.isHolders(State.ACTIVE));
         if (claims.has(isSender)) {
             claims().write(
                             lease,

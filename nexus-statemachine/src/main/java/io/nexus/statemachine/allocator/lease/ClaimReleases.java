@@ -83,7 +83,10 @@ public record ClaimReleases(BatchTransaction transaction) {
         boolean mayRecur =
                 claims.hasRepeat(row.generation()) || (isOwner && !row.stage().isOffer());
         Claims marked = mayRecur ? withRepeatedOffers(rest) : rest;
-        return !stays(lease, declines && isOwner ? marked.without(claim -> claim.isHolders(State.OFFERED)) : marked, gateway)
+        return !stays(
+                        lease,
+                        declines && isOwner ? marked.without(claim -> claim.isHolders(State.OFFERED)) : marked,
+                        gateway)
                 ? Result.LEASE_ENDS
                 : isOwner || hadOffer ? Result.LEASE_STAYS : Result.NOT_OWNER;
     }
@@ -269,21 +272,13 @@ public record ClaimReleases(BatchTransaction transaction) {
                 : Math.max(row.attachedAtMillis(), transaction.clockMillis());
         transaction.replace(
                 lease,
-                new AllocationRow(
-                        type,
-                        row.generation(),
-                        transaction.incarnation(),
-                        transaction.seq(),
-                        row.commandId(),
-                        row.holder(),
-                        row.mac(),
-                        row.allocatedAtMillis(),
-                        row.renewedAtMillis(),
-                        deadline == 0 ? 0 : Math.max(deadline, row.renewedAtMillis()),
-                        stage,
-                        to,
-                        attachedAt,
-                        row.leaseMillis(),
-                        row.usage()));
+                transaction
+                        .edit(row)
+                        .type(type)
+                        .stage(stage)
+                        .expiresAt(deadline == 0 ? 0 : Math.max(deadline, row.renewedAtMillis()))
+                        .at(to)
+                        .attachedAt(attachedAt)
+                        .build());
     }
 }

@@ -336,22 +336,12 @@ public final class ReleaseHandler {
         LeaseUsage usage = lost.isUnverified(row) ? row.usage().markedUnverified(lost.endedMillis()) : row.usage();
         transaction.replace(
                 lease,
-                new AllocationRow(
-                        row.type(),
-                        row.generation(),
-                        transaction.incarnation(),
-                        transaction.seq(),
-                        row.commandId(),
-                        row.holder(),
-                        row.mac(),
-                        row.allocatedAtMillis(),
-                        transaction.clockMillis(),
-                        transaction.guard().deadlineAfterSteps(row),
-                        row.stage(),
-                        row.attachment(),
-                        row.attachedAtMillis(),
-                        row.leaseMillis(),
-                        usage));
+                transaction
+                        .edit(row)
+                        .renewedAt(transaction.clockMillis())
+                        .expiresAt(transaction.guard().deadlineAfterSteps(row))
+                        .usage(usage)
+                        .build());
     }
 
     /** Ends an expired lease or offer. */

@@ -206,22 +206,14 @@ public final class RenewHandler {
         if (permanent.type() == AllocType.PERMANENT) {
             transaction.replace(
                     lease,
-                    new AllocationRow(
-                            AllocType.PERMANENT,
-                            permanent.generation(),
-                            transaction.incarnation(),
-                            transaction.seq(),
-                            permanent.commandId(),
-                            permanent.holder(),
-                            permanent.mac(),
-                            permanent.allocatedAtMillis(),
-                            Math.max(permanent.renewedAtMillis(), transaction.clockMillis()),
-                            0,
-                            Stage.ACTIVE,
-                            permanent.attachment(),
-                            permanent.attachedAtMillis(),
-                            0,
-                            permanent.usage()));
+                    transaction
+                            .edit(permanent)
+                            .type(AllocType.PERMANENT)
+                            .stage(Stage.ACTIVE)
+                            .renewedAt(Math.max(permanent.renewedAtMillis(), transaction.clockMillis()))
+                            .expiresAt(0)
+                            .leaseTime(0)
+                            .build());
         }
     }
 

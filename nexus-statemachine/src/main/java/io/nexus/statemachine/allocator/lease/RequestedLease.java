@@ -8,6 +8,7 @@ import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Stage;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.LeaseBuilder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,6 +74,11 @@ public record RequestedLease(AllocType type, long ttlMillis, boolean isByDefault
         return type == AllocType.PERMANENT ? 0 : saturatedAdd(clockMillis, ttlMillis);
     }
 
+    /** Gives a new lease this type and lease time, which runs from the given time. */
+    public LeaseBuilder applyTo(LeaseBuilder lease, long fromMillis) {
+        return lease.type(type).expiresAt(deadlineMillis(fromMillis)).leaseTime(ttlMillis);
+    }
+
     private static long saturatedAdd(long clockMillis, long millis) {
         return millis > Long.MAX_VALUE - clockMillis ? Long.MAX_VALUE : clockMillis + millis;
     }
@@ -120,23 +126,21 @@ public record RequestedLease(AllocType type, long ttlMillis, boolean isByDefault
             return null;
         }
         long leaseMillis = isPermanent ? 0 : deadline - clockMillis;
-        return new AllocationRow(
-                strongest,
-                row.generation(),
-                transaction.incarnation(),
-                transaction.seq(),
-                row.commandId(),
-                row.holder(),
-                row.mac(),
-                row.allocatedAtMillis(),
-                renewed,
-                deadline,
-                stage,
-                newAttachment,
-                newAttachment.equals(row.attachment()) ? row.attachedAtMillis() : clockMillis,
-                deadline == row.expiresAtMillis() ? row.leaseMillis() : leaseMillis,
-                row.stage().isOffer() && !stage.isOffer() && row.usage().binding() == null
-                        ? new LeaseUsage(null, row.usage().sessions()).withClaims(row.claims())
-                        : row.usage());
+        boolean isConfirmedOnApi =
+                row.stage().isOffer() && !stage.isOffer() && row.usage().binding() == null;
+        return transaction
+                .edit(row)
+                .type(strongest)
+                .stage(stage)
+                .renewedAt(renewed)
+                .expiresAt(deadline)
+                .leaseTime(deadline == row.expiresAtMillis() ? row.leaseMillis() : leaseMillis)
+                .at(newAttachment)
+                .attachedAt(newAttachment.equals(row.attachment()) ? row.attachedAtMillis() : clockMillis)
+                .usage(
+                        isConfirmedOnApi
+                                ? new LeaseUsage(null, row.usage().sessions()).withClaims(row.claims())
+                                : row.usage())
+                .build();
     }
 }

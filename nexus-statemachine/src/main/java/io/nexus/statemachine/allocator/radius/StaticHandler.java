@@ -179,22 +179,14 @@ public record StaticHandler(BatchTransaction transaction, ReserveHandler reserve
         }
         writer.deduplicator().rememberEnd(lease, now);
         transaction.end(lease, null, EndReason.RELEASED);
-        AllocationRow renamed = new AllocationRow(
-                row.type(),
-                pool.nextCausalLength(),
-                transaction.incarnation(),
-                transaction.seq(),
-                commandId,
-                successor,
-                row.mac(),
-                now,
-                now,
-                row.type() == AllocType.PERMANENT ? 0 : Math.max(now, row.expiresAtMillis()),
-                row.stage(),
-                row.attachment(),
-                now,
-                row.leaseMillis(),
-                row.usage());
+        AllocationRow renamed = transaction
+                .edit(row)
+                .holder(commandId, successor)
+                .generation(pool.nextCausalLength())
+                .since(now)
+                .renewedAt(now)
+                .expiresAt(row.type() == AllocType.PERMANENT ? 0 : Math.max(now, row.expiresAtMillis()))
+                .build();
         transaction.allocate(pool, lease.unit(), renamed, false);
     }
 
@@ -207,36 +199,22 @@ public record StaticHandler(BatchTransaction transaction, ReserveHandler reserve
                 .reduce(now + TimeUnit.DAYS.toMillis(1), Math::max);
         transaction.replace(
                 permanent,
-                new AllocationRow(
-                        AllocType.SESSION,
-                        row.generation(),
-                        transaction.incarnation(),
-                        transaction.seq(),
-                        row.commandId(),
-                        row.holder(),
-                        row.mac(),
-                        row.allocatedAtMillis(),
-                        now,
-                        deadline,
-                        row.stage(),
-                        row.attachment(),
-                        row.attachedAtMillis(),
-                        deadline - now,
-                        row.usage()));
+                transaction
+                        .edit(row)
+                        .type(AllocType.SESSION)
+                        .renewedAt(now)
+                        .expiresAt(deadline)
+                        .leaseTime(deadline - now)
+                        .build());
     }
 
     private Allocation asAllocation(UnitState unit, ReservationRow row) {
-        return new AllocationRow(
-                        AllocType.PERMANENT,
-                        unit.pool().nextCausalLength(),
-                        transaction.incarnation(),
-                        transaction.seq(),
-                        0,
-                        Identity.of(row.claimant().name()),
-                        new byte[0],
-                        row.sinceMillis(),
-                        row.sinceMillis(),
-                        0)
+        return transaction
+                .newLease(unit.pool(), 0, Identity.of(row.claimant().name()))
+                .type(AllocType.PERMANENT)
+                .since(row.sinceMillis())
+                .renewedAt(row.sinceMillis())
+                .build()
                 .toAllocation(unit.pool().entry(), unit.unit());
     }
 }

@@ -26,7 +26,6 @@ import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.Claim.State;
 import io.nexus.statemachine.model.Claims;
 import io.nexus.statemachine.model.EndReason;
-import io.nexus.statemachine.model.Stage;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.HistoryNoteRow;
@@ -69,8 +68,8 @@ public record ClaimReclaims(
         boolean isKnown =
                 claims.has(isRestoredHere.or(claim -> claim.mayContinue() && claim.mayKnow(command.generation())));
         // Without a generation, only its own claim tells an earlier session from a standby.
-        boolean isEarlier =
-                command.generation() == 0 && claims.has(claim -> claim.isAt(gateway) && claim.isHolders(State.DISPLACED));
+        boolean isEarlier = command.generation() == 0
+                && claims.has(claim -> claim.isAt(gateway) && claim.isHolders(State.DISPLACED));
         // A reclaim in the last second of the loss seems lost itself, but the claim shows that a newer session has
         // followed it.
         boolean isDisplaced = claims.has(claim -> claim.isAt(gateway)
@@ -83,7 +82,8 @@ public record ClaimReclaims(
                         ? target.pool().lostWrites().isUnverified(target.row())
                                 || target.row().attachment().gateway().isEmpty()
                                 || mayFollowRadiusSessions()
-                        : newest.isHolders(State.ACTIVE) && (isAfter(newest, claims) || isOfEarlierListedSession(newest)))) {
+                        : newest.isHolders(State.ACTIVE)
+                                && (isAfter(newest, claims) || isOfEarlierListedSession(newest)))) {
             renewHandler.grants().begin(target, terms, inUse.attachment(), Claim.macOf(inUse.mac()), renewedMillis());
             return Accepted.of(true, target.allocation());
         }
@@ -117,7 +117,8 @@ public record ClaimReclaims(
     /** True if the caller's last renewal followed the grant of this claim, so that the move to the caller was lost. */
     private boolean isAfter(Claim newest, Claims claims) {
         long grantedSeconds = TimeUnit.MILLISECONDS.toSeconds(newest.grant().atMillis());
-        return claims.has(claim -> claim.isAt(command.inUse().attachment().gateway()) && !claim.isHolders(State.OFFERED))
+        return claims.has(
+                        claim -> claim.isAt(command.inUse().attachment().gateway()) && !claim.isHolders(State.OFFERED))
                 ? command.renewedAtSeconds() > grantedSeconds
                 : command.renewedAtSeconds() >= grantedSeconds;
     }
@@ -170,8 +171,8 @@ public record ClaimReclaims(
                 && (command.generation() != 0 || each.isAt(inUse.attachment().gateway())));
         HistoryUpdates.Entry last = lastOwnEntry();
         if (claim == null
-                && (claims.has(each ->
-                                each.otherHolder() == null && !(each.isHolders(State.DISPLACED) && hasEarlierGeneration(each)))
+                && (claims.has(each -> each.otherHolder() == null
+                                && !(each.isHolders(State.DISPLACED) && hasEarlierGeneration(each)))
                         || !hasEndedWithoutProof(last))) {
             return Rejections.noAllocation(pool, inUse.holder(), inUse.requested());
         }
@@ -207,21 +208,11 @@ public record ClaimReclaims(
         long since = last == null ? now : Math.min(now, transaction.history().lastEnd(pool, target.unit()));
         noteUse(last, since);
         RequestedLease terms = RequestedLease.of(inUse.type(), inUse.ttlSeconds(), pool.ttlSeconds());
-        AllocationRow lease = new AllocationRow(
-                terms.type(),
-                pool.nextCausalLength(),
-                transaction.incarnation(),
-                transaction.seq(),
-                leaseId,
-                inUse.holder(),
-                inUse.mac(),
-                since,
-                now,
-                terms.deadlineMillis(now),
-                Stage.ACTIVE,
-                inUse.attachment(),
-                since,
-                terms.ttlMillis());
+        AllocationRow lease = terms.applyTo(transaction.newLease(pool, leaseId, inUse.holder()), now)
+                .device(inUse.mac())
+                .at(inUse.attachment())
+                .since(since)
+                .build();
         UnitState resumed = transaction.allocate(pool, target.unit(), lease, false);
         Claim.Grant grant = new Claim.Grant(
                 claim == null

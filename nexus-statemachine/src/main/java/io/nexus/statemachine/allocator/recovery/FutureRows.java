@@ -7,6 +7,7 @@ import io.nexus.statemachine.model.SessionTiming;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.ClockRow;
 import io.nexus.statemachine.rows.FormerRow;
+import io.nexus.statemachine.rows.LeaseBuilder;
 import io.nexus.statemachine.rows.Suspicion;
 import io.nexus.statemachine.rows.UnitRow;
 import java.util.List;
@@ -58,24 +59,15 @@ final class FutureRows {
         List<AccountingSession> sessions = usage.sessions().stream()
                 .map(session -> redateSession(session, now))
                 .toList();
-        return new AllocationRow(
-                lease.type(),
-                lease.generation(),
-                lease.incarnation(),
-                lease.seq(),
-                lease.commandId(),
-                lease.holder(),
-                lease.mac(),
-                Math.min(lease.allocatedAtMillis(), now),
-                now,
-                lease.expiresAtMillis() == 0 || lease.isSynchronized()
-                        ? lease.expiresAtMillis()
-                        : lease.expiresAtMillis() - lead,
-                lease.stage(),
-                lease.attachment(),
-                Math.min(lease.attachedAtMillis(), now),
-                lease.leaseMillis(),
-                new LeaseUsage(
+        return new LeaseBuilder(lease)
+                .since(Math.min(lease.allocatedAtMillis(), now))
+                .attachedAt(Math.min(lease.attachedAtMillis(), now))
+                .renewedAt(now)
+                .expiresAt(
+                        lease.expiresAtMillis() == 0 || lease.isSynchronized()
+                                ? lease.expiresAtMillis()
+                                : lease.expiresAtMillis() - lead)
+                .usage(new LeaseUsage(
                         usage.binding(),
                         sessions,
                         Math.min(usage.inferredAtMillis(), now),
@@ -83,7 +75,8 @@ final class FutureRows {
                         usage.claims()
                                 .changing(
                                         claim -> claim.expiresAtMillis() < Claim.SYNCHRONIZED,
-                                        claim -> claim.ended(Claim.End.NONE, now + claim.leaseMillis()))));
+                                        claim -> claim.ended(Claim.End.NONE, now + claim.leaseMillis()))))
+                .build();
     }
 
     /** The session loses what the wrong clock has measured: its login time, its interval and the BNG's clock offset. */

@@ -253,22 +253,13 @@ public record ReclaimHandler(
         Command.Allocate inUse = command.inUse();
         RequestedLease lease = requestedLease(inUse, pool);
         long now = Math.max(since, transaction.clockMillis());
-        AllocationRow row = new AllocationRow(
-                lease.type(),
-                pool.nextCausalLength(),
-                transaction.incarnation(),
-                transaction.seq(),
-                leaseId,
-                inUse.holder(),
-                inUse.mac(),
-                since,
-                command.renewedAtSeconds() == 0 ? since : now,
-                lease.deadlineMillis(now),
-                Stage.ACTIVE,
-                inUse.attachment(),
-                since,
-                lease.ttlMillis(),
-                usage);
+        AllocationRow row = lease.applyTo(transaction.newLease(pool, leaseId, inUse.holder()), now)
+                .device(inUse.mac())
+                .at(inUse.attachment())
+                .since(since)
+                .renewedAt(command.renewedAtSeconds() == 0 ? since : now)
+                .usage(usage)
+                .build();
         if (isFromBng) {
             row = LeaseClaims.claimed(row, TimeUnit.SECONDS.toMillis(command.renewedAtSeconds()));
             row = transaction.claims().synchronize(row);

@@ -231,22 +231,18 @@ public record RecoveryHandler(RecoveryProgress progress) {
             BatchTransaction transaction) {
         long renewedAtMillis =
                 Math.max(Math.min(imported.renewedAtMillis(), transaction.clockMillis()), allocatedAtMillis);
-        return new AllocationRow(
-                imported.type(),
-                generation,
-                transaction.incarnation(),
-                transaction.seq(),
-                imported.commandId(),
-                imported.holder(),
-                imported.mac(),
-                allocatedAtMillis,
-                renewedAtMillis,
-                imported.type() == AllocType.PERMANENT ? 0 : Math.max(imported.expiresAtMillis(), renewedAtMillis),
-                imported.stage(),
-                imported.attachment(),
-                attachedAtMillis,
-                imported.leaseMillis(),
-                imported.usage().withClaims(imported.claims().restored(transaction.clockMillis())));
+        return transaction
+                .edit(imported)
+                .generation(generation)
+                .since(allocatedAtMillis)
+                .attachedAt(attachedAtMillis)
+                .renewedAt(renewedAtMillis)
+                .expiresAt(
+                        imported.type() == AllocType.PERMANENT
+                                ? 0
+                                : Math.max(imported.expiresAtMillis(), renewedAtMillis))
+                .usage(imported.usage().withClaims(imported.claims().restored(transaction.clockMillis())))
+                .build();
     }
 
     /**

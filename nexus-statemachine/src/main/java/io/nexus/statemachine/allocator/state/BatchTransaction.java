@@ -7,9 +7,11 @@ import io.nexus.statemachine.allocator.session.SegmentRules;
 import io.nexus.statemachine.allocator.session.SessionList;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.EndReason;
+import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Invariant;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
+import io.nexus.statemachine.rows.LeaseBuilder;
 import io.nexus.statemachine.rows.ReservationRow;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.rows.Suspicion;
@@ -118,6 +120,16 @@ public final class BatchTransaction implements AutoCloseable {
 
     public long seq() {
         return seq;
+    }
+
+    /** Begins the row of a lease that starts now, with the pool's next generation. */
+    public LeaseBuilder newLease(PoolState pool, long id, Identity holder) {
+        return new LeaseBuilder(id, holder, pool.nextCausalLength(), clockMillis).position(incarnation, seq);
+    }
+
+    /** Begins a copy of the row that this batch changes. */
+    public LeaseBuilder edit(AllocationRow row) {
+        return new LeaseBuilder(row).position(incarnation, seq);
     }
 
     /* --------------- reading --------------- */

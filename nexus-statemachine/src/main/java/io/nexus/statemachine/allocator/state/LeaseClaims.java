@@ -259,7 +259,8 @@ public record LeaseClaims(BatchTransaction transaction) {
             old = old.without(claim -> claim.otherHolder() != null && claim.end() == Claim.End.RELEASED);
         }
         if (!row.stage().isOffer() && !row.claims().isNone()) {
-            Claim same = old.newest(claim -> claim.isAt(gateway) && claim.isHolders(State.ACTIVE) && claim.mayContinue());
+            Claim same =
+                    old.newest(claim -> claim.isAt(gateway) && claim.isHolders(State.ACTIVE) && claim.mayContinue());
             if (same != null) { // the request may be a late one, while the earlier session goes on
                 own = own.changing(
                         claim -> true,

@@ -6,12 +6,10 @@ import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.session.ClaimLiveness;
 import io.nexus.statemachine.allocator.session.SessionList;
 import io.nexus.statemachine.model.AccountingSession;
-import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.ListingMark;
-import io.nexus.statemachine.model.Stage;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.Suspicion;
@@ -87,22 +85,14 @@ public record ListingMarks(BatchTransaction transaction) {
                 subscriber.isEmpty() ? ListingMark.unknownUser(pool.plan().prefix(unit.unit())) : subscriber);
         Attachment at = new Attachment(mark.bng().name(), "");
         int generation = pool.hasCausalLengthLeft() ? pool.nextCausalLength() : 1;
-        AllocationRow lease = new AllocationRow(
-                AllocType.SESSION,
-                generation,
-                transaction.incarnation(),
-                transaction.seq(),
-                0,
-                user,
-                new byte[0],
-                now,
-                now,
-                now + leaseMillis(pool),
-                Stage.ACTIVE,
-                at.isPossible() ? at : Attachment.NONE,
-                now,
-                leaseMillis(pool),
-                new LeaseUsage(null, List.of(mark)));
+        AllocationRow lease = transaction
+                .newLease(pool, 0, user)
+                .generation(generation)
+                .at(at.isPossible() ? at : Attachment.NONE)
+                .expiresAt(now + leaseMillis(pool))
+                .leaseTime(leaseMillis(pool))
+                .usage(new LeaseUsage(null, List.of(mark)))
+                .build();
         return new FormerRow(
                 FormerRow.Kind.RESTING,
                 user,

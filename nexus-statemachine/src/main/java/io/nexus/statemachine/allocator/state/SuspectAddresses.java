@@ -287,22 +287,16 @@ public final class SuspectAddresses {
         long began = transaction.rules().resumesAtMillis(ended.endedAtMillis(), transaction.clockMillis());
         long now = Math.max(began, transaction.clockMillis());
         AllocType type = Objects.requireNonNull(ended.suspicion()).lease().type();
-        return new AllocationRow(
-                type == AllocType.PERMANENT ? AllocType.SESSION : type, // a report grants only a lease
-                generation,
-                transaction.incarnation(),
-                transaction.seq(),
-                row.commandId(),
-                row.holder(),
-                row.mac(),
-                began,
-                now,
-                Math.max(now, row.expiresAtMillis()),
-                Stage.ACTIVE,
-                row.attachment(),
-                began,
-                row.leaseMillis(),
-                usage);
+        return transaction
+                .edit(row)
+                .type(type == AllocType.PERMANENT ? AllocType.SESSION : type) // a report grants only a lease
+                .generation(generation)
+                .stage(Stage.ACTIVE)
+                .since(began)
+                .renewedAt(now)
+                .expiresAt(Math.max(now, row.expiresAtMillis()))
+                .usage(usage)
+                .build();
     }
 
     public void announce(SuspectEvent event, Suspicion suspicion, UnitState unit) {

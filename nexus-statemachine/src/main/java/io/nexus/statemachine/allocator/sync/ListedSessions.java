@@ -496,21 +496,11 @@ final class ListedSessions {
         private AllocationRow lease(long sinceMillis) {
             long now = transaction.clockMillis();
             RequestedLease terms = terms();
-            return new AllocationRow(
-                    terms.type(),
-                    pool.nextCausalLength(),
-                    transaction.incarnation(),
-                    transaction.seq(),
-                    nextLeaseId++,
-                    holder,
-                    use.mac(),
-                    sinceMillis,
-                    now,
-                    terms.deadlineMillis(now),
-                    Stage.ACTIVE,
-                    use.attachment(),
-                    sinceMillis,
-                    terms.ttlMillis());
+            return terms.applyTo(transaction.newLease(pool, nextLeaseId++, holder), now)
+                    .device(use.mac())
+                    .at(use.attachment())
+                    .since(sinceMillis)
+                    .build();
         }
     }
 }

@@ -57,7 +57,8 @@ record SyncRecovery(Run run, SimulatedCluster cluster, ApiTopology topology, Map
                 .filter(row -> row.holder().subscriber().equals(subscriber.name))
                 .anyMatch(row -> row instanceof AllocationRow lease
                         ? isUnasked.test(lease.attachment().gateway())
-                        : row.claims().has(claim -> claim.isHolders(Claim.State.ACTIVE) && isUnasked.test(claim.gateway())));
+                        : row.claims()
+                                .has(claim -> claim.isHolders(Claim.State.ACTIVE) && isUnasked.test(claim.gateway())));
     }
 
     /** A subscriber may just have moved, so its former BNG first gets time to call. */

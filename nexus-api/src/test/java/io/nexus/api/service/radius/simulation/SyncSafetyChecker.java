@@ -100,7 +100,8 @@ final class SyncSafetyChecker implements ApiObserver {
             }
             if (!session.isStale()
                     && row != null
-                    && row.claims().has(claim -> claim.isAt(session.bng.id) && claim.isHolders(Claim.State.CONTESTED))) {
+                    && row.claims()
+                            .has(claim -> claim.isAt(session.bng.id) && claim.isHolders(Claim.State.CONTESTED))) {
                 run.trace().reached(SyncScenario.LATE_GRANT_AFTER_MOVE);
             }
         });
@@ -112,8 +113,9 @@ final class SyncSafetyChecker implements ApiObserver {
                 && lease.holder().subscriber().equals(session.subscriber.name)
                 && lease.claims().all().size() == 1
                 && lease.claims()
-                        .has(claim ->
-                                claim.isAt(session.bng.id) && claim.isHolders(Claim.State.ACTIVE) && claim.isSynchronized())
+                        .has(claim -> claim.isAt(session.bng.id)
+                                && claim.isHolders(Claim.State.ACTIVE)
+                                && claim.isSynchronized())
                 && topology.sessions()
                         .filter(other ->
                                 other.address.equals(session.address) || other.subscriber.equals(session.subscriber))
