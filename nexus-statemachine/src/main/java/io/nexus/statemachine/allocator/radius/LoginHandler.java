@@ -123,7 +123,7 @@ public final class LoginHandler {
                 || any(targets, pool -> transaction.subscribers().isCrowded(pool, holder.subscriber()));
         List<UnitState> superseded = hasOthers ? List.of() : filter(suspects, unit -> hasLaterHold(rows, unit));
         suspectSelector.forLogin(
-                suspects, unit -> claimOn(unit, holder, rules, hasOthers || superseded.contains(unit)));
+                suspects, unit -> matchOf(unit, holder, rules, hasOthers || superseded.contains(unit)));
         UnitRow before = rowOf(holder, rows);
         Outcome outcome = engine.apply(command.step());
         if (!(outcome instanceof Accepted accepted)) {
@@ -164,22 +164,22 @@ public final class LoginHandler {
         return any(rows, unit -> LoginRules.isLaterHold(unit.currentRow(), Objects.requireNonNull(suspect.former())));
     }
 
-    private SuspectMatch claimOn(UnitState unit, Identity holder, LoginRules rules, boolean isNameShared) {
+    private SuspectMatch matchOf(UnitState unit, Identity holder, LoginRules rules, boolean isNameShared) {
         Suspicion suspicion = Objects.requireNonNull(unit.suspicion());
-        SuspectMatch claim = suspicion.lease().holder().subscriber().equals(holder.subscriber())
-                ? rules.claimOn(
+        SuspectMatch match = suspicion.lease().holder().subscriber().equals(holder.subscriber())
+                ? rules.matchOf(
                         Objects.requireNonNull(unit.former()),
                         isNameShared,
                         transaction.guard().liveness(unit.pool()))
                 : SuspectMatch.OTHER_LINE;
         if (suspicion.listedUntilMillis() != 0
-                && (claim != SuspectMatch.OWN_LINE
+                && (match != SuspectMatch.OWN_LINE
                         || ListingMark.mayBeOfOtherLine(suspicion.lease().usage()))) {
             return SuspectMatch.OTHER_LINE;
         }
-        return claim == SuspectMatch.POSSIBLY_OWN && isNameShared && isRestartDisproved(unit, suspicion)
+        return match == SuspectMatch.POSSIBLY_OWN && isNameShared && isRestartDisproved(unit, suspicion)
                 ? SuspectMatch.OTHER_LINE
-                : claim;
+                : match;
     }
 
     /** If the BNG has not restarted, a login that only resembles a line of a shared name is likely a further line. */

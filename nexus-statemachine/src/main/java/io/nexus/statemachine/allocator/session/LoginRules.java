@@ -275,7 +275,7 @@ public class LoginRules {
      *
      * @param isNameShared the name has a lease, another suspect address or a {@linkplain #isLaterHold later hold}
      */
-    public final SuspectMatch claimOn(FormerRow suspect, boolean isNameShared, SessionLiveness liveness) {
+    public final SuspectMatch matchOf(FormerRow suspect, boolean isNameShared, SessionLiveness liveness) {
         Suspicion suspicion = Objects.requireNonNull(suspect.suspicion());
         AllocationRow lease = suspicion.lease();
         LineRule rule = matcher.match(lease, isNameShared, false, liveness.withoutInference());

@@ -14,10 +14,13 @@ public interface RuleListener {
     /**
      * Receives one decision.
      *
-     * @param rule a {@link LoginRule}, {@link LineRule} or {@link ReportRule}
+     * @param rule a constant of one of this package's enums of rules, such as {@link LoginRule} or {@link TableRule}
      * @param address of the lease that the rule looked at; null if there is none
      */
     void decided(Enum<?> rule, String subscriber, String sessionId, @Nullable Prefix address);
+
+    /** Receives the details of a decision about a claim, after {@link #decided}. A table that changes no row sends none. */
+    default void onClaim(ClaimDecision decision) {}
 
     /** What has happened to a suspect address. */
     enum SuspectEvent {

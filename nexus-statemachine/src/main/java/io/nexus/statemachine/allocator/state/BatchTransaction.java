@@ -63,6 +63,7 @@ public final class BatchTransaction implements AutoCloseable {
     private final HistoryUpdates history;
     private final HistoryNotes notes;
     private final SuspectAddresses suspects;
+    private final RuleListener listener;
     private final List<DisputedUnit> disputed = new ArrayList<>();
     private ApiCall call = ApiCall.NONE;
     /** A command asks for its unit several times, and the stored rows do not change during a batch. */
@@ -84,6 +85,7 @@ public final class BatchTransaction implements AutoCloseable {
             long seq,
             RuleListener listener) {
         this.suspects = new SuspectAddresses(this, listener);
+        this.listener = listener;
         this.rows = rows;
         this.subscribers = new SubscriberSearch(this, rows.holders(), crowds);
         this.expiry = expiry;
@@ -120,6 +122,10 @@ public final class BatchTransaction implements AutoCloseable {
 
     public long seq() {
         return seq;
+    }
+
+    public RuleListener listener() {
+        return listener;
     }
 
     /** Begins the row of a lease that starts now, with the pool's next generation. */

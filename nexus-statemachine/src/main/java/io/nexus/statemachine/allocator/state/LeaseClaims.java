@@ -5,6 +5,7 @@ import static io.nexus.statemachine.allocator.session.Loops.any;
 import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.index.BngIndex;
 import io.nexus.statemachine.allocator.index.ClaimIndex;
+import io.nexus.statemachine.allocator.session.ClaimDecision;
 import io.nexus.statemachine.allocator.session.ClaimLiveness;
 import io.nexus.statemachine.allocator.session.EndEvidence;
 import io.nexus.statemachine.model.AccountingSession;
@@ -17,6 +18,7 @@ import io.nexus.statemachine.model.Claims;
 import io.nexus.statemachine.model.EndReason;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.PoolRules;
+import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.HistoryRow;
@@ -42,6 +44,16 @@ public record LeaseClaims(BatchTransaction transaction) {
                 transaction.guard().silenceMillis(),
                 pool.bngTable()::get,
                 this::deadlineMillis);
+    }
+
+    /** Tells the metrics, the log and {@code nexus explain} which rule has decided about the subscriber's claim at this BNG. */
+    public void announce(Enum<?> rule, UnitState unit, String subscriber, String gateway) {
+        Prefix address = unit.pool().plan().prefix(unit.unit());
+        String poolId = unit.pool().entry().spec().id();
+        transaction.listener().decided(rule, subscriber, "", address);
+        transaction
+                .listener()
+                .onClaim(new ClaimDecision(rule, poolId, address, subscriber, gateway, transaction.clockMillis()));
     }
 
     /** Like a lease, a claim gets back the time that clock steps have skipped since its deadline was set. */
@@ -152,6 +164,11 @@ public record LeaseClaims(BatchTransaction transaction) {
                                 Claim.End.NONE,
                                 transaction.clockMillis() + transaction.guard().silenceMillis())
                 : claim.in(state);
+    }
+
+    /** Returns the claims after another BNG has taken the holder's session over. */
+    public Claims handedOver(Claims claims) {
+        return claims.changing(Claim::mayContinue, claim -> demoted(claim, State.HANDED_OVER));
     }
 
     /** Returns the claims after the holder has begun a new session elsewhere. */

@@ -56,6 +56,13 @@ public final class UnitState {
         return (AllocationRow) Invariant.present(currentRow, "unit %d of pool %d has no row", unit, pool.instance());
     }
 
+    /** True if the unit is offered, and no RADIUS session reports it, so that nobody uses it yet. */
+    public boolean isOnlyOffered() {
+        return currentRow instanceof AllocationRow lease
+                && lease.stage().isOffer()
+                && lease.usage().sessions().isEmpty();
+    }
+
     /** Returns the row that keeps the unit on hold or in quarantine, or null if the unit is free or allocated. */
     public @Nullable FormerRow former() {
         return currentRow instanceof FormerRow former ? former : null;

@@ -401,7 +401,7 @@ public class LoginPlan {
             if (unit.row() instanceof FormerRow ended
                     && ended.suspicion() != null
                     && ended.endedAtMillis() > latest
-                    && rules.claimOn(
+                    && rules.matchOf(
                                     ended,
                                     isNameShared || units.size() > 1 || hasLaterHold(source, ended),
                                     liveness(unit))

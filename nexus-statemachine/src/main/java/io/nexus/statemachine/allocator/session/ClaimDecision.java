@@ -1,0 +1,14 @@
+package io.nexus.statemachine.allocator.session;
+
+import io.nexus.crdt.Internal;
+import io.nexus.statemachine.model.Prefix;
+
+/**
+ * Says which rule has decided about a subscriber's claim at a BNG. No row stores it.
+ *
+ * @param rule a {@link TableRule}, {@link ReleaseRule}, {@link ReclaimRule} or {@link GrantRule}
+ * @param atMillis the state machine's clock
+ */
+@Internal
+public record ClaimDecision(
+        Enum<?> rule, String poolId, Prefix address, String subscriber, String gateway, long atMillis) {}
