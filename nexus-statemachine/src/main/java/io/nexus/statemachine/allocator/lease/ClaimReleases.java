@@ -1,11 +1,9 @@
 package io.nexus.statemachine.allocator.lease;
 
 import io.nexus.crdt.Internal;
-import io.nexus.crdt.Token;
 import io.nexus.statemachine.allocator.index.BngIndex;
-import io.nexus.statemachine.allocator.index.ClaimIndex;
-import io.nexus.statemachine.allocator.index.RecentCommands;
 import io.nexus.statemachine.allocator.session.ClaimLiveness;
+import io.nexus.statemachine.allocator.session.ReleaseRule;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.PoolState;
 import io.nexus.statemachine.allocator.state.ReleasePolicy;
@@ -23,16 +21,17 @@ import io.nexus.statemachine.model.Stage;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.Suspicion;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Objects;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Takes the {@link Claim}s of a BNG on the API out of a lease or a suspect address. Lives for one batch.
  *
- * <p>If that BNG owned the lease, the first rule that applies decides:
+ * <p>A {@link ReleaseRule} says which claims a release means. If that BNG owned the lease, the first of these that applies follows:
  *
  * <ol>
  *   <li>The lease passes to another BNG that has an active claim, or returns to one that has not been told to end its session.
@@ -62,33 +61,33 @@ public record ClaimReleases(BatchTransaction transaction) {
         AllocationRow row = lease.row();
         boolean isOwner = row.attachment().gateway().equals(gateway);
         if (!claims.has(claim -> claim.isAt(gateway))) {
-            // A caller may allocate without its gateway id, and in a pool without a lease time that is permanent too.
-            // After lost writes, it is more likely that the claim on billing's allocation is lost.
-            boolean isOfOther = claims.isProvisioned()
-                    && (!row.claims().isNone()
-                            || ClaimIndex.mayBeProvisioned(row)
-                            || (row.type() == AllocType.PERMANENT
-                                    && (lease.pool().ttlSeconds() > 0
-                                            || lease.pool().lostWrites().isUnverified(row))));
-            return isOfOther || !row.attachment().mayBeAt(gateway)
-                    ? Result.NOT_OWNER
-                    : lease.matchesGeneration(generation) ? Result.LEASE_ENDS : Result.OUTDATED;
+            ReleaseRule rule = BngRelease.of(transaction, lease.pool(), claims, gateway, generation)
+                    .judgeUnclaimed(lease, claims);
+            transaction.claims().announce(rule, lease, row.holder().subscriber(), gateway);
+            return switch (rule) {
+                case UNCLAIMED_LEASE -> Result.LEASE_ENDS;
+                case OTHER_GENERATION -> Result.OUTDATED;
+                default -> Result.NOT_OWNER;
+            };
         }
-        Claims rest = afterRelease(lease.pool(), claims, gateway, generation);
+        Claims rest = afterRelease(lease, row.holder(), claims, gateway, generation);
         if (rest.equals(claims)) {
             return isOwner ? Result.OUTDATED : Result.NOT_OWNER;
         }
-        boolean hadOffer = claims.has(claim -> (claim.isHolders(State.OFFERED) || claim.isHolders(State.ACTIVE))
-                && !rest.all().contains(claim));
+        boolean endsOfferOrSession = claims.without(rest.all()::contains)
+                .has(claim -> claim.isHolders(State.OFFERED) || claim.isHolders(State.ACTIVE));
         boolean mayRecur =
                 claims.hasRepeat(row.generation()) || (isOwner && !row.stage().isOffer());
-        Claims marked = mayRecur ? withRepeatedOffers(rest) : rest;
-        return !stays(
-                        lease,
-                        declines && isOwner ? marked.without(claim -> claim.isHolders(State.OFFERED)) : marked,
-                        gateway)
-                ? Result.LEASE_ENDS
-                : isOwner || hadOffer ? Result.LEASE_STAYS : Result.NOT_OWNER;
+        if (mayRecur) {
+            rest = withRepeatedOffers(rest);
+        }
+        if (declines && isOwner) {
+            rest = rest.without(claim -> claim.isHolders(State.OFFERED));
+        }
+        if (!stays(lease, rest, gateway)) {
+            return Result.LEASE_ENDS;
+        }
+        return isOwner || endsOfferOrSession ? Result.LEASE_STAYS : Result.NOT_OWNER;
     }
 
     /** An offer keeps the generation for the next session, while a release with that generation may still be under way. */
@@ -113,7 +112,7 @@ public record ClaimReleases(BatchTransaction transaction) {
             }
             Claims rest = gateway.isEmpty()
                     ? afterOrder(former.claims(), generation)
-                    : afterRelease(pool, former.claims(), gateway, generation);
+                    : afterRelease(unit, holder, former.claims(), gateway, generation);
             if (rest.equals(former.claims())) {
                 continue;
             }
@@ -154,64 +153,38 @@ public record ClaimReleases(BatchTransaction transaction) {
                 claim -> transaction.claims().ended(claim, Claim.End.RELEASED));
     }
 
-    /**
-     * The generation identifies the session unless its grant was a repeat. The token then decides, or else the age of the first
-     * attempt. That age omits the time in the network, so soon after a repeat such a release is no proof. Nor is a release from a
-     * period of lost writes, which may have had a repeat.
-     */
-    private Claims afterRelease(PoolState pool, Claims claims, String gateway, int generation) {
-        long now = transaction.clockMillis();
-        long sentMillis = now - transaction.call().ageMillis();
-        Token quoted = transaction.call().token();
-        // A token may be one of the lost log. A BNG that synchronizes has no claim with a position for such a session.
-        boolean mayBeLost = pool.lostWrites().isAvoiding()
-                && (sentMillis - pool.lostWrites().endedMillis() < RecentCommands.RETENTION_MILLIS
-                        || !claims.has(claim -> claim.isAt(gateway) && claim.isSynchronized()));
-        Token token = mayBeLost ? null : quoted;
-        Predicate<Claim> isMeant = claim -> {
-            Claim.Grant grant = claim.grant();
-            boolean isNewer = token == null ? grant.atMillis() > sentMillis : grant.isAfter(token);
-            if (claim.isSynchronized() && (token != null || grant.seq() == 0)) {
-                return claim.isAt(gateway) && !isNewer && (claim.mayKnow(generation) || grant.generation() == 0);
+    /** Removes the claims whose end the release proves, and marks those that it may have ended. */
+    private Claims afterRelease(UnitState unit, Identity holder, Claims claims, String gateway, int generation) {
+        BngRelease release = BngRelease.of(transaction, unit.pool(), claims, gateway, generation);
+        List<Claim> rest = new ArrayList<>();
+        for (Claim claim : claims.all()) {
+            ReleaseRule rule = release.judge(claim);
+            if (rule != ReleaseRule.OTHER_BNG) {
+                transaction.claims().announce(rule, unit, holder.subscriber(), gateway);
             }
-            return claim.isAt(gateway)
-                    && (generation == 0
-                            ? !isNewer
-                            : generation == grant.generation() && !(grant.isRepeat() && isNewer));
-        };
-        // A BNG that synchronizes may release an unused grant while its earlier session goes on, so it is asked.
-        boolean hasOffer = claims.has(claim -> claim.isAt(gateway) && claim.isHolders(State.OFFERED));
-        Predicate<Claim> isProved = claim -> claim.isSynchronized()
-                ? claim.grant().seq() != 0
-                        && !mayBeLost
-                        && !claim.grant().isRepeat()
-                        && !hasOffer
-                        && (token != null || generation != 0)
-                : sentMillis >= pool.lostWrites().endedMillis()
-                        && (token != null
-                                || !(claim.grant().isRepeat() || mayRepeatLostGrant(pool, claim))
-                                || sentMillis - claim.grant().atMillis() >= RecentCommands.RETENTION_MILLIS);
-        return claims.without(isMeant.and(isProved))
-                .changing(isMeant, claim -> transaction.claims().ended(claim, Claim.End.UNPROVEN_RELEASE));
+            switch (rule.effect()) {
+                case NONE -> rest.add(claim);
+                case DOUBT -> rest.add(transaction.claims().ended(claim, Claim.End.UNPROVEN_RELEASE));
+                case PROOF -> {}
+            }
+        }
+        return claims.withAll(rest);
     }
 
-    /** A restored pool repeats generations. A lost session releases within a lease time, and that release may come late. */
-    private static boolean mayRepeatLostGrant(PoolState pool, Claim claim) {
-        long sinceLoss = claim.grant().atMillis() - pool.lostWrites().endedMillis();
-        return pool.lostWrites().isAvoiding()
-                && sinceLoss >= 0
-                && sinceLoss < claim.leaseMillis() + RecentCommands.RETENTION_MILLIS;
+    /** If the owner's session ends before it has come up, the lease returns to the newest session that was not told to end. */
+    private static Claims withEarlierSessionResumed(AllocationRow lease, Claims remaining, String gateway) {
+        if (lease.stage().isOffer()
+                || !lease.attachment().gateway().equals(gateway)
+                || remaining.mayHaveNewestSession()) {
+            return remaining;
+        }
+        Claim earlier = remaining.newest(claim -> claim.isHolders(State.CONTESTED) && claim.end() == Claim.End.NONE);
+        return earlier == null ? remaining : remaining.without(earlier::equals).plus(earlier.in(State.ACTIVE));
     }
 
     /** Stores the claims that remain after a release of this BNG. Returns false if the caller has to end the lease. */
     public boolean stays(UnitState lease, Claims remaining, String gateway) {
-        Claim earlier = lease.row().stage().isOffer()
-                        || !lease.row().attachment().gateway().equals(gateway)
-                        || remaining.mayHaveNewestSession()
-                ? null
-                : remaining.newest(claim -> claim.isHolders(State.CONTESTED) && claim.end() == Claim.End.NONE);
-        Claims rest =
-                earlier == null ? remaining : remaining.without(earlier::equals).plus(earlier.in(State.ACTIVE));
+        Claims rest = withEarlierSessionResumed(lease.row(), remaining, gateway);
         AllocationRow row = lease.row();
         ClaimLiveness liveness = transaction.claims().liveness(lease.pool());
         if (row.attachment().gateway().equals(gateway)) {

@@ -208,10 +208,12 @@ final class ListedSessionWriter {
             end(target, target.row().stage().isOffer() ? EndReason.UNCONFIRMED : EndReason.SUPERSEDED, null);
         }
         coverLostGeneration();
-        // The session has outlived its earlier lease, so the history continues without a gap.
-        boolean resumes =
-                former != null && former.suspicion() != null && former.holder().equals(session.holder);
-        AllocationRow lease = lease(former != null && resumes ? Math.min(now, former.endedAtMillis()) : now);
+        long since = now;
+        if (former != null && former.suspicion() != null && former.holder().equals(session.holder)) {
+            since = Math.min(
+                    now, former.endedAtMillis()); // the session has outlived its lease, so the history gets no gap
+        }
+        AllocationRow lease = lease(since);
         boolean isProvisioned = lease.type() == AllocType.PERMANENT && pool.ttlSeconds() > 0;
         Claims inherited = new Claims(session.claims.all(), lease.generation(), isProvisioned)
                 .without(claim -> claim.state() == State.OFFERED);

@@ -1,0 +1,135 @@
+package io.nexus.statemachine.allocator.lease;
+
+import io.nexus.crdt.Token;
+import io.nexus.statemachine.allocator.index.ClaimIndex;
+import io.nexus.statemachine.allocator.index.RecentCommands;
+import io.nexus.statemachine.allocator.session.ReleaseRule;
+import io.nexus.statemachine.allocator.state.BatchTransaction;
+import io.nexus.statemachine.allocator.state.LostWrites;
+import io.nexus.statemachine.allocator.state.PoolState;
+import io.nexus.statemachine.allocator.state.UnitState;
+import io.nexus.statemachine.model.AllocType;
+import io.nexus.statemachine.model.Claim;
+import io.nexus.statemachine.model.Claim.State;
+import io.nexus.statemachine.model.Claims;
+import io.nexus.statemachine.rows.AllocationRow;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One release of a BNG on the API. It chooses the {@link ReleaseRule} for each claim on an address, and changes nothing.
+ *
+ * @param generation the generation that the release states, or 0
+ * @param token the token that the release quotes; null if it has none, or if that may come from a lost log
+ * @param sentMillis the time of the first attempt. It omits the time in the network, so it may be too late.
+ * @param mayBeLost the release may be that of a session whose grant was lost
+ * @param hasOffer the BNG has an offer of the address
+ */
+record BngRelease(
+        String gateway,
+        int generation,
+        @Nullable Token token,
+        long sentMillis,
+        LostWrites lost,
+        boolean mayBeLost,
+        boolean hasOffer) {
+    /** The longest time for which a request can stay in the network. */
+    private static final long DELAY_MILLIS_MAX = RecentCommands.RETENTION_MILLIS;
+
+    /** Describes the current command as a release of the address that has these claims. */
+    static BngRelease of(BatchTransaction transaction, PoolState pool, Claims claims, String gateway, int generation) {
+        LostWrites lost = pool.lostWrites();
+        long sentMillis = transaction.clockMillis() - transaction.call().ageMillis();
+        // A BNG that synchronizes has no claim with a log position for a lost session, so its later tokens do no harm.
+        boolean synchronizes = claims.has(claim -> claim.isAt(gateway) && claim.isSynchronized());
+        boolean mayBeLost = lost.isAvoiding() && (!synchronizes || lost.precedesRepair(sentMillis - DELAY_MILLIS_MAX));
+        Token token = mayBeLost ? null : transaction.call().token();
+        boolean hasOffer = claims.has(claim -> claim.isAt(gateway) && claim.isHolders(State.OFFERED));
+        return new BngRelease(gateway, generation, token, sentMillis, lost, mayBeLost, hasOffer);
+    }
+
+    /** Judges the release of a lease on which the BNG has no claim. */
+    ReleaseRule judgeUnclaimed(UnitState lease, Claims claims) {
+        if (claims.isProvisioned() && !mayBeAllocatedWithoutId(lease)) {
+            return ReleaseRule.PROVISIONED;
+        }
+        if (!lease.row().attachment().mayBeAt(gateway)) {
+            return ReleaseRule.OTHER_BNG;
+        }
+        return lease.matchesGeneration(generation) ? ReleaseRule.UNCLAIMED_LEASE : ReleaseRule.OTHER_GENERATION;
+    }
+
+    /**
+     * A BNG may allocate without its gateway id, and in a pool without a lease time that is permanent too. After lost writes, it is
+     * more likely that the claim on billing's allocation is lost.
+     */
+    private boolean mayBeAllocatedWithoutId(UnitState lease) {
+        AllocationRow row = lease.row();
+        if (!row.claims().isNone() || ClaimIndex.mayBeProvisioned(row)) {
+            return false;
+        }
+        return row.type() != AllocType.PERMANENT || (lease.pool().ttlSeconds() <= 0 && !lost.isUnverified(row));
+    }
+
+    ReleaseRule judge(Claim claim) {
+        if (!claim.isAt(gateway)) {
+            return ReleaseRule.OTHER_BNG;
+        }
+        Claim.Grant grant = claim.grant();
+        // A BNG that synchronizes never renews, so its session may know only an earlier generation. The order of the
+        // log then decides.
+        boolean goesByOrder = claim.isSynchronized() && (token != null || !grant.hasLogPosition());
+        if (!fitsGeneration(claim, goesByOrder)) {
+            return ReleaseRule.OTHER_GENERATION;
+        }
+        boolean isIdentified = !goesByOrder && generation != 0 && !grant.isRepeat();
+        boolean isGrantNewer = token == null ? grant.atMillis() > sentMillis : grant.isAfter(token);
+        if (isGrantNewer && !isIdentified) {
+            return ReleaseRule.SENT_BEFORE_GRANT;
+        }
+        return claim.isSynchronized() ? judgeAtSyncingBng(grant) : judgeAtRenewingBng(claim);
+    }
+
+    private boolean fitsGeneration(Claim claim, boolean acceptsEarlierOnes) {
+        if (acceptsEarlierOnes) {
+            return claim.mayKnow(generation) || claim.grant().generation() == 0;
+        }
+        return generation == 0 || generation == claim.grant().generation();
+    }
+
+    /** Such a BNG can be asked, so any doubt is enough. */
+    private ReleaseRule judgeAtSyncingBng(Claim.Grant grant) {
+        if (!grant.hasLogPosition()) {
+            return ReleaseRule.NO_LOG_POSITION;
+        }
+        if (mayBeLost) {
+            return ReleaseRule.TOKEN_MAY_BE_LOST;
+        }
+        if (grant.isRepeat()) {
+            return ReleaseRule.REPEATED_GRANT;
+        }
+        if (hasOffer) {
+            return ReleaseRule.OPEN_OFFER;
+        }
+        return token == null && generation == 0 ? ReleaseRule.NAMES_NO_GRANT : ReleaseRule.PROVEN;
+    }
+
+    private ReleaseRule judgeAtRenewingBng(Claim claim) {
+        if (lost.precedesRepair(sentMillis)) {
+            return ReleaseRule.SENT_BEFORE_REPAIR;
+        }
+        if (token != null || sentMillis - claim.grant().atMillis() >= DELAY_MILLIS_MAX) {
+            return ReleaseRule.PROVEN;
+        }
+        return claim.grant().isRepeat() || mayRepeatLostGrant(claim)
+                ? ReleaseRule.SOON_AFTER_REPEAT
+                : ReleaseRule.PROVEN;
+    }
+
+    /** A restored pool repeats generations. A lost session releases within a lease time, and that release may come late. */
+    private boolean mayRepeatLostGrant(Claim claim) {
+        long grantedMillis = claim.grant().atMillis();
+        return lost.isAvoiding()
+                && !lost.precedesRepair(grantedMillis)
+                && lost.precedesRepair(grantedMillis - claim.leaseMillis() - DELAY_MILLIS_MAX);
+    }
+}
