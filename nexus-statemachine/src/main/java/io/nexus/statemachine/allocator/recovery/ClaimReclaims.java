@@ -4,6 +4,7 @@ import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.lease.RenewHandler;
 import io.nexus.statemachine.allocator.lease.RequestedLease;
 import io.nexus.statemachine.allocator.session.ClaimLiveness;
+import io.nexus.statemachine.allocator.session.ReclaimRule;
 import io.nexus.statemachine.allocator.session.RuleListener;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.CommandDeduplicator;
@@ -39,15 +40,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the {@link Reclaim} of a BNG whose lease has ended without proof, for example while the BNG was cut off. The first
- * rule that applies decides. Lives for one command.
- *
- * <ol>
- *   <li>If neither a {@link Claim} nor the history shows the session, the reclaim is refused.
- *   <li>If another subscriber has the address, that is an address conflict.
- *   <li>If the holder has a newer session, or an operator has released or disconnected it, the reclaim is refused.
- *   <li>The session gets its lease back.
- * </ol>
+ * Applies the {@link Reclaim} of a BNG whose lease may have ended without proof, for example while the BNG was cut off. A
+ * {@link ReclaimRule} decides. Lives for one command.
  */
 @Internal
 public record ClaimReclaims(
@@ -56,57 +50,90 @@ public record ClaimReclaims(
         RenewHandler renewHandler,
         Reclaim command,
         UnitState target) {
-    /** Renews the lease that the holder has. After lost writes, its BNG or generation may be out of date. */
+    /**
+     * Renews the lease that the holder has.
+     *
+     * @param mayBeLost lost writes may have changed the lease, so its BNG or generation may be out of date
+     */
     Outcome renew(boolean mayBeLost) {
         Command.Allocate inUse = command.inUse();
         Claims claims = transaction.claims().of(target);
-        String gateway = inUse.attachment().gateway();
         RequestedLease terms = RequestedLease.ofRenewal(
                 target.row(), inUse.ttlSeconds(), target.pool().ttlSeconds());
-        Claim newest = claims.newest(claim -> claim.isHolders(State.ACTIVE) || claim.isHolders(State.DISCONNECTED));
-        Predicate<Claim> isRestoredHere = claim -> mayBeLost && claim.mayContinue() && claim.isAt(gateway);
-        boolean isKnown =
-                claims.has(isRestoredHere.or(claim -> claim.mayContinue() && claim.mayKnow(command.generation())));
+        ReclaimRule rule = announce(judgeRenewal(claims, mayBeLost));
+        Rejected refused = null;
+        if (rule == ReclaimRule.MOVE_WAS_LOST) {
+            renewHandler.grants().begin(target, terms, inUse.attachment(), Claim.macOf(inUse.mac()), renewedMillis());
+        } else if (rule == ReclaimRule.RENEWAL) {
+            Claims dated = mayBeLost ? claims.changing(this::continuesHere, this::redated) : claims;
+            refused = renewHandler.grants().extend(target, dated, terms, inUse.attachment());
+        } else {
+            refused = Rejections.generationChanged(target.pool(), inUse.holder(), command.generation());
+        }
+        return refused != null ? refused : Accepted.of(true, target.allocation());
+    }
+
+    private ReclaimRule judgeRenewal(Claims claims, boolean mayBeLost) {
+        if (mayBeLost && isMoveLost(claims)) {
+            return ReclaimRule.MOVE_WAS_LOST;
+        }
         // Without a generation, only its own claim tells an earlier session from a standby.
-        boolean isEarlier = command.generation() == 0
-                && claims.has(claim -> claim.isAt(gateway) && claim.isHolders(State.DISPLACED));
+        if (command.generation() == 0 && claims.has(this::isDisplacedHere)) {
+            return ReclaimRule.DISPLACED_SESSION;
+        }
+        if (claims.has(claim -> claim.mayContinue() && claim.mayKnow(command.generation()))) {
+            return ReclaimRule.RENEWAL;
+        }
+        boolean hasLeaseGeneration = target.matchesGeneration(command.generation());
+        if (!mayBeLost) {
+            return hasLeaseGeneration ? ReclaimRule.RENEWAL : ReclaimRule.UNKNOWN_SESSION;
+        }
+        // Generations recur after lost writes, so the BNG has to fit.
+        boolean fitsBng = claims.has(this::continuesHere)
+                || (hasLeaseGeneration && target.row().attachment().mayBeAt(gateway()));
+        return fitsBng ? ReclaimRule.RENEWAL : ReclaimRule.UNKNOWN_SESSION;
+    }
+
+    /** True if the caller's session seems newer than the one that the restored lease shows. */
+    private boolean isMoveLost(Claims claims) {
         // A reclaim in the last second of the loss seems lost itself, but the claim shows that a newer session has
         // followed it.
-        boolean isDisplaced = claims.has(claim -> claim.isAt(gateway)
-                && claim.isHolders(State.DISPLACED)
-                && claim.grant().generation() == command.generation());
-        if (mayBeLost
-                && !isDisplaced
-                && !claims.has(isRestoredHere.and(claim -> claim.isHolders(State.ACTIVE)))
-                && (newest == null
-                        ? target.pool().lostWrites().isUnverified(target.row())
-                                || target.row().attachment().gateway().isEmpty()
-                                || mayFollowRadiusSessions()
-                        : newest.isHolders(State.ACTIVE)
-                                && (isAfter(newest, claims) || isOfEarlierListedSession(newest)))) {
-            renewHandler.grants().begin(target, terms, inUse.attachment(), Claim.macOf(inUse.mac()), renewedMillis());
-            return Accepted.of(true, target.allocation());
+        if (claims.has(claim -> isDisplacedHere(claim) && claim.grant().generation() == command.generation())) {
+            return false;
         }
-        Rejected refused = isEarlier
-                        || !(isKnown
-                                || (target.matchesGeneration(command.generation())
-                                        && (!mayBeLost
-                                                || target.row().attachment().mayBeAt(gateway))))
-                ? Rejections.generationChanged(target.pool(), inUse.holder(), command.generation())
-                : renewHandler
-                        .grants()
-                        .extend(target, claims.changing(isRestoredHere, this::redated), terms, inUse.attachment());
-        return refused != null ? refused : Accepted.of(true, target.allocation());
+        if (claims.has(claim -> continuesHere(claim) && claim.isHolders(State.ACTIVE))) {
+            return false; // the lease is at this BNG already
+        }
+        Claim newest = claims.newest(claim -> claim.isHolders(State.ACTIVE) || claim.isHolders(State.DISCONNECTED));
+        if (newest != null) {
+            return newest.isHolders(State.ACTIVE) && (isAfter(newest, claims) || isOfEarlierListedSession(newest));
+        }
+        return target.pool().lostWrites().isUnverified(target.row())
+                || target.row().attachment().gateway().isEmpty()
+                || mayFollowRadiusSessions();
+    }
+
+    private boolean continuesHere(Claim claim) {
+        return claim.mayContinue() && claim.isAt(gateway());
+    }
+
+    private boolean isDisplacedHere(Claim claim) {
+        return claim.isAt(gateway()) && claim.isHolders(State.DISPLACED);
     }
 
     /** True if only its own RADIUS sessions use the lease, and none is known to have logged in since the caller's last renewal. */
     boolean mayFollowRadiusSessions() {
         AllocationRow row = target.row();
-        return row.usage().latestUser() != null
-                && row.usage().foreignUseUntilMillis() == 0
-                && !row.claims().has(transaction.claims().liveness(target.pool())::keepsOthersOut)
-                && !row.claims().has(claim -> claim.hasToEnd() && claim.mayKnow(command.generation()))
-                && row.usage().sessions().stream().allMatch(session -> session.loginAtMillis() < renewedMillis());
+        if (row.usage().latestUser() == null || row.usage().foreignUseUntilMillis() != 0) {
+            return false;
+        }
+        ClaimLiveness liveness = transaction.claims().liveness(target.pool());
+        if (row.claims()
+                .has(claim ->
+                        liveness.keepsOthersOut(claim) || (claim.hasToEnd() && claim.mayKnow(command.generation())))) {
+            return false;
+        }
+        return row.usage().sessions().stream().allMatch(session -> session.loginAtMillis() < renewedMillis());
     }
 
     /** Lost writes may have moved the subscriber away and back. The session in between must not seem newer than the caller's. */
@@ -117,8 +144,7 @@ public record ClaimReclaims(
     /** True if the caller's last renewal followed the grant of this claim, so that the move to the caller was lost. */
     private boolean isAfter(Claim newest, Claims claims) {
         long grantedSeconds = TimeUnit.MILLISECONDS.toSeconds(newest.grant().atMillis());
-        return claims.has(
-                        claim -> claim.isAt(command.inUse().attachment().gateway()) && !claim.isHolders(State.OFFERED))
+        return claims.has(claim -> claim.isAt(gateway()) && !claim.isHolders(State.OFFERED))
                 ? command.renewedAtSeconds() > grantedSeconds
                 : command.renewedAtSeconds() >= grantedSeconds;
     }
@@ -129,15 +155,15 @@ public record ClaimReclaims(
      */
     private boolean isOfEarlierListedSession(Claim claim) {
         LostWrites lost = target.pool().lostWrites();
-        return lost.isLearning()
-                && claim.grant().atMillis() >= lost.endedMillis()
-                && hasEarlierGeneration(claim)
-                && !transaction
-                        .claims()
-                        .ofAny(target)
-                        .has(each -> !each.isHolders(State.OFFERED)
-                                && each.grant().seq() != 0
-                                && each.grant().atMillis() >= lost.endedMillis());
+        if (!lost.isLearning() || lost.precedesRepair(claim.grant().atMillis()) || !hasEarlierGeneration(claim)) {
+            return false;
+        }
+        return !transaction
+                .claims()
+                .ofAny(target)
+                .has(each -> !each.isHolders(State.OFFERED)
+                        && each.grant().hasLogPosition()
+                        && !lost.precedesRepair(each.grant().atMillis()));
     }
 
     private boolean hasEarlierGeneration(Claim claim) {
@@ -147,52 +173,80 @@ public record ClaimReclaims(
     /** True if the address is suspect for another session of the holder, which began after the lost writes. */
     boolean hasSessionSinceLoss() {
         FormerRow former = target.former();
-        return former != null
-                && former.holder().equals(command.inUse().holder())
-                && former.claims()
-                        .has(claim -> claim.isHolders(State.ACTIVE)
-                                && !claim.mayKnow(command.generation())
-                                && !isOfEarlierListedSession(claim)
-                                && claim.grant().atMillis()
-                                        > target.pool().lostWrites().endedMillis());
+        if (former == null || !former.holder().equals(command.inUse().holder())) {
+            return false;
+        }
+        return former.claims()
+                .has(claim -> claim.isHolders(State.ACTIVE)
+                        && target.pool()
+                                .lostWrites()
+                                .followsRepair(claim.grant().atMillis())
+                        && !claim.mayKnow(command.generation())
+                        && !isOfEarlierListedSession(claim));
     }
 
     /** Decides on an address for which the holder has no lease. */
     Outcome resume(long leaseId) {
         Command.Allocate inUse = command.inUse();
-        PoolState pool = target.pool();
         UnitRow row = target.currentRow();
         Claims claims = row == null
                 ? Claims.NONE
                 : row.claims().changing(claim -> true, claim -> claim.moved(row.holder(), inUse.holder()));
-        Claim claim = claims.newest(each -> each.otherHolder() == null
-                && !each.isHolders(State.OFFERED)
-                && each.mayKnow(command.generation())
-                && (command.generation() != 0 || each.isAt(inUse.attachment().gateway())));
+        Claim claim = claims.newest(this::isOfCallersSession);
         HistoryUpdates.Entry last = lastOwnEntry();
-        if (claim == null
-                && (claims.has(each -> each.otherHolder() == null
-                                && !(each.isHolders(State.DISPLACED) && hasEarlierGeneration(each)))
-                        || !hasEndedWithoutProof(last))) {
-            return Rejections.noAllocation(pool, inUse.holder(), inUse.requested());
+        Rejected unavailable = unavailable();
+        return switch (announce(judgeResumption(claims, claim, last, unavailable == null))) {
+            case RESUMED -> createLease(leaseId, claims, claim, last);
+            case CONFLICT -> conflict();
+            case UNAVAILABLE -> Objects.requireNonNull(unavailable);
+            default -> Rejections.noAllocation(target.pool(), inUse.holder(), inUse.requested());
+        };
+    }
+
+    /** A standby quotes the generation of another BNG's claim. Without a generation, only the caller's own claim counts. */
+    private boolean isOfCallersSession(Claim claim) {
+        if (claim.otherHolder() != null || claim.state() == State.OFFERED) {
+            return false;
         }
-        ClaimLiveness liveness = transaction.claims().liveness(pool);
-        boolean isOnlyOffered = target.isAllocated()
-                && target.row().stage().isOffer()
-                && target.row().usage().sessions().isEmpty();
-        if ((target.isAllocated() && !isOnlyOffered)
-                || claims.has(each ->
-                        each.otherHolder() != null && each.state() != State.OFFERED && liveness.keepsOthersOut(each))) {
-            return conflict();
+        return command.generation() == 0 ? claim.isAt(gateway()) : claim.mayKnow(command.generation());
+    }
+
+    /**
+     * Chooses the rule for an address for which the holder has no lease.
+     *
+     * @param claims the claims on the address, as a row of the caller's subscriber would have them
+     * @param own the claim of the caller's session, if the address still has it
+     * @param last the subscriber's last history entry for the address
+     */
+    private ReclaimRule judgeResumption(
+            Claims claims, @Nullable Claim own, HistoryUpdates.@Nullable Entry last, boolean isAvailable) {
+        // The history's entry may be that of any other session of the subscriber, except one that this session has
+        // displaced.
+        Predicate<Claim> isRival = claim ->
+                claim.otherHolder() == null && !(claim.isHolders(State.DISPLACED) && hasEarlierGeneration(claim));
+        if (own == null && (claims.has(isRival) || !hasEndedWithoutProof(last))) {
+            return ReclaimRule.NO_EVIDENCE;
         }
-        Rejected refused = claim != null && !claim.mayContinue()
-                ? Rejections.noAllocation(pool, inUse.holder(), inUse.requested())
-                : unavailable();
-        if (refused != null) {
-            return refused;
+        if (target.isAllocated() && !target.isOnlyOffered()) {
+            return ReclaimRule.CONFLICT;
         }
+        ClaimLiveness liveness = transaction.claims().liveness(target.pool());
+        if (claims.has(claim ->
+                claim.otherHolder() != null && claim.state() != State.OFFERED && liveness.keepsOthersOut(claim))) {
+            return ReclaimRule.CONFLICT;
+        }
+        if (own != null && !own.mayContinue()) {
+            return ReclaimRule.SESSION_HAS_TO_END;
+        }
+        return isAvailable ? ReclaimRule.RESUMED : ReclaimRule.UNAVAILABLE;
+    }
+
+    private Outcome createLease(
+            long leaseId, Claims claims, @Nullable Claim claim, HistoryUpdates.@Nullable Entry last) {
+        Command.Allocate inUse = command.inUse();
+        PoolState pool = target.pool();
         long now = transaction.clockMillis();
-        if (isOnlyOffered) { // nobody uses an offer
+        if (target.isOnlyOffered()) {
             deduplicator.rememberEnd(target, now);
             transaction.suspects().end(target, EndReason.UNCONFIRMED, null);
         }
@@ -223,17 +277,11 @@ public record ClaimReclaims(
                 lease.seq(),
                 claim == null ? renewedMillis() : claim.grant().atMillis(),
                 false);
+        Claims others = new Claims(claims.all(), lease.generation(), false)
+                .without(each -> each.isAt(gateway()) || each.state() == State.OFFERED);
         transaction
                 .claims()
-                .write(
-                        resumed,
-                        new Claims(claims.all(), lease.generation(), false)
-                                .without(each ->
-                                        each.isAt(inUse.attachment().gateway()) || each.state() == State.OFFERED)
-                                .changing(
-                                        Claim::mayContinue,
-                                        each -> transaction.claims().demoted(each, State.HANDED_OVER))
-                                .plus(LeaseClaims.claimOf(lease, grant)));
+                .write(resumed, transaction.claims().handedOver(others).plus(LeaseClaims.claimOf(lease, grant)));
         return Accepted.of(true, resumed.allocation());
     }
 
@@ -255,11 +303,10 @@ public record ClaimReclaims(
     Rejected conflict() {
         Command.Allocate inUse = command.inUse();
         UnitRow row = Objects.requireNonNull(target.currentRow());
-        String gateway = inUse.attachment().gateway();
         long now = transaction.clockMillis();
         Claims claims = target.isAllocated() ? transaction.claims().of(target) : row.claims();
         Predicate<Claim> isCaller =
-                claim -> claim.moved(row.holder(), inUse.holder()).isAt(gateway);
+                claim -> claim.moved(row.holder(), inUse.holder()).isAt(gateway());
         Claim.Grant grant = new Claim.Grant(
                 command.generation(), command.generation(), transaction.incarnation(), transaction.seq(), now, false);
         long leaseMillis = RequestedLease.of(
@@ -289,9 +336,7 @@ public record ClaimReclaims(
     /** Adds the conflict to the history and to the BNG's row. */
     public void recordConflict() {
         noteUse(lastOwnEntry(), transaction.clockMillis());
-        transaction
-                .guard()
-                .called(target.pool(), Bng.ofApi(command.inUse().attachment().gateway()), 1);
+        transaction.guard().called(target.pool(), Bng.ofApi(gateway()), 1);
     }
 
     /** Adds the time in which the session had no lease to the history. */
@@ -343,6 +388,15 @@ public record ClaimReclaims(
         }
         EndReason reason = HistoryRow.decode(last.value()).reason();
         return reason == EndReason.EXPIRED || reason == EndReason.GATEWAY_RELEASED;
+    }
+
+    private ReclaimRule announce(ReclaimRule rule) {
+        transaction.claims().announce(rule, target, command.inUse().holder().subscriber(), gateway());
+        return rule;
+    }
+
+    private String gateway() {
+        return command.inUse().attachment().gateway();
     }
 
     private long renewedMillis() {

@@ -1,0 +1,29 @@
+package io.nexus.statemachine.allocator.session;
+
+import io.nexus.crdt.Internal;
+
+/**
+ * What a BNG's renewal with {@code in_use} gets. {@code ClaimReclaims} tries the first four rules in this order if the subscriber has
+ * the lease, and otherwise the rest.
+ */
+@Internal
+public enum ReclaimRule {
+    /** Lost writes have moved the subscriber to this BNG, which becomes the owner of the restored lease. */
+    MOVE_WAS_LOST,
+    /** Refused: the renewal states no generation, and the BNG's own claim shows that a newer session has the lease. */
+    DISPLACED_SESSION,
+    /** Refused: neither a claim nor the lease has the renewal's generation. After lost writes, the lease's generation counts only at the lease's BNG. */
+    UNKNOWN_SESSION,
+    /** The session has the lease, or a standby has taken the session over, so this is an ordinary renewal. */
+    RENEWAL,
+    /** Refused: neither a claim nor the history shows that this session had the address and lost it without proof. */
+    NO_EVIDENCE,
+    /** Refused: another subscriber has the address, or a live claim on it. The caller's claim keeps a third one out while its session ends. */
+    CONFLICT,
+    /** Refused: the subscriber has a newer session, or an operator has released or disconnected this one. */
+    SESSION_HAS_TO_END,
+    /** Refused: the subscriber has another address in the pool, or this one is in a strict quarantine or a wider prefix. */
+    UNAVAILABLE,
+    /** The session gets its lease back, with a new generation. */
+    RESUMED
+}
