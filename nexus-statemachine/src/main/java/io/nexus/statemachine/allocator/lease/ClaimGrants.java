@@ -3,6 +3,7 @@ package io.nexus.statemachine.allocator.lease;
 import static io.nexus.statemachine.allocator.session.Loops.filter;
 
 import io.nexus.crdt.Internal;
+import io.nexus.statemachine.allocator.session.GrantRule;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.LeaseClaims;
 import io.nexus.statemachine.allocator.state.PoolState;
@@ -31,16 +32,8 @@ import org.jspecify.annotations.Nullable;
  * Grants an existing lease to a BNG on the API, and records that BNG's {@link Claim}. No grant removes another BNG's claim.
  * Lives for one batch.
  *
- * <pre>
- * Request              The lease is at   Its claim there becomes   The generation
- * Offer                any BNG           what it was               stays
- * Allocate, Confirm    this BNG          that of a repeat          stays
- *                      another BNG       DISPLACED                 changes
- * Renew                this BNG          longer                    stays
- *                      another BNG       HANDED_OVER               stays
- * </pre>
- *
- * <p>The claim of a BNG that synchronizes is CONTESTED instead of DISPLACED, until the newer session renews or is listed.
+ * <p>An Offer changes no other claim. An Allocate or Confirm begins a new session, for which a {@link GrantRule} decides. A Renew
+ * continues the newest session and keeps the generation, even at another BNG, which is then a standby that takes the session over.
  *
  * <p>A BNG with a displaced or disconnected claim gets the lease only for a new session, by Offer or Allocate.
  */
@@ -99,35 +92,51 @@ public record ClaimGrants(BatchTransaction transaction, RenewHandler renewHandle
         Claim latest = claims.newest(claim -> claim.isAt(gateway));
         Claim session =
                 claims.newest(claim -> claim.isAt(gateway) && claim.isHolders(State.ACTIVE) && claim.mayContinue());
-        boolean moves = session == null
-                && others.has(claim ->
-                        claim.mayContinue() || claim.isHolders(State.DISCONNECTED) || claim.isHolders(State.CONTESTED));
-        int generation = moves ? claims().nextGeneration(lease) : lease.row().generation();
-        boolean isRepeat = (latest == null && !moves && mayHaveReleased(lease))
-                || claims.has(claim -> claim.isAt(gateway)
-                        && claim.grant().generation() == generation
-                        && (claim.grant().isRepeat() || !claim.isHolders(State.OFFERED)));
+        GrantRule rule = judge(session, others);
+        claims().announce(rule, lease, lease.row().holder().subscriber(), gateway);
+        int generation = lease.row().generation();
+        if (rule == GrantRule.MOVE) {
+            generation = claims().nextGeneration(lease);
+            others = claims().displaced(others);
+        }
+        boolean isRepeat = latest == null
+                ? rule != GrantRule.MOVE && mayHaveReleased(lease)
+                : hasHadGeneration(claims, gateway, generation);
+        int firstGeneration = session == null ? generation : session.grant().firstGeneration();
         Claim.Grant grant = new Claim.Grant(
-                session == null ? generation : session.grant().firstGeneration(),
-                generation,
-                transaction.incarnation(),
-                transaction.seq(),
-                grantedMillis,
-                isRepeat);
-        boolean keepsLine = latest != null && (latest.isHolders(State.OFFERED) || latest.isHolders(State.ACTIVE));
+                firstGeneration, generation, transaction.incarnation(), transaction.seq(), grantedMillis, isRepeat);
+        // A Confirm or a redial may omit the circuit and the device that the BNG has named before.
+        Claim sameLine =
+                latest != null && (latest.isHolders(State.OFFERED) || latest.isHolders(State.ACTIVE)) ? latest : null;
         renewHandler.extend(
                 lease,
                 terms,
                 Stage.ACTIVE,
-                latest != null && keepsLine ? latest.attachment().after(at) : at);
+                sameLine == null ? at : sameLine.attachment().after(at));
         renewHandler.renewIfPermanent(lease);
-        if (mac != 0 || (latest != null && keepsLine)) {
-            followDevice(lease, mac == 0 && latest != null ? latest.mac() : mac);
+        followDevice(lease, mac == 0 && sameLine != null ? sameLine.mac() : mac);
+        claims().write(lease, others.plus(LeaseClaims.claimOf(lease.row(), grant)), generation);
+    }
+
+    /**
+     * Chooses the rule for a new session on the API.
+     *
+     * @param session the calling BNG's claim, if that is the claim of the subscriber's newest session
+     */
+    private static GrantRule judge(@Nullable Claim session, Claims others) {
+        if (session != null) {
+            return GrantRule.REDIAL;
         }
-        claims().write(
-                        lease,
-                        (moves ? claims().displaced(others) : others).plus(LeaseClaims.claimOf(lease.row(), grant)),
-                        generation);
+        boolean hasSessionElsewhere = others.has(claim ->
+                claim.mayContinue() || claim.isHolders(State.DISCONNECTED) || claim.isHolders(State.CONTESTED));
+        return hasSessionElsewhere ? GrantRule.MOVE : GrantRule.ONLY_SESSION;
+    }
+
+    /** True if an earlier session at this BNG may have had the generation. A first offer has no session yet. */
+    private static boolean hasHadGeneration(Claims claims, String gateway, int generation) {
+        return claims.has(claim -> claim.isAt(gateway)
+                && claim.grant().generation() == generation
+                && (claim.grant().isRepeat() || !claim.isHolders(State.OFFERED)));
     }
 
     /** True if a BNG without a claim may have had this generation twice, while an offer or a RADIUS session has kept the lease. */
@@ -236,8 +245,7 @@ public record ClaimGrants(BatchTransaction transaction, RenewHandler renewHandle
                     row.claims().isNone() && row.type() != AllocType.PERMANENT; // the BNG has allocated without its id
             claims().write(
                             lease,
-                            claims.without(claim -> claim.isAt(gateway))
-                                    .changing(Claim::mayContinue, claim -> claims().demoted(claim, State.HANDED_OVER))
+                            claims().handedOver(claims.without(claim -> claim.isAt(gateway)))
                                     .plus(LeaseClaims.claimOf(row, grant))
                                     .provisioned(claims.isProvisioned() && !isOwnLease));
         }

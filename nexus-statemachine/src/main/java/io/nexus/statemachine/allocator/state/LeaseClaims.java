@@ -8,6 +8,7 @@ import io.nexus.statemachine.allocator.index.ClaimIndex;
 import io.nexus.statemachine.allocator.session.ClaimDecision;
 import io.nexus.statemachine.allocator.session.ClaimLiveness;
 import io.nexus.statemachine.allocator.session.EndEvidence;
+import io.nexus.statemachine.allocator.session.GrantRule;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Attachment;
@@ -318,13 +319,6 @@ public record LeaseClaims(BatchTransaction transaction) {
             return;
         }
         Claims others = row.claims().without(claim -> claim.isAt(gateway));
-        Claim kept = row.claims()
-                .newest(claim -> claim.isAt(gateway) && claim.isSynchronized()); // its table would add it again
-        boolean hasStarted = any(
-                row.usage().sessions(),
-                session -> session.state() == AccountingSession.State.OPEN
-                        && session.bng().hasLabel(gateway)
-                        && session.seenAtMillis() >= row.attachedAtMillis());
         long loginAt = row.usage().sessions().stream()
                 .mapToLong(AccountingSession::loginAtMillis)
                 .max()
@@ -334,13 +328,31 @@ public record LeaseClaims(BatchTransaction transaction) {
             others = others.changing(
                     Claim::mayContinue, claim -> claim.with(claim.grant().notBefore(loginAt + 1)));
         }
-        boolean isNewest =
-                !others.has(claim -> claim.mayContinue() && claim.grant().atMillis() > loginAt);
-        Claims next = !isNewest ? others : hasStarted ? displaced(others).afterSessionCameUp() : displaced(others);
-        write(
-                lease,
-                kept == null ? next : next.plus(kept),
-                isNewest && others.has(Claim::mayContinue) ? nextGeneration(lease) : row.generation());
+        GrantRule rule = judgeLogin(row, others, loginAt);
+        Claims next = switch (rule) {
+            case RADIUS_LOGIN -> displaced(others);
+            case RADIUS_START -> displaced(others).afterSessionCameUp();
+            default -> others;
+        };
+        // The BNG's table would add a claim without a deadline again, so that one stays.
+        Claim kept = row.claims().newest(claim -> claim.isAt(gateway) && claim.isSynchronized());
+        boolean moves = rule != GrantRule.RADIUS_LOGIN_IS_EARLIER && others.has(Claim::mayContinue);
+        write(lease, kept == null ? next : next.plus(kept), moves ? nextGeneration(lease) : row.generation());
+        if (!lease.row().claims().equals(row.claims())) { // each later report of the session comes here too
+            announce(rule, lease, row.holder().subscriber(), gateway);
+        }
+    }
+
+    private static GrantRule judgeLogin(AllocationRow lease, Claims others, long loginAtMillis) {
+        if (others.has(claim -> claim.mayContinue() && claim.grant().atMillis() > loginAtMillis)) {
+            return GrantRule.RADIUS_LOGIN_IS_EARLIER;
+        }
+        boolean hasReported = any(
+                lease.usage().sessions(),
+                session -> session.state() == AccountingSession.State.OPEN
+                        && session.bng().hasLabel(lease.attachment().gateway())
+                        && session.seenAtMillis() >= lease.attachedAtMillis());
+        return hasReported ? GrantRule.RADIUS_START : GrantRule.RADIUS_LOGIN;
     }
 
     /** True if the login of this time has the id of an earlier entry, as a retransmission or a re-authentication has. */
