@@ -1,13 +1,12 @@
 package io.nexus.statemachine.allocator.radius;
 
-import static io.nexus.statemachine.allocator.session.Loops.any;
-
 import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.index.WidePrefixIndex;
 import io.nexus.statemachine.allocator.lease.BngReleaseHandler;
 import io.nexus.statemachine.allocator.lease.RenewHandler;
 import io.nexus.statemachine.allocator.lease.RequestedLease;
 import io.nexus.statemachine.allocator.recovery.LearningHandler;
+import io.nexus.statemachine.allocator.session.AccountingRule;
 import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.allocator.session.ReportMatcher.Reference;
 import io.nexus.statemachine.allocator.session.ReportRule;
@@ -80,6 +79,7 @@ public final class ReportHandler {
     private final SessionReport report;
     private final ReportCandidates candidates;
     private final SuspectReports suspects;
+    private final ForgottenSessions forgotten;
     private final ConflictDetector conflicts;
     private final List<LeaseMatch> matches = new ArrayList<>();
     private @Nullable Rejected rejection;
@@ -109,6 +109,7 @@ public final class ReportHandler {
                 transaction, context.deduplicator, pool, command, context.learning.lostUntilMillis(pool));
         this.candidates = new ReportCandidates(input, context.bngReleases);
         this.suspects = new SuspectReports(input, candidates);
+        this.forgotten = new ForgottenSessions(input, candidates, context.listener);
         this.conflicts = new ConflictDetector(input);
     }
 
@@ -140,7 +141,7 @@ public final class ReportHandler {
                     report.bng(),
                     input.timer.sentAtMillis(),
                     heartbeat == null ? 0 : heartbeat.intervalMillis(),
-                    verifiedLeases() > verifiedBefore && !beganAfterLoss());
+                    verifiedLeases() > verifiedBefore && !forgotten.beganAfterLoss());
         }
         return new Outcome.Reported(
                 matches, conflicts.found(), mayBeLate || (input.hasStopped && matches.isEmpty()), rejection, heartbeat);
@@ -155,12 +156,6 @@ public final class ReportHandler {
                         .map(unit -> transaction.unit(pool, unit))
                         .filter(unit -> unit.isAllocated() && !lost.isUnverified(unit.row()))
                         .count();
-    }
-
-    /** In shadow mode, sessions keep beginning while the pool learns. A report without Acct-Session-Time seems to begin one. */
-    private boolean beganAfterLoss() {
-        return report.beganAtMillis() > pool.lostWrites().endedMillis() + SessionTracker.CLOCK_SLACK_MILLIS
-                && report.beganAtMillis() < input.timer.sentAtMillis() - SessionTracker.CLOCK_SLACK_MILLIS;
     }
 
     private void applyToUnit(long commandId, long unit, Reference reference) {
@@ -178,8 +173,8 @@ public final class ReportHandler {
     /** Applies the report to a unit. If the packet names the address, the history then shows the session's use of it. */
     private void applyAndRecord(long commandId, UnitState unitState, Reference reference) {
         UnitRow before = unitState.currentRow();
-        boolean isNamed =
-                reference == Reference.NAMED || (reference == Reference.TAGGED && isOnlyShownByClass(unitState));
+        boolean isNamed = reference == Reference.NAMED
+                || (reference == Reference.TAGGED && forgotten.isOnlyShownByClass(unitState));
         int earlierMatches = matches.size();
         apply(commandId, unitState, reference, isNamed);
         // After a takeover, the lease's entries may name the other line, so a report without the address counts too.
@@ -208,8 +203,7 @@ public final class ReportHandler {
     private void apply(long commandId, UnitState unitState, Reference reference, boolean isNamed) {
         ReportRule rule = ReportCandidates.isLineLease(unitState) ? candidates.match(unitState, reference) : null;
         if (rule != null) {
-            context.listener.decided(
-                    rule, report.subscriber(), report.sessionId(), pool.plan().prefix(unitState.unit()));
+            announce(rule, unitState);
         }
         if (rule != null && rule.matches()) {
             if (reference != Reference.REPLACED || report.is(Flag.STOP)) {
@@ -228,7 +222,7 @@ public final class ReportHandler {
             suspects.noteFurtherSession(unitState, reference);
         } else if (!unitState.isAllocated()) {
             reclaim(commandId, unitState, reference);
-        } else if (isWholeUnit(unitState, reference) && supersedes(unitState)) {
+        } else if (isWholeUnit(unitState, reference) && forgotten.supersedes(unitState)) {
             supersede(commandId, unitState, reference);
         } else if (ReportCandidates.isLineLease(unitState)
                 || !ReportMatcher.areRelated(unitState.row().holder().subscriber(), report.subscriber())) {
@@ -240,45 +234,33 @@ public final class ReportHandler {
 
     /** @param isNew this report has created or resumed the lease */
     private void track(UnitState lease, AllocationRow row, SessionList sessions, Reference reference, boolean isNew) {
-        long now = transaction.clockMillis();
-        Binding binding = row.usage().binding();
-        if (binding == null) {
-            sessions.inherit(row);
-            binding = new Binding(report.line(), 1, false, 0, 0)
-                    .at(row.attachment().gateway());
-        } else if (input.rules.revealsLine(binding, sessions, reference)) {
-            binding = binding.withLine(report.line());
-        }
+        Binding binding = bind(row, sessions, reference);
         transaction.statics().noteUse(lease);
         boolean wasInUse = sessions.has(AccountingSession::isUser)
                 || row.usage().isInUse(sessions::isLive)
                 || row.usage().hasImportedSession();
-        SessionTracker tracker =
-                new SessionTracker(input.rules, reference, sessions, binding, input.command.leaseSeconds(), now);
-        boolean isStop = report.is(Flag.STOP);
+        SessionTracker tracker = new SessionTracker(
+                input.rules, reference, sessions, binding, input.command.leaseSeconds(), transaction.clockMillis());
         boolean verifies = verifies(lease.row(), isNew, reference, tracker);
-        if (isStop && tracker.isOfEarlierLogin()) {
-            return;
-        }
-        // A report under a stopped id is late, or a restarted BNG has reused the id. If it may be a new
-        // session, it keeps the lease. It may still be late, so it claims no login.
         boolean isStoppedId = (input.hasStopped && !tracker.isListed()) || tracker.isStoppedMember();
-        if (isStoppedId && (isStop || !(input.beganAfterStop || tracker.hasAnonymousLogin()))) {
+        AccountingRule ignored = whyIgnored(tracker, isStoppedId);
+        if (ignored != null) {
+            announce(ignored, lease);
             return;
         }
+        // A report under a stopped id may still be late, so it claims no login.
         mayBeLate |= input.rules.mayBeLateElsewhere(isStoppedId);
-        boolean hasOtherLease = (candidates.isSessionOpen || candidates.fitsSeveralLogins)
-                && reference == Reference.UNNAMED
-                && !tracker.isListed();
-        SessionTracker.Result result = tracker.open(!isStoppedId
-                && input.rules.mayClaim(binding.line(), reference, candidates.isPortShared, hasOtherLease));
+        SessionTracker.Result result = tracker.open(!isStoppedId && mayClaimLogin(binding, reference, tracker));
         String subscriber = row.holder().subscriber();
         long login = result.session().login();
+        boolean isFirst = result.previous() == null;
         boolean hasLoginAtBng =
                 input.rules.matcher().isAtBngOfLatestLogin(row.usage().sessions());
-        if (isStop && input.timer.isOlderThanLogin(result)) {
+        AccountingRule rule = judge(result);
+        announce(rule, lease);
+        if (rule == AccountingRule.STOP_BEFORE_LOGIN) {
             matches.add(new LeaseMatch(subscriber, binding, login, false, true, hasLoginAtBng));
-        } else if (isStop) {
+        } else if (rule == AccountingRule.SESSION_ENDS) {
             tracker.close(result.session());
             context.writer.write(lease, pool.lostWrites().afterReport(sessions.toUsage(binding), verifies));
             Suspicion suspicion = suspects.afterStop(row, lease.row().usage(), reference);
@@ -287,7 +269,7 @@ public final class ReportHandler {
                 context.writer.endClaimsAt(lease, report.bng());
                 context.writer.endIfUnused(lease, EndReason.RELEASED, suspicion);
             }
-            matches.add(new LeaseMatch(subscriber, binding, login, result.previous() == null, isInUse, hasLoginAtBng));
+            matches.add(new LeaseMatch(subscriber, binding, login, isFirst, isInUse, hasLoginAtBng));
         } else {
             AccountingSession session = SessionStates.compact(
                     input.timer.time(
@@ -296,8 +278,52 @@ public final class ReportHandler {
             sessions.replace(result.session(), session);
             conflicts.check(lease, sessions, session, result.previous());
             extend(lease, sessions, binding, session.expiresAtMillis(), verifies);
-            matches.add(new LeaseMatch(subscriber, binding, login, result.previous() == null, true, hasLoginAtBng));
+            matches.add(new LeaseMatch(subscriber, binding, login, isFirst, true, hasLoginAtBng));
         }
+    }
+
+    /** Returns the lease's line as the report shows it. A lease without a line takes the report's, and may have earlier sessions. */
+    private Binding bind(AllocationRow row, SessionList sessions, Reference reference) {
+        Binding binding = row.usage().binding();
+        if (binding == null) {
+            sessions.inherit(row);
+            return new Binding(report.line(), 1, false, 0, 0)
+                    .at(row.attachment().gateway());
+        }
+        return input.rules.revealsLine(binding, sessions, reference) ? binding.withLine(report.line()) : binding;
+    }
+
+    /** Returns the rule by which the report does not even get an entry among the lease's sessions, or null. */
+    private @Nullable AccountingRule whyIgnored(SessionTracker tracker, boolean isStoppedId) {
+        boolean isStop = report.is(Flag.STOP);
+        if (isStop && tracker.isOfEarlierLogin()) {
+            return AccountingRule.STOP_OF_EARLIER_LOGIN;
+        }
+        if (!isStoppedId) {
+            return null;
+        }
+        // A restarted BNG may have reused the id. If this may be such a new session, it keeps the lease.
+        boolean mayBeNewSession = !isStop && (input.beganAfterStop || tracker.hasAnonymousLogin());
+        return mayBeNewSession ? null : AccountingRule.STOPPED_SESSION_ID;
+    }
+
+    private boolean mayClaimLogin(Binding binding, Reference reference, SessionTracker tracker) {
+        boolean hasOtherLease = (candidates.isSessionOpen || candidates.fitsSeveralLogins)
+                && reference == Reference.UNNAMED
+                && !tracker.isListed();
+        return input.rules.mayClaim(binding.line(), reference, candidates.isPortShared, hasOtherLease);
+    }
+
+    private AccountingRule judge(SessionTracker.Result entry) {
+        if (!report.is(Flag.STOP)) {
+            return AccountingRule.SESSION_CONTINUES;
+        }
+        return input.timer.isOlderThanLogin(entry) ? AccountingRule.STOP_BEFORE_LOGIN : AccountingRule.SESSION_ENDS;
+    }
+
+    private void announce(Enum<?> rule, UnitState unit) {
+        context.listener.decided(
+                rule, report.subscriber(), report.sessionId(), pool.plan().prefix(unit.unit()));
     }
 
     /**
@@ -306,7 +332,7 @@ public final class ReportHandler {
      */
     private boolean verifies(AllocationRow row, boolean isNew, Reference reference, SessionTracker tracker) {
         LostWrites lost = pool.lostWrites();
-        boolean precedesRepair = lost.isAvoiding() && input.timer.sentAtMillis() < lost.endedMillis();
+        boolean precedesRepair = lost.isAvoiding() && lost.precedesRepair(input.timer.sentAtMillis());
         if (!(lost.isLearning() || precedesRepair)
                 || (row.usage().binding() != null && !isNew && !lost.isUnverified(row))) {
             return true;
@@ -354,31 +380,6 @@ public final class ReportHandler {
 
     /* --------------- an address that is not the line's --------------- */
 
-    /**
-     * True if the Class counts as naming the unit, because lost writes may have had the session's lease. A link may use its bundle's
-     * lease instead of its own, so it counts only against a restored lease that precedes its login.
-     */
-    private boolean isOnlyShownByClass(UnitState unit) {
-        LostWrites lost = pool.lostWrites();
-        if (!input.rules.revealsLostWrites() || !lost.isAvoiding() || candidates.isOfSession(unit, Reference.TAGGED)) {
-            return false;
-        }
-        if (report.is(Flag.STOP)) {
-            return unit.isAllocated() && any(unit.row().usage().sessions(), input.rules.matcher()::isForeignEntry);
-        }
-        boolean isUnverified = lost.isUnverified(unit.currentRow());
-        return !candidates.isSessionOpen
-                && Objects.requireNonNull(report.timing()).isUpdate()
-                && !beganAfterLoss()
-                && input.timer.sentAtMillis() >= lost.endedMillis()
-                && (unit.isAllocated()
-                        ? report.links() == 0
-                                || (isUnverified
-                                        && unit.row().renewedAtMillis() < report.beganAtMillis()
-                                        && input.mayBeForgotten(unit))
-                        : isUnverified);
-    }
-
     private boolean isWholeUnit(UnitState unit, Reference reference) {
         return reference == Reference.TAGGED || input.named.contains(pool.plan().prefix(unit.unit()));
     }
@@ -397,35 +398,6 @@ public final class ReportHandler {
         if (lease != null) {
             trackReclaimed(lease, former, false, reference);
         }
-    }
-
-    /** True if lost writes have given the address to the reporting session. A permanent or reserved one is in conflict. */
-    private boolean supersedes(UnitState lease) {
-        AllocationRow row = lease.row();
-        return pool.lostWrites().isUnverified(row)
-                && ReportCandidates.isLineLease(lease)
-                && row.type() != AllocType.PERMANENT
-                && !any(row.usage().sessions(), this::isOfThirdLine)
-                && !mayBeServiceOf(row)
-                && !input.command.isOutdated()
-                && !pool.reservations().isConfigured(lease.unit())
-                && !report.is(Flag.STOP)
-                && input.showsUse(lease)
-                && input.timer.sentAtMillis()
-                        >= Math.min(row.renewedAtMillis(), pool.lostWrites().endedMillis());
-    }
-
-    /** Without a Class, another port may show a service of the holder's running session, whose lease must stay. */
-    private boolean mayBeServiceOf(AllocationRow lease) {
-        return input.rules.revealsLostWrites()
-                && report.login() == 0
-                && input.rules.matcher().match(lease, Reference.NAMED) == ReportRule.SAME_NAME;
-    }
-
-    /** The reporting session may have a foreign entry from a report that was too old to replace the lease. */
-    private boolean isOfThirdLine(AccountingSession session) {
-        return session.reportsFromOtherLine()
-                && !(input.rules.revealsLostWrites() && input.rules.matcher().isForeignEntry(session));
     }
 
     private void supersede(long commandId, UnitState lease, Reference reference) {

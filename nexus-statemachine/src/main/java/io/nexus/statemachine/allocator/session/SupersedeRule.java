@@ -1,0 +1,23 @@
+package io.nexus.statemachine.allocator.session;
+
+import io.nexus.crdt.Internal;
+
+/**
+ * Whether a report replaces another line's lease of its address, because lost writes have given the address to the reporting session.
+ * {@code ForgottenSessions} tries the rules in this order. With any but the last, the lease stays.
+ */
+@Internal
+public enum SupersedeRule {
+    /** The pool has lost no writes, or a renewal or report has shown the lease since. */
+    VERIFIED_LEASE,
+    /** The lease is permanent, reserved by an operator, or of a kind that no login creates. */
+    FIXED_LEASE,
+    /** A third line already reports the address. */
+    THIRD_LINE,
+    /** The report has no Class, and may be that of a service of the holder's running session. */
+    MAY_BE_SERVICE,
+    /** The report is a Stop, or is too old to show that the session uses the address. */
+    SHOWS_NO_USE,
+    /** The lease ends, and the reporting session gets the address. */
+    SUPERSEDED
+}
