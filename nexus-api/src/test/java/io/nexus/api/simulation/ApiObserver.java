@@ -1,0 +1,35 @@
+package io.nexus.api.simulation;
+
+/** Hears of the changes to the session tables of the BNGs on the API, and of lost writes. */
+interface ApiObserver {
+    /** A BNG asks for an offer or an allocation. */
+    default void dialled(ApiSubscriber subscriber, ApiBng bng) {}
+
+    default void began(ApiSession session) {}
+
+    /** The session has stored the reply to a renewal or reclaim. */
+    default void renewed(ApiSession session) {}
+
+    /** Nexus has told the BNG to end the session, which is still in its table. */
+    default void refused(ApiSession session, ApiReply reply) {}
+
+    default void ended(ApiSession session) {}
+
+    /** A standby with its own id has taken the session over from the failed BNG. */
+    default void tookOver(ApiSession session, ApiBng failed) {}
+
+    /** The BNG's process has started again, and may call Nexus from now on. */
+    default void restarted(ApiBng bng) {}
+
+    /** The writes that follow will be lost. */
+    default void backedUp() {}
+
+    /** A restore or a forced recovery begins. */
+    default void writesLost() {}
+
+    /** The restore or recovery is complete. */
+    default void repaired() {}
+
+    /** The operator resumes the learning pools. */
+    default void waitEnded() {}
+}

@@ -1,0 +1,119 @@
+package io.nexus.api.simulation;
+
+import io.nexus.statemachine.rows.UnitRow;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * One seeded run: two or three BNGs call the API of three nodes, under the faults of an {@link ApiSchedule}. {@link ApiSafetyChecker}
+ * and {@link ApiRecovery} judge the run. See docs/development/api-simulation.md for the model and its bounds.
+ */
+final class ApiSimulation {
+    static final int LEASE_SECONDS = 120;
+
+    private ApiSimulation() {}
+
+    /** Every third seed has roomy pools, and every fourth loses writes. */
+    static Setup setup(long seed, int featureLevel) {
+        return setup(seed, featureLevel, seed % 3 == 0 ? PoolSize.ROOMY : PoolSize.SMALL);
+    }
+
+    static Setup setup(long seed, int featureLevel, PoolSize size) {
+        boolean losesWrites = seed % 4 == 0;
+        // Both of these models spare the nodes the session records of RADIUS.
+        Model model = new Model(true, !losesWrites, losesWrites, Set.of(), false, false);
+        return new Setup(seed, featureLevel, Population.IDENTIFIED, size, random -> model, Faults::random);
+    }
+
+    static RadiusSimulation.Result run(Setup setup) {
+        return run(setup, Fleet.RENEWING);
+    }
+
+    static RadiusSimulation.Result run(Setup setup, Fleet fleet) {
+        Run run = new Run(setup);
+        Outages outages = new Outages(run);
+        PoolSettings settings = PoolSettings.random(run.setupRandom());
+        try (SimulatedCluster cluster = new SimulatedCluster(run, outages)) {
+            cluster.detectFailures();
+            String source = createPools(run, cluster, settings);
+            if (fleet.has(ApiBng.Protocol.RADIUS)) {
+                cluster.await(RadiusEndpoint.putIsp(cluster.nodes().get(0), run.isp(), List.of(source)));
+            }
+            ApiTopology topology = new ApiTopology(run, cluster, source, fleet);
+            SpareAddresses spare = new SpareAddresses(run.loop(), cluster.capacities());
+            ApiLimits limits = new ApiLimits(run, cluster, topology, spare);
+            ApiSafetyChecker safety = new ApiSafetyChecker(run, cluster, topology, spare, limits);
+            topology.observers.addAll(List.of(limits, safety));
+            cluster.listenToRows(limits::rowChanged);
+            cluster.listenToRows(spare::rowChanged);
+            cluster.listenToRows(safety::rowChanged);
+            if (run.setupRandom().chance(0.5)) {
+                ApiSubscriber customer = topology.subscribers.get(0);
+                customer.permanentAddress = cluster.await(ApiRequest.provision(customer.name, source)
+                                .serve(cluster.nodes().get(0), "billing", 0))
+                        .address();
+            }
+
+            SyncProgress progress = new SyncProgress(run.loop(), cluster);
+            ApiSchedule schedule = new ApiSchedule(run, cluster, outages, topology);
+            ApiRecovery recovery = new ApiRecovery(run, cluster, topology, spare);
+            if (fleet.has(ApiBng.Protocol.SYNC)) {
+                SyncRecovery tables = watchSynchronization(run, cluster, topology, progress, source);
+                schedule.run();
+                tables.settle();
+                recovery.check();
+                tables.compare();
+            } else {
+                schedule.run();
+                recovery.check();
+            }
+
+            List<String> pools = cluster.pools().stream()
+                    .map(pool -> pool.spec().cidr() + " ttl " + pool.spec().defaultTtlSeconds() + " in segment "
+                            + pool.segment())
+                    .toList();
+            Verdict verdict = run.verdict();
+            return new RadiusSimulation.Result(
+                    pools + "\n" + run.faults() + "\n" + settings + "\n" + topology.bngs,
+                    verdict.failures,
+                    verdict.counts,
+                    verdict.excused,
+                    verdict.fullPoolUse,
+                    run.trace().scenarios(),
+                    safety.logins(),
+                    run.loop().tasks());
+        }
+    }
+
+    private static SyncRecovery watchSynchronization(
+            Run run, SimulatedCluster cluster, ApiTopology topology, SyncProgress progress, String source) {
+        Map<String, UnitRow> rows = new TreeMap<>();
+        SyncLimits limits = new SyncLimits(run, cluster, topology, progress, rows);
+        SyncSafetyChecker safety = new SyncSafetyChecker(run, cluster, topology, limits, rows);
+        topology.observers.addAll(List.of(limits, safety));
+        cluster.listenToRows((address, row) -> rows.compute(address, (key, before) -> row));
+        cluster.listenToRows(safety::rowChanged);
+        if (topology.bngs.stream().allMatch(ApiBng::synchronizes)) {
+            limits.provoke(source);
+        }
+        return new SyncRecovery(run, cluster, topology, rows);
+    }
+
+    /** The API serves each address family by itself, so a run has one. Returns the id of the pool or pool group. */
+    private static String createPools(Run run, SimulatedCluster cluster, PoolSettings settings) {
+        int ttlSeconds = run.setupRandom().chance(0.2) ? 0 : LEASE_SECONDS;
+        if (ttlSeconds == 0) {
+            run.trace().reached(ApiScenario.POOL_WITHOUT_TTL);
+        }
+        if (settings.hasBlocks()) {
+            run.trace().reached(ApiScenario.BLOCKS);
+        }
+        if (run.isp().ipv6().isEmpty() || run.setupRandom().chance(0.5)) {
+            return Isp.source(run, cluster, settings, "v4", run.isp().ipv4(), 0, ttlSeconds);
+        }
+        run.trace().reached(ApiScenario.PREFIXES);
+        return Isp.source(run, cluster, settings, "v6", run.isp().ipv6(), 56, ttlSeconds);
+    }
+}

@@ -1,0 +1,36 @@
+package io.nexus.api.simulation;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The kinds of BNG in one run of the {@link ApiSimulation}.
+ *
+ * @param protocols of the BNGs in turn
+ * @param mistake the rule that the BNGs which synchronize break; null for none
+ */
+record Fleet(List<ApiBng.Protocol> protocols, @Nullable ClientMistake mistake) {
+    static final Fleet RENEWING = of(ApiBng.Protocol.RENEWAL);
+    static final Fleet SYNCHRONIZING = of(ApiBng.Protocol.SYNC);
+
+    static Fleet of(ApiBng.Protocol... protocols) {
+        return new Fleet(List.of(protocols), null);
+    }
+
+    /** The first BNG synchronizes, and the second does not. */
+    static Fleet mixed(long seed) {
+        RandomStream random = RandomStream.of(seed, "fleet");
+        return of(
+                ApiBng.Protocol.SYNC,
+                random.oneOf(List.of(ApiBng.Protocol.RENEWAL, ApiBng.Protocol.RADIUS)),
+                random.oneOf(List.of(ApiBng.Protocol.values())));
+    }
+
+    ApiBng.Protocol protocolOf(int bng) {
+        return protocols.get(bng % protocols.size());
+    }
+
+    boolean has(ApiBng.Protocol protocol) {
+        return protocols.contains(protocol);
+    }
+}

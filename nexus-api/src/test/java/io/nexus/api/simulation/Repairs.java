@@ -1,0 +1,131 @@
+package io.nexus.api.simulation;
+
+import io.nexus.api.local.LocalCluster;
+import io.nexus.crdt.RowChange;
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.LearningCommand;
+import io.nexus.statemachine.command.RestoreCommand;
+import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.Incarnation;
+import io.nexus.statemachine.model.Orphan;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.Restoration;
+import io.nexus.statemachine.rows.CountersRow;
+import io.nexus.statemachine.rows.LearningRow;
+import io.nexus.statemachine.rows.RowKeys;
+import io.nexus.statemachine.rows.UnitRow;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+
+/** Sends the Raft commands of {@code nexus restore} and {@code nexus segment recover}. Packets arrive between the commands. */
+final class Repairs {
+    private final Run run;
+    private final SimulatedCluster cluster;
+    private int incarnation = 1;
+
+    Repairs(Run run, SimulatedCluster cluster) {
+        this.run = run;
+        this.cluster = cluster;
+    }
+
+    /** Empties the segments and restores their pools. The catalogue stays, so each pool keeps its instance and gets a higher revision. */
+    void restore(Map<Integer, SegmentImage> backup) {
+        run.trace().reached(Scenario.RESTORE);
+        incarnation++;
+        backup.keySet()
+                .forEach(segment -> cluster.install(SegmentImage.empty(segment).inIncarnation(incarnation)));
+        for (PoolEntry pool : cluster.pools()) {
+            CountersRow counters =
+                    CountersRow.decode(backup.get(pool.segment()).rows().get(RowKeys.counters(pool.instance())));
+            PoolEntry placed = new PoolEntry(pool.spec(), pool.instance(), pool.segment(), pool.revision() + 1, true);
+            cluster.commit(
+                    pool.segment(),
+                    new RestoreCommand.BeginRestore(
+                            placed, false, incarnation, counters.floor(), counters.cursor(), counters.crossed(), 0));
+        }
+        for (PoolEntry pool : cluster.pools()) {
+            SegmentImage image = backup.get(pool.segment());
+            beginLearning(pool, image);
+            List<RowChange> current = image.rowsOf(pool, RowKeys.ALLOCATION, RowKeys.BLOCK);
+            int half = current.size() / 2;
+            restoreRows(pool, 0, current.subList(0, half), Restoration.Stage.FILLING);
+            restoreRows(pool, half, current.subList(half, current.size()), Restoration.Stage.SERVING);
+            restoreRows(
+                    pool,
+                    current.size(),
+                    image.rowsOf(pool, RowKeys.HISTORY, RowKeys.HISTORY_NOTE),
+                    Restoration.Stage.COMPLETE);
+        }
+    }
+
+    private void restoreRows(PoolEntry pool, long first, List<RowChange> rows, Restoration.Stage then) {
+        send(
+                pool.segment(),
+                new RestoreCommand.RestoreRows(pool.instance(), incarnation, first, first + rows.size(), rows, then));
+    }
+
+    /** Rebuilds the segments from a stale replica, and adopts the <em>orphans</em>: leases that only a newer replica has. */
+    void recover(Map<Integer, SegmentImage> survivors, Map<Integer, SegmentImage> newer) {
+        run.trace().reached(Scenario.FORCED_RECOVERY);
+        incarnation++;
+        survivors.forEach((segment, image) -> {
+            cluster.install(image.inIncarnation(incarnation));
+            cluster.commit(
+                    segment,
+                    new Command.BeginIncarnation(new Incarnation(
+                            segment, incarnation, incarnation, image.position(), List.of(LocalCluster.NODE), true)));
+        });
+        cluster.run(run.scheduleRandom().between(0, 20_000));
+        survivors.forEach((segment, image) -> {
+            List<Orphan> orphans = new ArrayList<>();
+            for (PoolEntry pool : cluster.pools()) {
+                if (pool.segment() == segment) {
+                    beginLearning(pool, image);
+                    orphans.addAll(orphans(pool, image, newer.get(segment)));
+                }
+            }
+            if (!orphans.isEmpty()) {
+                run.trace().reached(Scenario.ORPHAN_ADOPTED);
+            }
+            send(segment, new Command.AdoptOrphans(incarnation, orphans, true));
+        });
+    }
+
+    private static List<Orphan> orphans(PoolEntry pool, SegmentImage survivor, SegmentImage newer) {
+        return newer.rowsOf(pool, RowKeys.ALLOCATION).stream()
+                .filter(row -> UnitRow.isAllocation(row.value())
+                        && !Arrays.equals(row.value(), survivor.rows().get(row.key())))
+                .map(row -> new Orphan(pool.instance(), RowKeys.unit(row.key()), row.value()))
+                .toList();
+    }
+
+    private void beginLearning(PoolEntry pool, SegmentImage image) {
+        if (run.featureLevel() >= FeatureLevel.LEVEL_3) {
+            byte[] earlier = image.rows().get(RowKeys.learning(pool.instance()));
+            int losses = earlier == null ? 0 : LearningRow.decode(earlier).avoidedLosses();
+            send(
+                    pool.segment(),
+                    new LearningCommand.Begin(
+                            pool.instance(),
+                            incarnation,
+                            0,
+                            losses,
+                            image.position().clockMillis()));
+        }
+    }
+
+    /** The operator ends the wait for a BNG that does not report, for example because it has no session left. */
+    void endLearning() {
+        if (run.featureLevel() >= FeatureLevel.LEVEL_3) {
+            run.trace().log(null, () -> "the operator ends the wait");
+            cluster.pools().forEach(pool -> send(pool.segment(), new LearningCommand.End(pool.instance(), false)));
+        }
+    }
+
+    private void send(int segment, Command command) {
+        cluster.run(run.scheduleRandom().between(1, 500));
+        cluster.commit(segment, command);
+    }
+}

@@ -1,0 +1,97 @@
+package io.nexus.api.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.File;
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Compiles one class of the state machine without a rule of docs/design/claims.md, and requires that the simulation then fails. */
+public class SyncMutationTest {
+    private static final Path SOURCES = Path.of("../nexus-statemachine/src/main/java/io/nexus/statemachine/allocator");
+
+    /** Replaces one expression of a source file. */
+    enum Mutation {
+        GRANT_REMOVES_OTHER_CLAIMS(
+                "lease/ClaimGrants.java", "claims().displaced(others)", "others.without(claim -> true)"),
+        REPEAT_KEEPS_POSITION(
+                "lease/ClaimGrants.java",
+                "LeaseClaims.claimOf(lease.row(), grant)",
+                "LeaseClaims.claimOf(lease.row(), session == null ? grant : new Claim.Grant(grant.firstGeneration(), generation, session.grant().incarnation(), session.grant().seq(), grantedMillis, isRepeat))"),
+        RELEASE_REMOVES_NEWER_CLAIM(
+                "lease/ClaimReleases.java",
+                "isMeant.and(isProved)",
+                "isMeant.and(isProved).or(claim -> claim.isAt(gateway) && claim.mayKnow(generation) && token != null && claim.grant().isAfter(token))"),
+        TABLE_REMOVES_NEWER_CLAIM("sync/ClaimSweeper.java", "!token.precedes(claim)", "true"),
+        TABLE_IGNORES_PENDING(
+                "sync/ClaimSweeper.java", "table.pending().contains(user.subscriber().hashCode())", "false");
+
+        final String file;
+        final String right;
+        final String wrong;
+
+        Mutation(String file, String right, String wrong) {
+            this.file = file;
+            this.right = right;
+            this.wrong = wrong;
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void mutation_stillMatchesItsSource(Mutation mutation) throws IOException {
+        assertThat(Files.readString(SOURCES.resolve(mutation.file))).containsOnlyOnce(mutation.right);
+    }
+
+    @Tag("release")
+    @ParameterizedTest
+    @EnumSource
+    void serverThatBreaksARule_losesAClaim(Mutation mutation, @TempDir Path classes) throws Exception {
+        Path source = SOURCES.resolve(mutation.file);
+        Path changed = Files.writeString(
+                classes.resolve(source.getFileName()),
+                Files.readString(source).replace(mutation.right, mutation.wrong));
+        String classPath = System.getProperty("java.class.path");
+        assertThat(ToolProvider.getSystemJavaCompiler()
+                        .run(
+                                null,
+                                null,
+                                null,
+                                "-proc:none",
+                                "-cp",
+                                classPath,
+                                "-d",
+                                classes.toString(),
+                                changed.toString()))
+                .isZero();
+        List<URL> urls = new ArrayList<>();
+        for (String entry : (classes + File.pathSeparator + classPath).split(File.pathSeparator, -1)) {
+            urls.add(Path.of(entry).toUri().toURL());
+        }
+
+        try (URLClassLoader loader =
+                new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+            Optional<?> seed = (Optional<?>)
+                    loader.loadClass(getClass().getName()).getMethod("search").invoke(null);
+
+            assertThat(seed).isPresent();
+            System.out.println(mutation + " fails seed " + seed.orElseThrow());
+        }
+    }
+
+    /** Runs in the class loader that has the changed class. */
+    public static Optional<Long> search() {
+        return SyncSimulationProperties.firstHarmfulSeed(Fleet.SYNCHRONIZING);
+    }
+}

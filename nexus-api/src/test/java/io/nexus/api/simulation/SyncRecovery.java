@@ -1,0 +1,108 @@
+package io.nexus.api.simulation;
+
+import io.nexus.api.simulation.Violation.Kind;
+import io.nexus.statemachine.command.SyncCommand;
+import io.nexus.statemachine.model.Claim;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.UnitRow;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/**
+ * Checks that, after the faults, the pools resume by themselves and the leases equal the tables of the BNGs that synchronize.
+ *
+ * @param rows the leaders' current rows by address
+ */
+record SyncRecovery(Run run, SimulatedCluster cluster, ApiTopology topology, Map<String, UnitRow> rows) {
+    /** Lets the last BNG restart, and the last retry arrive. */
+    void settle() {
+        run.heal();
+        for (int waited = 0; waited < 30 && !topology.bngs.stream().allMatch(ApiBng::isUp); waited++) {
+            cluster.run(10_000);
+        }
+        cluster.run(70_000);
+        if (topology.bngs.stream().allMatch(ApiBng::synchronizes)) {
+            // An empty pool begins its short wait only at its first request.
+            cluster.learningPools().stream()
+                    .filter(pool -> cluster.learning(pool).untilMillis() + SyncCommand.CALL_INTERVAL_MILLIS
+                            < run.loop().now())
+                    .forEach(pool -> run.finding(Kind.POOL_DID_NOT_RESUME, null, null)
+                            .report(pool.spec().cidr() + " still learns: " + cluster.learning(pool)));
+        }
+        topology.sessions().filter(ApiSession::isStale).toList().forEach(stale -> stale.bng.hangUp(stale));
+        awaitTables();
+    }
+
+    /** Only a table shows a lost release. Few runs wait for the periodic one, because that doubles their time. */
+    private void awaitTables() {
+        if (run.random("operator").chance(0.03)) {
+            run.trace().reached(SyncScenario.PERIODIC_TABLE);
+            cluster.run(TimeUnit.MINUTES.toMillis(15));
+        } else {
+            requestTables();
+        }
+    }
+
+    private void requestTables() {
+        cluster.pools()
+                .forEach(pool -> topology.bngs.forEach(
+                        bng -> cluster.commit(pool.segment(), new SyncCommand.RequestTable(bng.id, 0))));
+    }
+
+    private boolean isLeasedToUnaskedBng(ApiSubscriber subscriber) {
+        Predicate<String> isUnasked =
+                gateway -> topology.bngs.stream().anyMatch(bng -> !bng.synchronizes() && bng.id.equals(gateway));
+        return rows.values().stream()
+                .filter(row -> row.holder().subscriber().equals(subscriber.name))
+                .anyMatch(row -> row instanceof AllocationRow lease
+                        ? isUnasked.test(lease.attachment().gateway())
+                        : row.claims()
+                                .has(claim -> claim.isHolders(Claim.State.ACTIVE) && isUnasked.test(claim.gateway())));
+    }
+
+    /** A subscriber may just have moved, so its former BNG first gets time to call. */
+    void compare() {
+        // A mixed pool may have learnt until now. Its subscribers kept dialling, so each table spared them as pending.
+        if (run.model().hasDisasters() && !topology.bngs.stream().allMatch(ApiBng::synchronizes)) {
+            requestTables();
+        }
+        cluster.run(SyncCommand.OUTAGE_MILLIS);
+        topology.sessions().filter(session -> session.bng.synchronizes()).forEach(session -> {
+            if (!(rows.get(session.address) instanceof AllocationRow lease
+                    && !lease.stage().isOffer()
+                    && lease.holder().subscriber().equals(session.subscriber.name)
+                    && lease.attachment().gateway().equals(session.bng.id))) {
+                run.finding(Kind.TABLE_DIFFERS, session.subscriber, session.address)
+                        .unless(Exemption.LEASE_AT_UNASKED_BNG, isLeasedToUnaskedBng(session.subscriber))
+                        .report(session + " has no lease");
+            }
+        });
+        topology.bngs.stream()
+                .filter(ApiBng::synchronizes)
+                .forEach(bng -> rows.forEach((address, row) -> {
+                    boolean isKept = row.claims()
+                                    .has(claim -> claim.isSynchronized()
+                                            && claim.gateway().equals(bng.id))
+                            || (row instanceof AllocationRow lease
+                                    && !lease.stage().isOffer()
+                                    && lease.attachment().gateway().equals(bng.id));
+                    if (isKept
+                            && !bng.pending().contains(row.holder().subscriber())
+                            && bng.sessions().stream().noneMatch(session -> session.address.equals(address))) {
+                        run.finding(Kind.TABLE_DIFFERS, null, address).report(bng.id + " has no session on " + address);
+                    }
+                    row.claims().all().stream()
+                            .filter(claim -> claim.isSynchronized()
+                                    && claim.gateway().equals(bng.id)
+                                    && claim.otherHolder() != null)
+                            .map(claim -> claim.otherHolder().subscriber())
+                            .filter(name -> !bng.pending().contains(name)
+                                    && bng.sessions().stream()
+                                            .noneMatch(session -> session.address.equals(address)
+                                                    && session.subscriber.name.equals(name)))
+                            .forEach(name -> run.finding(Kind.TABLE_DIFFERS, null, address)
+                                    .report(bng.id + " has no session of " + name + " on " + address));
+                }));
+    }
+}

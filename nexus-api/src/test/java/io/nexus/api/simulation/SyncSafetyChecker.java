@@ -1,0 +1,150 @@
+package io.nexus.api.simulation;
+
+import io.nexus.api.simulation.Violation.Kind;
+import io.nexus.statemachine.model.Claim;
+import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.LearningRow;
+import io.nexus.statemachine.rows.UnitRow;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Checks the guarantee for the sessions of the BNGs that synchronize. Only {@link SyncLimits} can excuse a result. */
+final class SyncSafetyChecker implements ApiObserver {
+    private final Run run;
+    private final SimulatedCluster cluster;
+    private final ApiTopology topology;
+    private final SyncLimits limits;
+    private final Map<String, UnitRow> rows;
+
+    /** The sessions that a limit has left without a claim. */
+    private final Map<ApiSession, Exemption> exposed = new HashMap<>();
+
+    /** The sessions that were given the address of such a session, or whose subscriber has one. */
+    private final Map<ApiSession, Exemption> affected = new HashMap<>();
+
+    /** The pools that have lost writes, and have yet to resume. */
+    private final Set<PoolEntry> learning = new HashSet<>();
+
+    /** @param rows the leaders' current rows by address */
+    SyncSafetyChecker(
+            Run run, SimulatedCluster cluster, ApiTopology topology, SyncLimits limits, Map<String, UnitRow> rows) {
+        this.run = run;
+        this.cluster = cluster;
+        this.topology = topology;
+        this.limits = limits;
+        this.rows = rows;
+    }
+
+    @Override
+    public void began(ApiSession session) {
+        for (ApiSession earlier : sessions().toList()) {
+            boolean isOwn = earlier.subscriber.equals(session.subscriber);
+            if (!isOwn && earlier.address.equals(session.address)) {
+                affected.put(
+                        session,
+                        finding(Kind.ADDRESS_ON_TWO_LINES, earlier)
+                                .unless(limitOf(earlier))
+                                .report(earlier + ", and " + session));
+            } else if (isOwn && exposed.containsKey(earlier)) {
+                affected.put(session, exposed.get(earlier));
+            }
+        }
+        if (session.bng.synchronizes()) {
+            requireClaim(session);
+        }
+    }
+
+    @Override
+    public void refused(ApiSession session, ApiReply reply) {
+        if (session.bng.synchronizes() && !session.isStale()) {
+            boolean isOrdered = limits.wasReleased(session.subscriber) && hasReason(reply, session, "OPERATOR");
+            finding(Kind.RUNNING_SESSION_ENDED, session)
+                    .unless(Exemption.OPERATOR_ORDER, isOrdered)
+                    .unless(hasReason(reply, session, "CONFLICT") ? limitOf(session) : exposed.get(session))
+                    .unless(affected.get(session))
+                    .report(session + " got " + reply);
+        }
+    }
+
+    private static boolean hasReason(ApiReply reply, ApiSession session, String reason) {
+        return reply.sync().getEndList().stream()
+                .anyMatch(end -> SyncLoop.names(end, session) && end.getReason().equals(reason));
+    }
+
+    @Override
+    public void writesLost() {
+        learning.addAll(cluster.pools());
+    }
+
+    @Override
+    public void repaired() {
+        if (learning.removeIf(pool -> cluster.learning(pool).phase().compareTo(LearningRow.Phase.LEARNING) > 0)) {
+            sessions().forEach(this::requireClaim);
+        }
+        if (!learning.isEmpty()) {
+            run.loop().after(1_000, null, this::repaired);
+        }
+    }
+
+    void rowChanged(String address, @Nullable UnitRow row) {
+        sessions().filter(session -> session.address.equals(address)).forEach(session -> {
+            requireClaim(session);
+            if (isOnlyUser(session, row)) {
+                exposed.remove(session);
+                affected.remove(session);
+            }
+            if (!session.isStale()
+                    && row != null
+                    && row.claims()
+                            .has(claim -> claim.isAt(session.bng.id) && claim.isHolders(Claim.State.CONTESTED))) {
+                run.trace().reached(SyncScenario.LATE_GRANT_AFTER_MOVE);
+            }
+        });
+    }
+
+    /** True if the session has the lease, and no other session or grant has the address. An earlier limit then excuses nothing more. */
+    private boolean isOnlyUser(ApiSession session, @Nullable UnitRow row) {
+        return row instanceof AllocationRow lease
+                && lease.holder().subscriber().equals(session.subscriber.name)
+                && lease.claims().all().size() == 1
+                && lease.claims()
+                        .has(claim -> claim.isAt(session.bng.id)
+                                && claim.isHolders(Claim.State.ACTIVE)
+                                && claim.isSynchronized())
+                && topology.sessions()
+                        .filter(other ->
+                                other.address.equals(session.address) || other.subscriber.equals(session.subscriber))
+                        .allMatch(session::equals);
+    }
+
+    /** This finds a fault even if no newcomer happens to take the address. */
+    private void requireClaim(ApiSession session) {
+        UnitRow row = rows.get(session.address);
+        boolean hasClaim = row != null
+                && row.claims().has(claim -> claim.isSynchronized() && session.gateways.contains(claim.gateway()));
+        if (!hasClaim && !exposed.containsKey(session) && !learning.contains(cluster.poolOf(session.address))) {
+            exposed.put(
+                    session,
+                    finding(Kind.LEASE_ENDED_IN_USE, session)
+                            .unless(limits.ofUnprotected(session))
+                            .report(session + " has no claim"));
+        }
+    }
+
+    private @Nullable Exemption limitOf(ApiSession session) {
+        return exposed.containsKey(session) ? exposed.get(session) : limits.ofUnprotected(session);
+    }
+
+    private Stream<ApiSession> sessions() {
+        return topology.sessions().filter(session -> session.bng.synchronizes());
+    }
+
+    private Verdict.Finding finding(Kind kind, ApiSession session) {
+        return run.finding(kind, session.subscriber, session.address);
+    }
+}

@@ -1,0 +1,51 @@
+package io.nexus.api.simulation;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records the releases that may end the claim of a running session on the API, as docs/concepts/guarantees.md admits.
+ * The record comes from the requests that the BNGs have sent, so a claim that Nexus has ended by mistake cannot excuse itself.
+ */
+final class UnprovenReleases {
+    private record Release(String address, ApiChannel.Attempt attempt, long appliedMillis, Exemption limit) {}
+
+    private final List<Release> releases = new ArrayList<>();
+    private boolean hasLostWrites;
+
+    void writesLost() {
+        hasLostWrites = true;
+    }
+
+    /** Notes that the attempt has changed the row of the address. */
+    void applied(ApiChannel.Attempt attempt, String address, long nowMillis) {
+        ApiRequest.Type type = attempt.request().type();
+        if (type == ApiRequest.Type.RELEASE_WITHOUT_TOKEN || type == ApiRequest.Type.RELEASE_OF_BNG) {
+            releases.add(new Release(address, attempt, nowMillis, Exemption.FULL_POOL));
+        } else if (type == ApiRequest.Type.RELEASE_WITH_TOKEN && hasLostWrites) {
+            releases.add(new Release(address, attempt, nowMillis, Exemption.TOKEN_IGNORED_AFTER_LOSS));
+        }
+    }
+
+    /** Returns the limit under which a release may have ended the session's claim between its last renewal and the given time, or null. */
+    @Nullable
+    Exemption limitOf(ApiSession session, long untilMillis) {
+        return releases.stream()
+                .filter(release -> release.address.equals(session.address)
+                        && release.appliedMillis >= session.renewedMillis
+                        && release.appliedMillis <= untilMillis
+                        && release.attempt.gateway().equals(session.allocation().getGatewayId())
+                        && mayPassForReleaseOf(session, release.attempt))
+                .map(Release::limit)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Either the failed BNG has released all its leases while its standby has the session, or the subscriber has redialled. */
+    private static boolean mayPassForReleaseOf(ApiSession session, ApiChannel.Attempt release) {
+        return release.request().type() == ApiRequest.Type.RELEASE_OF_BNG
+                ? !session.bng.id.equals(release.gateway())
+                : session.subscriber.equals(release.line()) && release.sentMillis() <= session.requestedMillis;
+    }
+}
