@@ -52,10 +52,6 @@ public final class Ledger {
         return java.util.List.copyOf(byHolder.values());
     }
 
-    public int size() {
-        return byHolder.size();
-    }
-
     public java.util.List<String> violations() {
         return java.util.List.copyOf(violations);
     }

@@ -70,13 +70,9 @@ public final class EmbeddedNode implements AutoCloseable {
      * Starts a new cluster and waits until every node is ready.
      *
      * @param dir the parent of the nodes' data directories
+     * @param settings returns the additional environment variables of each node, counted from 0
      * @throws IOException if a node is not ready within a minute
      */
-    public static List<EmbeddedNode> cluster(Path dir, int size) throws IOException {
-        return cluster(dir, size, node -> Map.of());
-    }
-
-    /** @param settings returns the additional environment variables of each node, counted from 0 */
     static List<EmbeddedNode> cluster(Path dir, int size, IntFunction<Map<String, String>> settings)
             throws IOException {
         return cluster(dir, freeAddresses(size), null, settings);

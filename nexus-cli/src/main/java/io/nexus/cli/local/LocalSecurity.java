@@ -77,11 +77,6 @@ public final class LocalSecurity {
                 .withApiKey(adminKey());
     }
 
-    /** Returns the admin profile, which lists all nodes. */
-    public Profile profile() {
-        return profile;
-    }
-
     public Path profileFile() {
         return profileFile(dir);
     }

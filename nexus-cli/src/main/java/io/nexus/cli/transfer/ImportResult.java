@@ -17,11 +17,7 @@ public record ImportResult(
         List<String> reservationConflicts,
         List<String> notes) {
     /** The number of rows with each outcome. Every row counts once. */
-    public record Counts(long added, long extended, long replaced, long unchanged, long conflicting, long ended) {
-        public long total() {
-            return added + extended + replaced + unchanged + conflicting + ended;
-        }
-    }
+    public record Counts(long added, long extended, long replaced, long unchanged, long conflicting, long ended) {}
 
     public boolean hasConflicts() {
         return pools.conflicting + reservations.conflicting + allocations.conflicting > 0;

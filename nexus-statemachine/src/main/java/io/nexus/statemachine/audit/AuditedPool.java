@@ -47,10 +47,6 @@ final class AuditedPool {
         return entry;
     }
 
-    AddressPlan plan() {
-        return plan;
-    }
-
     boolean isSealed() {
         return sealed;
     }

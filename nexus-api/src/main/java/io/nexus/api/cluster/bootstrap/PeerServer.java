@@ -82,10 +82,6 @@ public final class PeerServer implements AutoCloseable {
         addedServices.addService(UnreadableMessages.guard(service));
     }
 
-    public int port() {
-        return server.getPort();
-    }
-
     private static final class EventLoopDispatch implements ServerCallExecutorSupplier {
         @Override
         public <Q, A> @Nullable Executor getExecutor(ServerCall<Q, A> call, Metadata headers) {

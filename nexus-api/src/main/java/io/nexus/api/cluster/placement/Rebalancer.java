@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * where the previous one stopped. A deposed leader does no harm: each command names the topology version, phase or
  * membership state that it expects, and the state machine rejects it if that has changed.
  *
- * <p>Runs on its own thread. {@link #degraded} and {@link #warnings} may be called from any thread.
+ * <p>Runs on its own thread. {@link #warnings} may be called from any thread.
  */
 public final class Rebalancer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Rebalancer.class);
@@ -90,11 +90,6 @@ public final class Rebalancer implements AutoCloseable {
                 new PlacementBackoff(targetPlacement.settings().rebalanceDelay()));
         ScheduledFuture<?> unused = thread.scheduleWithFixedDelay(
                 this::pollAndLogFailure, POLL_INTERVAL_MILLIS, POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
-    }
-
-    /** Returns the under-replicated and unavailable segments as of the latest evaluation. */
-    public Degradation degraded() {
-        return degraded;
     }
 
     /** Stops the thread; no further command is proposed. */
@@ -160,7 +155,7 @@ public final class Rebalancer implements AutoCloseable {
         }
     }
 
-    /** Returns the status warnings of {@link #degraded}. */
+    /** Returns the status warnings about under-replicated and unavailable segments, as of the latest evaluation. */
     public List<Warning> warnings() {
         return degraded.warnings();
     }

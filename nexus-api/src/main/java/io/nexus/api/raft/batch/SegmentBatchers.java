@@ -4,7 +4,6 @@ import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.raft.RaftGroupLog;
 import io.nexus.api.raft.TimestampSource;
 import io.nexus.api.raft.metrics.ConsensusMetrics;
-import java.util.Collection;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -67,10 +66,6 @@ public final class SegmentBatchers implements AutoCloseable {
     /** Returns the segment's batcher, or null if its Raft group is not running on this node. */
     public @Nullable SegmentBatcher get(int segment) {
         return batchers.get(segment);
-    }
-
-    Collection<SegmentBatcher> all() {
-        return batchers.values();
     }
 
     /** Wakes the segment's batcher after a change of leader status, so that it can refuse its queue. Never blocks. */

@@ -235,11 +235,6 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
         return hosted.values();
     }
 
-    /** Returns the states of this node's replicas, ordered by segment. */
-    public List<GroupState> list() {
-        return hosted.values().stream().map(HostedGroup::state).toList();
-    }
-
     /** Returns false once Ratis has shut itself down, for example after a long process pause. */
     boolean running() {
         RaftServer current = server;

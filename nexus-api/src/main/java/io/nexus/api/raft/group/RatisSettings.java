@@ -18,7 +18,7 @@ public final class RatisSettings {
      *
      * @param reason the reason for the value
      */
-    public record Setting(String key, String value, String reason) {}
+    record Setting(String key, String value, String reason) {}
 
     private static final List<Setting> ALL = List.of(
             // elections
@@ -121,10 +121,6 @@ public final class RatisSettings {
             set("raft.grpc.client.worker-group.size", EventLoops.SIZE, "as above"));
 
     private RatisSettings() {}
-
-    public static List<Setting> all() {
-        return ALL;
-    }
 
     /**
      * Builds the properties of a Ratis server.

@@ -71,10 +71,6 @@ public final class ConsensusMetrics {
         this.pauses = meters.counter(PAUSES);
     }
 
-    Meters meters() {
-        return meters;
-    }
-
     public void registerBatcherGauges(int segment, IntSupplier queueLength, IntSupplier batchesInFlight) {
         String label = Integer.toString(segment);
         meters.gauge(QUEUE, queueLength::getAsInt, "segment", label);

@@ -52,10 +52,6 @@ public final class BlockReader {
         return pool == null || layout == null ? null : new BlockReader(rows, pool, layout, nowMillis);
     }
 
-    public BlockLayout layout() {
-        return layout;
-    }
-
     /** Visits the blocks that begin at or after a unit, in the order of their units. */
     public void forEach(long fromUnit, Visitor visitor) {
         rows.scan(RowKeys.blocksOf(pool.instance()), RowKeys.block(pool.instance(), fromUnit), (key, value) -> {

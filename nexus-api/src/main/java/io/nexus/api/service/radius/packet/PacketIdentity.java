@@ -19,11 +19,6 @@ import org.jspecify.annotations.Nullable;
 public record PacketIdentity(Bng bng, AccessLine line, String mac, Attachment attachment, String sessionId) {
     private static final byte[] NOTHING = new byte[0];
 
-    /** The identity at feature level 1. */
-    public static PacketIdentity of(RadiusPacket packet) {
-        return of(packet, FeatureLevel.LEVEL_1);
-    }
-
     /** Throws a {@code ProblemException} for an invalid {@code gateway_id} parameter. */
     public static PacketIdentity of(RadiusPacket packet, int featureLevel) {
         Attachment attachment = RequestValidator.attachment(packet.bngId(), packet.circuit());
