@@ -45,11 +45,7 @@ public record PeerReport(
      * @param includesLocalNode whether the local node is in the Raft configuration, according to that leader
      * @param members the node ids in that configuration
      */
-    public record Leadership(long term, boolean includesLocalNode, Set<String> members) {
-        public Leadership(long term, boolean includesLocalNode) {
-            this(term, includesLocalNode, Set.of());
-        }
-    }
+    public record Leadership(long term, boolean includesLocalNode, Set<String> members) {}
 
     /**
      * The state of the peer's replica of one segment.

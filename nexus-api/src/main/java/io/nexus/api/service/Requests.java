@@ -22,11 +22,7 @@ public final class Requests {
      * @param iaid applies only together with the DUID
      */
     public record Reserve(
-            String poolId, String ip, String subscriber, String mac, String duid, int iaid, String staticOrigin) {
-        public Reserve(String poolId, String ip, String subscriber, String mac, String duid, int iaid) {
-            this(poolId, ip, subscriber, mac, duid, iaid, "");
-        }
-    }
+            String poolId, String ip, String subscriber, String mac, String duid, int iaid, String staticOrigin) {}
 
     /**
      * The definition of a pool.

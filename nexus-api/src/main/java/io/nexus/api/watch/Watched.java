@@ -28,10 +28,6 @@ public sealed interface Watched {
 
     /** An allocation with its pool, and the sessions of other subscriber lines that report its address. */
     record Allocated(AllocationView view, List<AddressConflict> conflicts) implements Watched {
-        public Allocated(AllocationView view) {
-            this(view, List.of());
-        }
-
         String gateway() {
             return view.allocation().attachment().gateway();
         }

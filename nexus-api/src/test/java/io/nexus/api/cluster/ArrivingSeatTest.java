@@ -89,7 +89,7 @@ final class ArrivingSeatTest {
     private void ownerHasNotTakenItIn(String owner) {
         watch.setPeers(List.of(owner));
         watch.recordReply(new PeerReport(
-                owner, NOW, Set.of(SEGMENT), Map.of(SEGMENT, new PeerReport.Leadership(6, false)), Map.of()));
+                owner, NOW, Set.of(SEGMENT), Map.of(SEGMENT, new PeerReport.Leadership(6, false, Set.of())), Map.of()));
     }
 
     private static Step step(ClusterPlan plan, ClusterChanges changes) {

@@ -250,7 +250,7 @@ public final class LocalCluster implements AutoCloseable {
                 threads);
         shrinking = new PoolShrinking(router);
         CatalogueDirectory groups = catalogueDirectory.catalogueDirectory();
-        EventTable eventTable = new EventTable(directory, groups, leaseClock);
+        EventTable eventTable = new EventTable(directory, groups, leaseClock, leaseClock);
         Journal journal = new Journal(
                 NODE,
                 eventTable,

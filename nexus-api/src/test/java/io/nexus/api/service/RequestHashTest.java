@@ -88,12 +88,12 @@ class RequestHashTest {
     @Test
     void reservations() {
         createPool("p", "10.0.0.0/24");
-        check(reserve(new Requests.Reserve("p", "10.0.0.9", "jane", "", "", 0)), "4cf0eb9769522a1f a0d7f8f8");
+        check(reserve(new Requests.Reserve("p", "10.0.0.9", "jane", "", "", 0, "")), "4cf0eb9769522a1f a0d7f8f8");
         check(
-                reserve(new Requests.Reserve("p", "10.0.0.9", "", "02-00-00-00-0A-FF", "", 0)),
+                reserve(new Requests.Reserve("p", "10.0.0.9", "", "02-00-00-00-0A-FF", "", 0, "")),
                 "4cf0eb9769522a1f 26ee3148");
         check(
-                reserve(new Requests.Reserve("p", "10.0.0.9", "", "", "00:03:00:01:02:00:00:00:0a:ff", -1)),
+                reserve(new Requests.Reserve("p", "10.0.0.9", "", "", "00:03:00:01:02:00:00:00:0a:ff", -1, "")),
                 "4cf0eb9769522a1f 4cc1c96d");
         check(cluster.pools.unreserve("p", "10.0.0.9", ID, deadline()), "8cb5524093b8b699 1e7daaae");
     }

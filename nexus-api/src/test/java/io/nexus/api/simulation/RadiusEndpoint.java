@@ -1,5 +1,7 @@
 package io.nexus.api.simulation;
 
+import io.nexus.api.config.InterimInterval;
+import io.nexus.api.config.NetmaskMeaning;
 import io.nexus.api.config.RadiusClient;
 import io.nexus.api.config.Reauthenticates;
 import io.nexus.api.error.Problem;
@@ -48,7 +50,8 @@ final class RadiusEndpoint {
             "Acct-Session-Id");
 
     /** The options of a request without query parameters. */
-    private static final LoginOptions DEFAULT_OPTIONS = new LoginOptions(List.of(), "", false, true, null, null);
+    private static final LoginOptions DEFAULT_OPTIONS =
+            new LoginOptions(List.of(), "", false, true, null, null, InterimInterval.AUTO, NetmaskMeaning.AUTO, false);
 
     private static final String SENT_REFUSAL = "refused over UDP";
 

@@ -177,7 +177,8 @@ class WatchesTest {
             sessions.add(session);
             index.add(session);
         }
-        Watched.Allocated held = new Watched.Allocated(new io.nexus.api.service.AllocationView(allocated("s7"), HOMES));
+        Watched.Allocated held =
+                new Watched.Allocated(new io.nexus.api.service.AllocationView(allocated("s7"), HOMES), List.of());
         assertThat(index.interestedIn(List.of(WatchChange.of(held, null)))).isEqualTo(Set.of(sessions.get(7)));
         index.remove(sessions.get(7));
         assertThat(index.interestedIn(List.of(WatchChange.of(held, null)))).isEqualTo(new HashSet<>());

@@ -16,10 +16,6 @@ import java.util.HexFormat;
 public record ReservedRow(RowPosition position, ImportRow.Unit unit, Claimant claimant, String staticOrigin) {
     private static final HexFormat OCTETS = HexFormat.ofDelimiter(":");
 
-    public ReservedRow(RowPosition position, ImportRow.Unit unit, Claimant claimant) {
-        this(position, unit, claimant, "");
-    }
-
     /** Identifies a claimant within a pool. */
     record Claim(String poolId, Claimant claimant) {}
 

@@ -195,7 +195,8 @@ class ImporterTest {
             rows.add(new ReservedRow(
                     RowPosition.ofLine(line),
                     new ImportRow.Unit(pool, address(host)),
-                    Claimant.subscriber(SUBSCRIBERS.get(host % SUBSCRIBERS.size()))));
+                    Claimant.subscriber(SUBSCRIBERS.get(host % SUBSCRIBERS.size())),
+                    ""));
         }
         return new ReservationPlan(rows);
     }

@@ -36,15 +36,6 @@ public record BootstrapConfig(
         }
     }
 
-    public BootstrapConfig(
-            NodeAddresses self,
-            PeerAddresses peers,
-            ImmutableSettings settings,
-            int replicationFactor,
-            String namespace) {
-        this(self, peers, settings, replicationFactor, namespace, false, true, false);
-    }
-
     BootstrapConfig withSegmentCount(int count) {
         return new BootstrapConfig(
                 self,

@@ -10,10 +10,6 @@ import java.time.Duration;
  * @param rebalanceDelay the time after which the replicas of an unreachable node move to a spare node
  */
 public record PlacementSettings(ReplicationFactor replication, Duration rebalanceDelay) {
-    PlacementSettings(int replicationFactor, Duration rebalanceDelay) {
-        this(ReplicationFactor.fixed(replicationFactor), rebalanceDelay);
-    }
-
     int replicationFactor() {
         return replication.get();
     }

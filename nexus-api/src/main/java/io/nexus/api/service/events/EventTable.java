@@ -36,10 +36,6 @@ public final class EventTable {
 
     private boolean isUnsaved;
 
-    public EventTable(PoolDirectory pools, CatalogueDirectory catalogue, InstantSource clock) {
-        this(pools, catalogue, clock, clock);
-    }
-
     /** An event is deleted only when it is old by both clocks, so that a wrong wall clock deletes none. */
     public EventTable(
             PoolDirectory pools, CatalogueDirectory catalogue, InstantSource clock, InstantSource leaseClock) {

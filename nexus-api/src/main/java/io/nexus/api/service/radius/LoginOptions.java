@@ -32,26 +32,6 @@ public record LoginOptions(
         poolIds = List.copyOf(poolIds);
     }
 
-    /** Creates options with the automatic interval and netmask. */
-    public LoginOptions(
-            List<String> poolIds,
-            String space,
-            boolean acceptsUnmanaged,
-            boolean sendsClass,
-            @Nullable Boolean rejectsSecondLine,
-            @Nullable Boolean admitsPartial) {
-        this(
-                poolIds,
-                space,
-                acceptsUnmanaged,
-                sendsClass,
-                rejectsSecondLine,
-                admitsPartial,
-                InterimInterval.AUTO,
-                NetmaskMeaning.AUTO,
-                false);
-    }
-
     LoginPolicy policy(@Nullable IspSpec isp) {
         LoginPolicy ofIsp = isp == null ? LoginPolicy.DEFAULT : isp.loginPolicy();
         return new LoginPolicy(

@@ -271,8 +271,8 @@ final class AddressChangeTest {
                     StoredIdentity.blank(self.nodeId()).with(BootstrapStage.FOUNDED, plan), stored -> {}, () -> {});
             marks = DiskMarks.open(
                     Files.createDirectories(root.resolve(directory)).resolve("marks"), self.nodeId());
-            BootstrapConfig terms =
-                    new BootstrapConfig(addresses, PeerAddresses.of(peers, advertised), TestTerms.SETTINGS, 3, "nexus");
+            BootstrapConfig terms = new BootstrapConfig(
+                    addresses, PeerAddresses.of(peers, advertised), TestTerms.SETTINGS, 3, "nexus", false, true, false);
             entrance = new BootstrapService(identity, terms, threads, marks, null, Duration.ofMillis(50));
             layout = new TopologyTracker(identity, new FakeStore().segment(0), Runnable::run);
             channels = new PeerChannels(self.nodeId(), layout, null);

@@ -61,7 +61,7 @@ final class PlanInquiryTest extends KeptSeats {
         assertThat(layout.current()).isEqualTo(told);
 
         watch.setPeers(List.of(newcomer.nodeId()));
-        report(newcomer.nodeId(), Set.of(0), Map.of(0, new PeerReport.Leadership(6, false)));
+        report(newcomer.nodeId(), Set.of(0), Map.of(0, new PeerReport.Leadership(6, false, Set.of())));
         keeper.reconcile();
         assertThat(done).containsExactly("remove 0");
     }

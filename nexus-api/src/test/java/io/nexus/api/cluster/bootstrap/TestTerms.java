@@ -16,7 +16,7 @@ public final class TestTerms {
     }
 
     static BootstrapConfig of(PeerAddresses peers, ImmutableSettings settings) {
-        return new BootstrapConfig(addresses(peers.self()), peers, settings, 3, "nexus");
+        return new BootstrapConfig(addresses(peers.self()), peers, settings, 3, "nexus", false, true, false);
     }
 
     public static NodeAddresses addresses(String peerAddr) {

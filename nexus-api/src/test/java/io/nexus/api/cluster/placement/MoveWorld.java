@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.api.cluster.ClusterView.State;
 import io.nexus.api.cluster.placement.PlacementSnapshot.NodeView;
 import io.nexus.api.cluster.ring.HashRing;
+import io.nexus.api.cluster.ring.ReplicationFactor;
 import io.nexus.api.cluster.ring.RingPlanner;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.catalogue.CatalogueEngine;
@@ -57,7 +58,8 @@ final class MoveWorld {
     private final Set<String> dead = new TreeSet<>();
     private final Set<String> unreached = new TreeSet<>();
     private final Set<String> shutOut = new TreeSet<>();
-    private final TargetPlacement wanted = new TargetPlacement(new PlacementSettings(MEMBERS, DELAY));
+    private final TargetPlacement wanted =
+            new TargetPlacement(new PlacementSettings(ReplicationFactor.fixed(MEMBERS), DELAY));
     private final List<PlacementSnapshot> sights = new ArrayList<>();
     private long seq;
     private int made;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.cluster.ClusterView.State;
 import io.nexus.api.cluster.placement.PlacementSnapshot.NodeView;
+import io.nexus.api.cluster.ring.ReplicationFactor;
 import io.nexus.api.common.Warning;
 import io.nexus.statemachine.command.Command.AdvanceMove;
 import io.nexus.statemachine.command.Command.BeginMove;
@@ -30,7 +31,8 @@ import org.junit.jupiter.api.Test;
 final class NextMoveTest {
     private static final Duration DELAY = Duration.ofMinutes(5);
 
-    private final TargetPlacement wanted = new TargetPlacement(new PlacementSettings(3, DELAY));
+    private final TargetPlacement wanted =
+            new TargetPlacement(new PlacementSettings(ReplicationFactor.fixed(3), DELAY));
     private final Map<String, NodeView> nodes = new TreeMap<>();
     private ClusterPlan plan = plan("a", "b", "c", "d");
     private ClusterChanges changes = ClusterChanges.NONE;

@@ -2,6 +2,7 @@ package io.nexus.api.cluster.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.api.cluster.ring.ReplicationFactor;
 import io.nexus.api.cluster.ring.RingPlanner;
 import io.nexus.crdt.BaseSeed;
 import io.nexus.statemachine.model.ClusterChanges;
@@ -143,7 +144,7 @@ final class PlacementProperties {
         assertThat(cluster.plan().seats().get(7)).as(note()).containsExactly(dead);
         assertThat(Degradation.of(
                         cluster.sight(),
-                        new TargetPlacement(new PlacementSettings(3, java.time.Duration.ZERO)),
+                        new TargetPlacement(new PlacementSettings(ReplicationFactor.fixed(3), java.time.Duration.ZERO)),
                         segment -> false))
                 .as("none is one member short, and the pools that are away are told")
                 .satisfies(degraded -> {

@@ -55,7 +55,7 @@ final class JournalTest {
     private final World world = new World();
     private long nowMillis = 1_000_000;
     private final InstantSource clock = () -> Instant.ofEpochMilli(nowMillis);
-    private EventTable table = new EventTable(local.directory, catalogue, clock);
+    private EventTable table = new EventTable(local.directory, catalogue, clock, clock);
     private ClusterObserver observer = newObserver();
 
     @TempDir
@@ -295,7 +295,7 @@ final class JournalTest {
 
     private void restart(EventFile file) {
         file.write(table.all());
-        table = new EventTable(local.directory, catalogue, clock);
+        table = new EventTable(local.directory, catalogue, clock, clock);
         table.load(file.read());
         observer = newObserver();
     }
