@@ -15,7 +15,9 @@ final class LostReportScenarios {
     static Stream<CommandLog> logs() {
         return Stream.of(
                         Scenario.logs("lost-lease-in-class", LostReportScenarios::leaseInClass),
-                        Scenario.logs("lost-lease-in-report", LostReportScenarios::leaseInReport))
+                        Scenario.logs("lost-lease-in-report", LostReportScenarios::leaseInReport),
+                        Scenario.logs("held-address-in-class", LostReportScenarios::heldAddressInClass),
+                        Scenario.logs("service-on-other-port", LostReportScenarios::serviceOnOtherPort))
                 .flatMap(Function.identity());
     }
 
@@ -65,5 +67,45 @@ final class LostReportScenarios {
         s.pause(10, 200);
         lost.delayMillis = s.oneOf(List.of(0, 20_000, 20_001, 181_000));
         s.oneStepOf(lost::update, lost::stop);
+    }
+
+    /** John's Class names an address that jane has used and given back since the loss, so his session cannot have it. */
+    private static void heldAddressInClass(Scenario s) {
+        ScenarioPool pool = ScenarioPool.open(s);
+        RadiusSession restored = pool.radiusSession();
+        restored.login = 5;
+        restored.echoesClass = true;
+        restored.logIn();
+        restored.start();
+        RadiusSession lost = restored.ofOtherUser();
+        lost.set(MAC, 2);
+        lost.login = 7;
+        lost.namesAddresses = false;
+        s.pause(10);
+        pool.beginLearning();
+        s.pause(20);
+        restored.update();
+        pool.endLearning();
+        restored.stop();
+        s.pause(1);
+        lost.update();
+    }
+
+    /** A report under jane's name has her restored address and another port. Without a Class, it may be that of her service. */
+    private static void serviceOnOtherPort(Scenario s) {
+        ScenarioPool pool = ScenarioPool.open(s);
+        RadiusSession restored = pool.radiusSession();
+        restored.requested = null;
+        restored.set(LineComponent.PORT_ID, 1);
+        restored.logIn();
+        restored.start();
+        s.pause(10);
+        RadiusSession service = restored.next("service");
+        service.set(LineComponent.PORT_ID, 2);
+        s.maybe(() -> service.echoClass(7));
+        s.pause(10);
+        pool.beginLearning();
+        s.pause(10);
+        service.update();
     }
 }

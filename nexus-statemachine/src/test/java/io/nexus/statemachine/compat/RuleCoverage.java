@@ -1,10 +1,17 @@
 package io.nexus.statemachine.compat;
 
+import io.nexus.statemachine.allocator.session.AccountingRule;
+import io.nexus.statemachine.allocator.session.ClassRule;
+import io.nexus.statemachine.allocator.session.GrantRule;
 import io.nexus.statemachine.allocator.session.LineRule;
 import io.nexus.statemachine.allocator.session.LoginRule;
+import io.nexus.statemachine.allocator.session.ReclaimRule;
+import io.nexus.statemachine.allocator.session.ReleaseRule;
 import io.nexus.statemachine.allocator.session.ReportRule;
 import io.nexus.statemachine.allocator.session.RuleListener;
 import io.nexus.statemachine.allocator.session.RuleListener.SuspectEvent;
+import io.nexus.statemachine.allocator.session.SupersedeRule;
+import io.nexus.statemachine.allocator.session.TableRule;
 import io.nexus.statemachine.command.Batch;
 import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Command;
@@ -22,7 +29,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Finds the named session rules and the causes of suspicion that decide nothing in a set of logs. */
+/** Finds the named session and claim rules and the causes of suspicion that decide nothing in a set of logs. */
 final class RuleCoverage implements RuleListener {
     /** Only a login of feature level 1 compares lines by similarity, or counts all lines of a name before it allocates. */
     private static final Set<Enum<?>> LEVEL_1_ONLY = Set.of(LineRule.SIMILAR_LINE, LoginRule.TOO_MANY_LINES);
@@ -35,6 +42,13 @@ final class RuleCoverage implements RuleListener {
                         LineRule.values(),
                         LoginRule.values(),
                         ReportRule.values(),
+                        AccountingRule.values(),
+                        ClassRule.values(),
+                        SupersedeRule.values(),
+                        TableRule.values(),
+                        ReleaseRule.values(),
+                        ReclaimRule.values(),
+                        GrantRule.values(),
                         Suspicion.Cause.values(),
                         SuspectEvent.values())
                 .forEach(constants -> Collections.addAll(missing, constants));
