@@ -124,7 +124,7 @@ public final class MetricNames {
                     "pool"),
             counter(
                     SESSION_RULES,
-                    "Decisions of the RADIUS session rules; every voting replica counts each",
+                    "Decisions of the rules for RADIUS sessions and for claims; every voting replica counts each",
                     "kind",
                     "rule"),
             summary(ALLOCATION_LATENCY, "Allocate request latency", "pool"),

@@ -1,8 +1,7 @@
 package io.nexus.api.metrics;
 
 import com.codahale.metrics.Counter;
-import io.nexus.statemachine.allocator.session.LineRule;
-import io.nexus.statemachine.allocator.session.LoginRule;
+import io.nexus.statemachine.allocator.session.ClaimDecision;
 import io.nexus.statemachine.allocator.session.RuleListener;
 import io.nexus.statemachine.allocator.session.RuleListener.SuspectEvent;
 import io.nexus.statemachine.model.Prefix;
@@ -10,20 +9,33 @@ import io.nexus.statemachine.rows.Suspicion;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Counts the decisions of the session rules and the events of suspect addresses, and logs each at DEBUG. Thread-safe. */
+/** Counts the decisions of the session and claim rules and the events of suspect addresses, and logs each at DEBUG. Thread-safe. */
 public final class SessionRuleLog implements RuleListener {
     private static final Logger LOG = LoggerFactory.getLogger(SessionRuleLog.class);
 
     private final Meters meters;
+    private final Consumer<ClaimDecision> claimDecisions;
     private final Map<Enum<?>, Counter> counters = new ConcurrentHashMap<>();
     private final Map<SuspectEvent, Map<Suspicion.Cause, Counter>> suspectCounters = new ConcurrentHashMap<>();
 
     public SessionRuleLog(Meters meters) {
+        this(meters, decision -> {});
+    }
+
+    /** Creates a log that also passes on the decisions about claims. */
+    public SessionRuleLog(Meters meters, Consumer<ClaimDecision> claimDecisions) {
         this.meters = meters;
+        this.claimDecisions = claimDecisions;
+    }
+
+    @Override
+    public void onClaim(ClaimDecision decision) {
+        claimDecisions.accept(decision);
     }
 
     @Override
@@ -67,7 +79,8 @@ public final class SessionRuleLog implements RuleListener {
         }
     }
 
-    private static String kind(Enum<?> rule) {
-        return rule instanceof LoginRule ? "login" : rule instanceof LineRule ? "line" : "report";
+    /** Returns, for example, "login" for a {@code LoginRule}. */
+    public static String kind(Enum<?> rule) {
+        return rule.getDeclaringClass().getSimpleName().replace("Rule", "").toLowerCase(Locale.ROOT);
     }
 }

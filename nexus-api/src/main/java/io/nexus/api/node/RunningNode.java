@@ -28,6 +28,7 @@ import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.config.HostPort;
 import io.nexus.api.consensus.FatalHandler;
 import io.nexus.api.metrics.MetricNames;
+import io.nexus.api.metrics.RecentClaimDecisions;
 import io.nexus.api.metrics.SessionRuleLog;
 import io.nexus.api.peer.tls.PeerTls;
 import io.nexus.api.raft.RaftSetup;
@@ -105,6 +106,7 @@ final class RunningNode implements AutoCloseable {
     private final RecordSyncEndpoint recordEndpoint;
     private final RecordSync recordSync;
     private final LookupThreads lookupThreads = new LookupThreads(LOOKUP_THREADS);
+    private final RecentClaimDecisions claimDecisions = new RecentClaimDecisions();
     private final LocalLookups lookups;
     private final Rebalancer rebalancer;
     private final EnginePreloader preloader = new EnginePreloader();
@@ -284,7 +286,8 @@ final class RunningNode implements AutoCloseable {
                         channels,
                         repairs,
                         raft.router()::outageTimeoutNanos),
-                lookupThreads);
+                lookupThreads,
+                claimDecisions);
     }
 
     /** Starts the replicas, and only then opens the services to peers and clients. */
@@ -445,7 +448,8 @@ final class RunningNode implements AutoCloseable {
 
     private RaftSubsystem.Dependencies raftDependencies() {
         return new RaftSubsystem.Dependencies(
-                new EngineFactory(store, clusterId, this::puller, new SessionRuleLog(base.meters())),
+                new EngineFactory(
+                        store, clusterId, this::puller, new SessionRuleLog(base.meters(), claimDecisions::add)),
                 listeners,
                 channels,
                 topology::current,

@@ -30,9 +30,9 @@ public class SyncMutationTest {
                 "LeaseClaims.claimOf(lease.row(), grant)",
                 "LeaseClaims.claimOf(lease.row(), session == null ? grant : new Claim.Grant(grant.firstGeneration(), generation, session.grant().incarnation(), session.grant().seq(), grantedMillis, isRepeat))"),
         RELEASE_REMOVES_NEWER_CLAIM(
-                "lease/ClaimReleases.java",
-                "isMeant.and(isProved)",
-                "isMeant.and(isProved).or(claim -> claim.isAt(gateway) && claim.mayKnow(generation) && token != null && claim.grant().isAfter(token))"),
+                "lease/BngRelease.java",
+                "return ReleaseRule.SENT_BEFORE_GRANT;",
+                "return token != null ? ReleaseRule.PROVEN : ReleaseRule.SENT_BEFORE_GRANT;"),
         TABLE_REMOVES_NEWER_CLAIM("sync/ClaimSweeper.java", "!token.precedes(claim)", "true"),
         TABLE_IGNORES_PENDING(
                 "sync/ClaimSweeper.java", "table.pending().contains(user.subscriber().hashCode())", "false");

@@ -94,7 +94,8 @@ final class ApiBngCommandsTest {
         nexus.ok("allocate bob --pool homes --gateway bng-1");
         nexus.ok("allocate bob --pool homes --gateway bng-2");
         nexus.ok("allocate bob --pool fixed --gateway bng-2");
-        assertThat(nexus.ok("explain bob")).contains("an earlier session at bng-1");
+        assertThat(nexus.ok("explain bob"))
+                .contains("an earlier session at bng-1", "the grant rule MOVE decided for bob at bng-2");
         assertThat(nexus.ok("disconnect bob")).contains("dry run for 2 sessions");
         nexus.ok("renew bob --pool homes --gateway bng-2");
 

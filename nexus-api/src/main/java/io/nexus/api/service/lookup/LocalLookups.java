@@ -4,10 +4,12 @@ import static io.nexus.api.common.concurrent.Futures.guarded;
 import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
 import io.nexus.api.error.ProblemException;
+import io.nexus.api.metrics.RecentClaimDecisions;
 import io.nexus.api.service.HistoryQuery;
 import io.nexus.api.service.ReadConsistency;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.directory.PoolSet;
+import io.nexus.api.service.history.ClaimRuleText;
 import io.nexus.api.service.history.HistoryLookup;
 import io.nexus.api.service.history.HistoryResult;
 import io.nexus.api.service.history.UnitReader;
@@ -45,14 +47,16 @@ public final class LocalLookups implements Lookups {
     private final ReadCoordinator coordinator;
     private final UnitReader unitReader;
     private final HistoryLookup history;
+    private final RecentClaimDecisions claimDecisions;
 
     /**
      * Creates the lookups of one node.
      *
      * @param executor reads the store and may block; futures complete on it or on gRPC threads
      */
-    public LocalLookups(ReadSources sources, LookupThreads executor) {
+    public LocalLookups(ReadSources sources, LookupThreads executor, RecentClaimDecisions claimDecisions) {
         this.sources = sources;
+        this.claimDecisions = claimDecisions;
         this.executor = executor;
         this.coordinator = new ReadCoordinator(sources, executor);
         this.unitReader = new UnitReader(sources.store(), sources.directory());
@@ -193,7 +197,11 @@ public final class LocalLookups implements Lookups {
             LookupQuery query, Supplier<Set<Integer>> segments, Supplier<List<UnitView>> read, CallContext context) {
         return coordinator
                 .readAfterBarrier(query, ReadConsistency.LOCAL, segments, read, context.deadlineNanos())
-                .thenApply(found -> new Explanation(found.value(), found.positions()));
+                .thenApply(found -> new Explanation(
+                        found.value().stream()
+                                .map(view -> ClaimRuleText.addTo(view, claimDecisions, context.scope()))
+                                .toList(),
+                        found.positions()));
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.nexus.api.cluster.ClusterView;
+import io.nexus.api.metrics.RecentClaimDecisions;
 import io.nexus.api.peer.Peers;
 import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.replication.FeedListener;
@@ -97,7 +98,8 @@ public final class LookupLab {
                             this,
                             segment -> !suspect.contains(segment),
                             segment -> inLongOutage.contains(segment) ? 0 : Long.MAX_VALUE),
-                    threads);
+                    threads,
+                    new RecentClaimDecisions());
             LeaderReadEndpoint endpoint =
                     new LeaderReadEndpoint(store, directory, this, this::confirm, () -> CLUSTER, threads);
             try {

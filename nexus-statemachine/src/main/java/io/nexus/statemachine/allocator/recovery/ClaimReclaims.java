@@ -194,11 +194,10 @@ public record ClaimReclaims(
                 : row.claims().changing(claim -> true, claim -> claim.moved(row.holder(), inUse.holder()));
         Claim claim = claims.newest(this::isOfCallersSession);
         HistoryUpdates.Entry last = lastOwnEntry();
-        Rejected unavailable = unavailable();
-        return switch (announce(judgeResumption(claims, claim, last, unavailable == null))) {
+        return switch (announce(judgeResumption(claims, claim, last))) {
             case RESUMED -> createLease(leaseId, claims, claim, last);
             case CONFLICT -> conflict();
-            case UNAVAILABLE -> Objects.requireNonNull(unavailable);
+            case UNAVAILABLE -> Objects.requireNonNull(unavailable());
             default -> Rejections.noAllocation(target.pool(), inUse.holder(), inUse.requested());
         };
     }
@@ -218,8 +217,7 @@ public record ClaimReclaims(
      * @param own the claim of the caller's session, if the address still has it
      * @param last the subscriber's last history entry for the address
      */
-    private ReclaimRule judgeResumption(
-            Claims claims, @Nullable Claim own, HistoryUpdates.@Nullable Entry last, boolean isAvailable) {
+    private ReclaimRule judgeResumption(Claims claims, @Nullable Claim own, HistoryUpdates.@Nullable Entry last) {
         // The history's entry may be that of any other session of the subscriber, except one that this session has
         // displaced.
         Predicate<Claim> isRival = claim ->
@@ -238,7 +236,7 @@ public record ClaimReclaims(
         if (own != null && !own.mayContinue()) {
             return ReclaimRule.SESSION_HAS_TO_END;
         }
-        return isAvailable ? ReclaimRule.RESUMED : ReclaimRule.UNAVAILABLE;
+        return unavailable() == null ? ReclaimRule.RESUMED : ReclaimRule.UNAVAILABLE;
     }
 
     private Outcome createLease(

@@ -7,7 +7,10 @@ import io.nexus.crdt.Internal;
 public enum AccountingRule {
     /** The Stop is that of an earlier session with the same id, so it changes nothing. */
     STOP_OF_EARLIER_LOGIN,
-    /** A Stop with this session id has arrived before, and nothing shows that a new session reuses the id, so the report is late. */
+    /**
+     * A Stop with this session id has arrived before, and nothing shows that a new session reuses the id, so the
+     * report is late.
+     */
     STOPPED_SESSION_ID,
     /** The Stop was sent before the login that it would end, so the lease stays. */
     STOP_BEFORE_LOGIN,

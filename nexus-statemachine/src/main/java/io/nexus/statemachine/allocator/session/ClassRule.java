@@ -12,11 +12,17 @@ public enum ClassRule {
     STOP_OF_FOREIGN_SESSION(true),
     /** Any other Stop shows no use. */
     OTHER_STOP(false),
-    /** The pool knows the session, or the report is no Interim-Update of a session from before the repair, or it was sent before the repair. */
+    /**
+     * The pool knows the session, or the report is no Interim-Update of a session from before the repair, or it was
+     * sent before the repair.
+     */
     NOT_FORGOTTEN(false),
     /** The address has no lease, and lost writes cannot have replaced its row. */
     VERIFIED_AS_FREE(false),
-    /** The session is a link, which may use its bundle's lease instead. It counts only against a restored lease that precedes its login. */
+    /**
+     * The session is a link, which may use its bundle's lease instead. It counts only against a restored lease that
+     * precedes its login.
+     */
     MAY_USE_BUNDLE(false),
     /** Lost writes had the session's lease of this address. */
     FORGOTTEN_LEASE(true);

@@ -10,11 +10,17 @@ import io.nexus.crdt.Internal;
 public enum GrantRule {
     /** The BNG already has the subscriber's newest session. The generation stays, and the grant counts as a repeat. */
     REDIAL,
-    /** Another BNG has a session of the subscriber. The lease gets a new generation, and that session's claim is displaced or contested. */
+    /**
+     * Another BNG has a session of the subscriber. The lease gets a new generation, and that session's claim is
+     * displaced or contested.
+     */
     MOVE,
     /** No other BNG has a session that could go on, as after an offer or for a provisioned lease. The generation stays. */
     ONLY_SESSION,
-    /** A BNG on the API was granted the lease after the last login, or that login was a repeated one. The claims stay as they are. */
+    /**
+     * A BNG on the API was granted the lease after the last login, or that login was a repeated one. The claims stay
+     * as they are.
+     */
     RADIUS_LOGIN_IS_EARLIER,
     /** A login is the subscriber's newest session. The claims of other BNGs are displaced or contested. */
     RADIUS_LOGIN,

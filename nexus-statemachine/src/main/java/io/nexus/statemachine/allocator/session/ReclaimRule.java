@@ -12,13 +12,19 @@ public enum ReclaimRule {
     MOVE_WAS_LOST,
     /** Refused: the renewal states no generation, and the BNG's own claim shows that a newer session has the lease. */
     DISPLACED_SESSION,
-    /** Refused: neither a claim nor the lease has the renewal's generation. After lost writes, the lease's generation counts only at the lease's BNG. */
+    /**
+     * Refused: neither a claim nor the lease has the renewal's generation. After lost writes, the lease's generation
+     * counts only at the lease's BNG.
+     */
     UNKNOWN_SESSION,
     /** The session has the lease, or a standby has taken the session over, so this is an ordinary renewal. */
     RENEWAL,
     /** Refused: neither a claim nor the history shows that this session had the address and lost it without proof. */
     NO_EVIDENCE,
-    /** Refused: another subscriber has the address, or a live claim on it. The caller's claim keeps a third one out while its session ends. */
+    /**
+     * Refused: another subscriber has the address, or a live claim on it. The caller's claim keeps a third one out
+     * while its session ends.
+     */
     CONFLICT,
     /** Refused: the subscriber has a newer session, or an operator has released or disconnected this one. */
     SESSION_HAS_TO_END,

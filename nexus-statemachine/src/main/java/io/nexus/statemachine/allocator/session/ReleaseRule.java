@@ -16,21 +16,36 @@ public enum ReleaseRule {
     OTHER_GENERATION(Effect.NONE),
     /** The lease has no claim of the BNG, for example because the BNG has allocated without its id. */
     UNCLAIMED_LEASE(Effect.PROOF),
-    /** The claim was granted after the release's token, or without a token after the release's first attempt. For a BNG that renews, this applies only to a repeat, or if the release states no generation. */
+    /**
+     * The claim was granted after the release's token, or without a token after the release's first attempt. For a BNG
+     * that renews, this applies only to a repeat, or if the release states no generation.
+     */
     SENT_BEFORE_GRANT(Effect.NONE),
-    /** The BNG synchronizes, and its claim comes from a table, an import or a restore, so no token can be compared with it. */
+    /**
+     * The BNG synchronizes, and its claim comes from a table, an import or a restore, so no token can be compared with
+     * it.
+     */
     NO_LOG_POSITION(Effect.DOUBT),
     /** The BNG synchronizes, and has first sent the release before a restore or recovery, or within ten minutes after it. */
     TOKEN_MAY_BE_LOST(Effect.DOUBT),
-    /** The BNG synchronizes, and the grant was a repeat. The BNG may release an unused grant while its earlier session goes on. */
+    /**
+     * The BNG synchronizes, and the grant was a repeat. The BNG may release an unused grant while its earlier session
+     * goes on.
+     */
     REPEATED_GRANT(Effect.DOUBT),
     /** The BNG synchronizes, and also has an offer of the address, which the release may mean. */
     OPEN_OFFER(Effect.DOUBT),
     /** The BNG synchronizes, and the release has neither a token nor a generation. */
     NAMES_NO_GRANT(Effect.DOUBT),
-    /** The BNG renews, and has first sent the release before a restore or recovery ended, so a lost grant may have followed it. */
+    /**
+     * The BNG renews, and has first sent the release before a restore or recovery ended, so a lost grant may have
+     * followed it.
+     */
     SENT_BEFORE_REPAIR(Effect.DOUBT),
-    /** The BNG renews, and the release has no usable token and came within ten minutes of a repeat. It may be the earlier session's, delayed in the network. */
+    /**
+     * The BNG renews, and the release has no usable token and came within ten minutes of a repeat. It may be the
+     * earlier session's, delayed in the network.
+     */
     SOON_AFTER_REPEAT(Effect.DOUBT),
     /** The release can only be that of the claim's session. */
     PROVEN(Effect.PROOF);

@@ -8,34 +8,61 @@ import io.nexus.crdt.Internal;
  */
 @Internal
 public enum TableRule {
-    /** The page only answers a question, and the BNG has no claim. None is added, because an older table that is still under way would end it. */
+    /**
+     * The page only answers a question, and the BNG has no claim. None is added, because an older table that is still
+     * under way would end it.
+     */
     ANSWER_WITHOUT_CLAIM,
     /** The BNG was granted the address after it got the token, so the claim is newer than the table and stays as it is. */
     GRANTED_AFTER_TOKEN,
     /** The session has been displaced, or an operator has ended it. It keeps its claim until the BNG has ended it too. */
     HAS_TO_END,
-    /** The subscriber has the lease, and the BNG already has this session's claim. If that claim is the active one, earlier sessions at other BNGs have to end. */
+    /**
+     * The subscriber has the lease, and the BNG already has this session's claim. If that claim is the active one,
+     * earlier sessions at other BNGs have to end.
+     */
     AGREED,
     /** The BNG has released the address since it got the token, so the listed session has ended and nothing changes. */
     RELEASED_AFTER_TOKEN,
     /** The address has changed since the token, but the session has a claim without a deadline, which stays as it is. */
     CHANGED_WITH_CLAIM,
-    /** The address has changed since the token, so the session may have ended. A claim protects it, and the BNG is asked again. */
+    /**
+     * The address has changed since the token, so the session may have ended. A claim protects it, and the BNG is
+     * asked again.
+     */
     CHANGED_AFTER_TOKEN,
-    /** The subscriber has, or may have, a newer session at another BNG. The listed session gets a contested claim, and no lease. */
+    /**
+     * The subscriber has, or may have, a newer session at another BNG. The listed session gets a contested claim, and
+     * no lease.
+     */
     EARLIER_SESSION,
     /** The subscriber's lease passes to this BNG, for example because it is a standby that lists the lease's generation. */
     TAKES_LEASE,
     /** The pool cannot give this address to anybody, so nothing changes. */
     EXCLUDED_ADDRESS,
-    /** After lost writes, the subscriber's own RADIUS session has the lease as if it were a second line. The listed session gets a contested claim, and may go on. */
+    /**
+     * After lost writes, the subscriber's own RADIUS session has the lease as if it were a second line. The listed
+     * session gets a contested claim, and may go on.
+     */
     SECOND_LINE_AFTER_LOSS,
-    /** Another subscriber has a verified lease of the address, or the address is in a strict quarantine or a wider prefix. The BNG has to end the session. */
+    /**
+     * Another subscriber has a verified lease of the address, or the address is in a strict quarantine or a wider
+     * prefix. The BNG has to end the session.
+     */
     CONFLICT,
-    /** The subscriber has a verified lease of another address in this pool. Only a contested claim protects the listed address. */
+    /**
+     * The subscriber has a verified lease of another address in this pool. Only a contested claim protects the listed
+     * address.
+     */
     LEASE_ELSEWHERE,
-    /** The address is reserved for somebody else, or the pool has used up its generations. Only a contested claim protects the address. */
+    /**
+     * The address is reserved for somebody else, or the pool has used up its generations. Only a contested claim
+     * protects the address.
+     */
     UNAVAILABLE,
-    /** The address becomes the subscriber's lease. That ends an offer of the address, and any restored lease in the way that nobody has verified. */
+    /**
+     * The address becomes the subscriber's lease. That ends an offer of the address, and any restored lease in the way
+     * that nobody has verified.
+     */
     NEW_LEASE
 }

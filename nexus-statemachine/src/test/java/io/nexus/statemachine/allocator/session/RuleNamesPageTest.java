@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -15,7 +16,8 @@ import org.junit.jupiter.api.Test;
 
 /** Generates the manual's tables of rules from the Javadoc of the enum constants. */
 class RuleNamesPageTest {
-    private static final Pattern CONSTANT = Pattern.compile("/\\*\\* (.*) \\*/\\s+([A-Z_]+)\\b");
+    private static final Pattern CONSTANT =
+            Pattern.compile("\n {4}/\\*\\*([^/]*(?:(?<!\\*)/[^/]*)*)\\*/\\s+([A-Z_]{2,})\\b");
 
     @Test
     void page_hasEveryRule() throws IOException {
@@ -36,8 +38,37 @@ class RuleNamesPageTest {
                 "Rule",
                 "Condition",
                 "Matches");
+        section(page, AccountingRule.class, "what does the report do to that lease?");
+        section(page, ClassRule.class, "after lost writes, does a report use an address that only its `Class` names?");
+        section(page, SupersedeRule.class, "after lost writes, does a report replace another line's lease?");
+        section(
+                page,
+                GrantRule.class,
+                "what does a new session mean for the [claims](../design/claims.md) on its subscriber's lease?");
+        section(page, ReleaseRule.class, "does the release of a BNG on the API end its claim?");
+        section(page, ReclaimRule.class, "what does a renewal with `in_use` get?");
+        section(page, TableRule.class, "what does a session table mean for a session that it lists?");
 
         DocFile.holdsPart("docs/reference/rule-names.md", page.toString());
+    }
+
+    private static <E extends Enum<E>> void section(Markdown page, Class<E> type, String question) throws IOException {
+        String name = type.getSimpleName().replace("Rule", "");
+        page.heading(2, name + " rules");
+        page.paragraph("`kind=\"" + name.toLowerCase(Locale.ROOT) + "\"`: " + question);
+        if (type == ReleaseRule.class) {
+            page.table(rows(ReleaseRule.class, rule -> Stream.of(effect(rule))), "Rule", "Condition", "The claim");
+        } else {
+            page.table(rows(type, rule -> Stream.of()), "Rule", "Meaning");
+        }
+    }
+
+    private static String effect(ReleaseRule rule) {
+        return switch (rule.effect()) {
+            case NONE -> "stays";
+            case DOUBT -> "may have ended";
+            case PROOF -> "ends";
+        };
     }
 
     private static String verdict(LineRule rule) {
@@ -50,11 +81,15 @@ class RuleNamesPageTest {
         List<List<String>> rows = CONSTANT.matcher(source)
                 .results()
                 .map(match -> Stream.concat(
-                                Stream.of(Markdown.code(match.group(2)), match.group(1)),
+                                Stream.of(
+                                        Markdown.code(match.group(2)),
+                                        match.group(1)
+                                                .replaceAll("\\s*\n\\s*\\*", "")
+                                                .strip()),
                                 furtherCells.apply(Enum.valueOf(type, match.group(2))))
                         .toList())
                 .toList();
-        assertThat(rows).as("constants with one line of Javadoc").hasSameSizeAs(type.getEnumConstants());
+        assertThat(rows).as("constants with Javadoc").hasSameSizeAs(type.getEnumConstants());
         return rows;
     }
 }
