@@ -1,5 +1,6 @@
 package io.nexus.statemachine.allocator;
 
+import io.nexus.crdt.CausalLength;
 import io.nexus.statemachine.allocator.recovery.RecoveryHandler;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.PoolState;
@@ -51,7 +52,7 @@ public record LeaseHold(int instance, long unit, AllocationRow lease, long until
         FormerRow before = unitState.former();
         long millis =
                 Math.max(untilMillis, before == null ? 0 : transaction.guard().freeAtMillis(before)) - now;
-        int causalLength = before == null ? lease.generation() + 1 : before.generation();
+        int causalLength = before == null ? CausalLength.afterRemove(lease.generation()) : before.generation();
         Identity holder = lease.holder();
         FormerRow after = holderMayReturn(transaction, pool)
                 ? new FormerRow(

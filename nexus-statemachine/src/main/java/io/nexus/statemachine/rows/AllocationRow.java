@@ -1,5 +1,6 @@
 package io.nexus.statemachine.rows;
 
+import io.nexus.crdt.CausalLength;
 import io.nexus.crdt.Internal;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
@@ -219,7 +220,7 @@ public record AllocationRow(
     }
 
     public AllocationRow {
-        require((causalLength & 1) == 1 && causalLength > 0, "causal length of an allocation must be odd");
+        require(CausalLength.isPresent(causalLength) && causalLength > 0, "causal length of an allocation must be odd");
         require(mac.length == 0 || mac.length == MAC_BYTES, "a MAC address must have six octets");
         require(owner.duid().length <= DUID_BYTES_MAX, "the DUID is too long");
         require(incarnation >= 0 && seq >= 0, "incarnation and seq must not be negative");

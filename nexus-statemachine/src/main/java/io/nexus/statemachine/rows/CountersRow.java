@@ -1,5 +1,6 @@
 package io.nexus.statemachine.rows;
 
+import io.nexus.crdt.CausalLength;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
 
@@ -43,7 +44,7 @@ public record CountersRow(
     }
 
     public CountersRow {
-        if (floor < 0 || (floor & 1) != 0) {
+        if (floor < 0 || CausalLength.isPresent(floor)) {
             throw new IllegalArgumentException("the floor of causal lengths must be even: " + floor);
         }
         if (cursor < 0

@@ -1,5 +1,6 @@
 package io.nexus.statemachine.rows;
 
+import io.nexus.crdt.CausalLength;
 import io.nexus.crdt.Internal;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
@@ -111,7 +112,7 @@ public record FormerRow(
         if (suspicion != null && kind != Kind.RESTING) {
             throw new IllegalArgumentException("a former allocation has a suspicion that contradicts its kind");
         }
-        if ((causalLength & 1) != 0 || causalLength < 0 || incarnation < 0 || seq < 0) {
+        if (CausalLength.isPresent(causalLength) || causalLength < 0 || incarnation < 0 || seq < 0) {
             throw new IllegalArgumentException("a former allocation has an invalid causal length, incarnation or seq");
         }
         if (endedAtMillis < 0 || heldMillis < 0 || restMillis < 0) {

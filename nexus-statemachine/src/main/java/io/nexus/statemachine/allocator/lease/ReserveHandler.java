@@ -142,13 +142,12 @@ public final class ReserveHandler {
             Identity holder = last == null
                     ? identityOf(claimant)
                     : HistoryRow.decode(last.value()).holder();
-            int causalLength = pool.nextCausalLength() - 1;
             transaction.addFormer(
                     unitState,
                     new FormerRow(
                             FormerRow.Kind.RESTING,
                             holder,
-                            causalLength,
+                            pool.freeCausalLength(),
                             transaction.incarnation(),
                             transaction.seq(),
                             ended,

@@ -86,7 +86,7 @@ public record AddressReclaimer(BatchTransaction transaction, AllocateHandler all
         return new FormerRow(
                 StrictQuarantine.AFTER_CONFLICT,
                 user,
-                unit.pool().nextCausalLength() - 1,
+                unit.pool().freeCausalLength(),
                 transaction.incarnation(),
                 transaction.seq(),
                 transaction.clockMillis(),

@@ -4,6 +4,7 @@ import static io.nexus.statemachine.allocator.session.Loops.all;
 import static io.nexus.statemachine.allocator.session.Loops.any;
 import static io.nexus.statemachine.allocator.session.Loops.filter;
 
+import io.nexus.crdt.CausalLength;
 import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.CollisionUpdates;
@@ -138,7 +139,7 @@ public record RecoveryHandler(RecoveryProgress progress) {
         if (ofHolder != null && otherAllocation == null && !isReserved && ofHolder.unit() != orphan.unit()) {
             transaction.dropRightToReturn(ofHolder); // one allocation or right to return per subscriber and pool
         }
-        int generation = Math.max(imported.generation(), pool.nextCausalLength());
+        int generation = CausalLength.join(imported.generation(), pool.nextCausalLength());
         long earliest = transaction.history().lastEnd(pool, orphan.unit());
         UnitState allocated = transaction.allocate(
                 pool, orphan.unit(), toLocalRow(imported, generation, earliest, transaction), false);
@@ -259,7 +260,7 @@ public record RecoveryHandler(RecoveryProgress progress) {
         return new FormerRow(
                 StrictQuarantine.AFTER_COLLISION,
                 allocated.holder(),
-                allocated.generation() + 1,
+                CausalLength.afterRemove(allocated.generation()),
                 transaction.incarnation(),
                 transaction.seq(),
                 now,

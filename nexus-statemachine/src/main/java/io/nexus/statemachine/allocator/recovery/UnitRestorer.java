@@ -1,5 +1,6 @@
 package io.nexus.statemachine.allocator.recovery;
 
+import io.nexus.crdt.CausalLength;
 import io.nexus.statemachine.allocator.lease.ShrinkHandler;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.HistoryUpdates;
@@ -63,7 +64,8 @@ final class UnitRestorer {
             transaction.dropRightToReturn(ofHolder); // one allocation or right to return per subscriber and pool
         }
         pool.raiseFloor(imported.generation());
-        int generation = exact ? imported.generation() : Math.max(imported.generation(), pool.nextCausalLength());
+        int generation =
+                exact ? imported.generation() : CausalLength.join(imported.generation(), pool.nextCausalLength());
         FormerRow before = unitState.former();
         UnitState allocated = transaction.allocate(
                 pool, unit, RecoveryHandler.toLocalRow(imported, generation, 0, transaction), false);
@@ -163,7 +165,7 @@ final class UnitRestorer {
         if (write && matters && !isUsedSince(unitState, imported.endedAtMillis())) {
             FormerRow former = ReleasePolicy.restricted(unitState, withLocalVersion(imported), transaction);
             if (former != null) {
-                pool.raiseFloor(former.generation() + 1);
+                pool.raiseFloor(CausalLength.afterAdd(former.generation()));
                 transaction.addFormer(unitState, former);
             }
         }

@@ -2,6 +2,7 @@ package io.nexus.statemachine.allocator.state;
 
 import static io.nexus.statemachine.allocator.session.Loops.filter;
 
+import io.nexus.crdt.CausalLength;
 import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.session.ClaimLiveness;
 import io.nexus.statemachine.allocator.session.SessionList;
@@ -96,7 +97,7 @@ public record ListingMarks(BatchTransaction transaction) {
         return new FormerRow(
                 FormerRow.Kind.RESTING,
                 user,
-                generation - 1,
+                CausalLength.beforeAdd(generation),
                 transaction.incarnation(),
                 transaction.seq(),
                 now,

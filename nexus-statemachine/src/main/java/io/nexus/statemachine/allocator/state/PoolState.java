@@ -1,5 +1,6 @@
 package io.nexus.statemachine.allocator.state;
 
+import io.nexus.crdt.CausalLength;
 import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.index.BngIndex;
 import io.nexus.statemachine.allocator.index.GatewayIdIndex;
@@ -31,9 +32,9 @@ import org.roaringbitmap.RoaringBitmap;
  *
  * <p>A <em>unit</em> is the index of an address or prefix in the pool.
  *
- * <p>An allocation's generation is its causal length, an odd number. The pool's {@code floor} is an even number above
- * the generation of every ended allocation, and a new allocation gets {@code floor + 1}. A unit therefore never has the
- * same generation twice.
+ * <p>An allocation's generation is its {@link CausalLength}, an odd number. The pool's {@code floor} is an even number
+ * above the generation of every ended allocation, and a new allocation gets {@code floor + 1}. A unit therefore never
+ * has the same generation twice.
  */
 @Internal
 public final class PoolState {
@@ -268,12 +269,17 @@ public final class PoolState {
 
     /** Raises the floor for an imported allocation, so that the floor covers its generation. */
     public void raiseFloor(int causalLength) {
-        floor = Math.max(floor, Math.min(causalLength - 1, FLOOR_MAX));
+        floor = CausalLength.join(floor, Math.min(CausalLength.beforeAdd(causalLength), FLOOR_MAX));
     }
 
     /** Returns the generation of the next allocation. */
     public int nextCausalLength() {
-        return floor + 1;
+        return CausalLength.afterAdd(floor);
+    }
+
+    /** Returns the causal length of a free unit. Such a unit has no row, so the floor stands for its length. */
+    public int freeCausalLength() {
+        return floor;
     }
 
     /**
@@ -306,7 +312,7 @@ public final class PoolState {
     public void end(long unit, int causalLength, @Nullable FormerRow former) {
         Invariant.check(isValidGeneration(causalLength), "causal length %d does not fit floor %d", causalLength, floor);
         Invariant.check(isAllocated(unit), "unit %d is already free", unit);
-        floor = Math.max(floor, causalLength + 1);
+        floor = CausalLength.join(floor, CausalLength.afterRemove(causalLength));
         allocatedUnits.remove((int) unit);
         allocated--;
         if (former == null) {
@@ -415,7 +421,7 @@ public final class PoolState {
     }
 
     private boolean isValidGeneration(int causalLength) {
-        return (causalLength & 1) == 1 && causalLength <= floor + 1;
+        return CausalLength.isPresent(causalLength) && causalLength <= nextCausalLength();
     }
 
     /** Loads the stored counters row. */

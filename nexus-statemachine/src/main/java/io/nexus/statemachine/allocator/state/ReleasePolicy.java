@@ -1,5 +1,6 @@
 package io.nexus.statemachine.allocator.state;
 
+import io.nexus.crdt.CausalLength;
 import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AllocPolicy;
 import io.nexus.statemachine.model.AllocType;
@@ -66,7 +67,7 @@ public final class ReleasePolicy {
         return new FormerRow(
                 StrictQuarantine.AFTER_COLLISION,
                 last.holder(),
-                (last.generation() + 1) & ~1,
+                CausalLength.afterRemove(last.generation()),
                 transaction.incarnation(),
                 transaction.seq(),
                 transaction.clockMillis(),
@@ -93,7 +94,7 @@ public final class ReleasePolicy {
             return new FormerRow(
                     StrictQuarantine.AFTER_CONFLICT,
                     row.holder(),
-                    row.generation() + 1,
+                    CausalLength.afterRemove(row.generation()),
                     end.incarnation,
                     end.seq,
                     end.atMillis,
@@ -155,7 +156,7 @@ public final class ReleasePolicy {
         return new FormerRow(
                 kind,
                 row.holder(),
-                row.generation() + 1,
+                CausalLength.afterRemove(row.generation()),
                 end.incarnation,
                 end.seq,
                 end.atMillis,
