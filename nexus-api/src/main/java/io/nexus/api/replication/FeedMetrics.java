@@ -16,6 +16,7 @@ public final class FeedMetrics {
     private static final String ENTRIES = "nexus_clset_entries_total";
     private static final String LAG = "nexus_clset_stream_lag_seq";
     private static final String DIVERGENCE = "nexus_clset_divergence_total";
+    private static final String BACKWARD_CHANGES = "nexus_clset_backward_changes_total";
     private static final String CATCH_UP_BYTES = "nexus_clset_catchup_bytes_total";
     private static final String REDIRECTS = "nexus_clset_redirects_total";
 
@@ -31,6 +32,7 @@ public final class FeedMetrics {
             entry(ENTRIES, "Allocations stored on this node"),
             entry(LAG, "Change sets this node is known to be behind, by stream"),
             entry(DIVERGENCE, "Replicas that differed from the log at the same position"),
+            entry(BACKWARD_CHANGES, "Changes that lowered the causal length of an address on a read replica"),
             entry(CATCH_UP_BYTES, "Bytes received in full segment transfers"),
             entry(REDIRECTS, "Read replicas redirected because of clset.fan_out"),
             entry(REPAIRS, "Replicas repaired by key range comparison"),
@@ -42,6 +44,7 @@ public final class FeedMetrics {
     private final Meters meters;
     private final Timer latency;
     private final Counter divergence;
+    private final Counter backwardChanges;
     private final Counter catchUpBytes;
     private final Counter redirects;
     private final Counter repairs;
@@ -53,6 +56,7 @@ public final class FeedMetrics {
         this.meters = meters;
         this.latency = meters.timer(LATENCY);
         this.divergence = meters.counter(DIVERGENCE);
+        this.backwardChanges = meters.counter(BACKWARD_CHANGES);
         this.catchUpBytes = meters.counter(CATCH_UP_BYTES);
         this.redirects = meters.counter(REDIRECTS);
         this.repairs = meters.counter(REPAIRS);
@@ -75,6 +79,10 @@ public final class FeedMetrics {
 
     public void diverged() {
         divergence.inc();
+    }
+
+    public void backwardChanges(int addresses) {
+        backwardChanges.inc(addresses);
     }
 
     public void redirected() {

@@ -108,10 +108,13 @@ public final class FeedNode {
 
     /** Like an entry that was applied before the node started: no longer in the window. */
     public Step applyQuietly(int row, @Nullable String value) {
+        return commit(key(row), value == null ? null : value.getBytes(UTF_8));
+    }
+
+    /** Writes or deletes any row, without passing the change set to the feed. */
+    Step commit(byte[] key, byte @Nullable [] after) {
         Position stored = segment().position();
         Position now = stored == null ? FeedLab.GENESIS : stored;
-        byte[] key = key(row);
-        byte[] after = value == null ? null : value.getBytes(java.nio.charset.StandardCharsets.UTF_8);
         Position next = new Position(
                 now.stream(),
                 now.incarnation(),

@@ -1,5 +1,6 @@
 package io.nexus.statemachine.codec;
 
+import io.nexus.crdt.Internal;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.CharacterCodingException;
@@ -138,6 +139,12 @@ public final class ByteReader {
         byte[] value = new byte[length];
         buffer.get(value);
         return value;
+    }
+
+    @Internal
+    public void skip(int length) {
+        requireRemaining(length);
+        buffer.position(buffer.position() + length);
     }
 
     /** Reads a string of at most {@code maxBytes} bytes that {@link ByteWriter#string} wrote. */

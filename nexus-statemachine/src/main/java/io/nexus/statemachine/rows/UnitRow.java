@@ -83,13 +83,40 @@ public sealed interface UnitRow permits AllocationRow, FormerRow {
 
     /** Decodes only the subscriber id, for the index. */
     static byte[] subscriberBytes(byte[] value) {
+        ByteReader in = afterVersion(value);
+        in.u8();
+        return in.bytes(AllocationRow.SUBSCRIBER_BYTES_MAX);
+    }
+
+    /** Decodes only the causal length. Both forms store it after the fields that identify the holder. */
+    @Internal
+    static int causalLengthOf(byte[] value) {
+        ByteReader in = afterVersion(value);
+        int flags = in.u8();
+        in.skip(in.vint31()); // subscriber
+        if (isAllocation(value) && (flags & AllocationRow.HAS_MAC) != 0) {
+            in.skip(AllocationRow.MAC_BYTES);
+        }
+        if ((flags & AllocationRow.HAS_DUID) != 0) {
+            in.skip(in.u8());
+        }
+        if ((flags & AllocationRow.HAS_IAID) != 0) {
+            in.skip(Integer.BYTES);
+        }
+        if (hasAttachment(value)) {
+            in.skip(in.vint31()); // BNG
+            in.skip(in.vint31()); // circuit
+        }
+        return in.vint31();
+    }
+
+    private static ByteReader afterVersion(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = in.u8();
         if (version < VERSION || version > VERSION_CLAIMS) {
             throw in.malformed("unit row has unknown version " + version);
         }
-        in.u8();
-        return in.bytes(AllocationRow.SUBSCRIBER_BYTES_MAX);
+        return in;
     }
 
     /** Returns true if the unit is allocated. Reads only the flags. */

@@ -161,11 +161,18 @@ final class RocksSegmentStore implements SegmentStore {
 
     @Override
     public Position commitStep(Step step) {
+        return commitStep(step, (after, updates) -> {});
+    }
+
+    @Override
+    public Position commitStep(Step step, CommitListener listener) {
         columns.enter();
         try {
             List<RowUpdate> updates = PositionValidator.updates(step.changes(), this::valuesOf);
             PositionValidator.checkCommit(segment, position(), step.after(), updates);
-            return write(new RowTotals(rule, position()), updates, totals -> totals.verify(step.after()));
+            Position after = write(new RowTotals(rule, position()), updates, totals -> totals.verify(step.after()));
+            listener.onCommit(after, updates);
+            return after;
         } finally {
             columns.leave();
         }

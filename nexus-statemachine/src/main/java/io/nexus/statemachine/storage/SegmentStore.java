@@ -1,5 +1,6 @@
 package io.nexus.statemachine.storage;
 
+import io.nexus.crdt.Internal;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.RowChange;
 import io.nexus.crdt.Step;
@@ -46,6 +47,10 @@ public interface SegmentStore extends Rows {
      * @throws DigestMismatch if digest or live count would differ from the change set's; nothing is written
      */
     Position commitStep(Step step);
+
+    /** Like {@link #commitStep(Step)}, and then passes the changed rows with their previous values to the listener. */
+    @Internal
+    Position commitStep(Step step, CommitListener listener);
 
     /**
      * Advances only the position's term, index and clock, for a log entry that changed no row. None of them may

@@ -7,6 +7,7 @@ import io.nexus.statemachine.command.Batch;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.rows.CausalLengthCheck;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -84,6 +85,9 @@ class ReleasedCommandLogTest {
             }
             Batch batch = released.decodedBatch();
             List<Outcome> outcomes = replica.apply(batch);
+            assertThat(CausalLengthCheck.violations(replica.seq(), replica.lastUpdates()))
+                    .as("addresses that entry %d of %s takes backwards", number, log)
+                    .isEmpty();
             CommandLog.Entry current = replica.lastEntry();
             if (current.equals(released)) {
                 continue;

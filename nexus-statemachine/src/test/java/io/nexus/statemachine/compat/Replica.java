@@ -34,6 +34,7 @@ public final class Replica {
     private final MapRows rows = new MapRows(new NexusIndexRule());
     private final List<CommandLog.Entry> entries = new ArrayList<>();
     private Engine engine;
+    private List<RowUpdate> lastUpdates = List.of();
     private Digest digest = Digest.ZERO;
     private int incarnation = 1;
     private long seq;
@@ -61,6 +62,7 @@ public final class Replica {
         }
         Applied applied = engine.apply(BatchCodec.decode(ByteBuffer.wrap(encoded)), incarnation, seq + 1);
         rows.commit(applied.updates());
+        lastUpdates = applied.updates();
         for (RowUpdate update : applied.updates()) {
             digest = digest.minus(digestOf(update.key(), update.before())).plus(digestOf(update.key(), update.after()));
         }
@@ -96,6 +98,15 @@ public final class Replica {
 
     CommandLog.Entry lastEntry() {
         return entries.get(entries.size() - 1);
+    }
+
+    long seq() {
+        return seq;
+    }
+
+    /** Returns the rows that the last batch changed. */
+    List<RowUpdate> lastUpdates() {
+        return lastUpdates;
     }
 
     CommandLog log(String name) {

@@ -277,10 +277,18 @@ public final class InMemoryNodeStore implements NodeStore {
 
         @Override
         public Position commitStep(Step step) {
+            return commitStep(step, (after, updates) -> {});
+        }
+
+        @Override
+        public Position commitStep(Step step, CommitListener listener) {
             synchronized (lock) {
                 List<RowUpdate> updates = PositionValidator.updates(step.changes(), this::valuesOf);
                 PositionValidator.checkCommit(number, state.position, step.after(), updates);
-                return write(new RowTotals(rule, state.position), updates, tally -> tally.verify(step.after()));
+                Position after =
+                        write(new RowTotals(rule, state.position), updates, tally -> tally.verify(step.after()));
+                listener.onCommit(after, updates);
+                return after;
             }
         }
 

@@ -178,6 +178,20 @@ abstract class NodeStoreContract extends StoreContract {
     }
 
     @Test
+    void commitStep_withAListener_reportsThePreviousValues() {
+        SegmentStore source = new InMemoryNodeStore(Sample.RULE).segment(SEGMENT);
+        byte[] key = poolKey(1);
+        List<RowUpdate> heard = new ArrayList<>();
+        for (int version = 1; version <= 2; version++) {
+            RowUpdate update = new RowUpdate(key, source.get(key), value(version));
+            Position after = source.commit(next(source.position(), SEGMENT), List.of(update));
+            Step step = new Step(after, List.of(new RowChange(key, update.after())));
+            segment.commitStep(step, (position, updates) -> heard.addAll(updates));
+        }
+        assertThat(heard).extracting(RowUpdate::before).containsExactly(null, value(1));
+    }
+
+    @Test
     void commitStep_changingARowTwice_keepsTheLastAndTheIndexClean() {
         Digest sum = Digest.of(allocationKey(1), allocation(8, 2));
         Position after = label(next(null, SEGMENT), sum, 1);

@@ -15,7 +15,9 @@ import io.nexus.crdt.StreamReceiver;
 import io.nexus.crdt.Upstream;
 import io.nexus.statemachine.model.Invariant.InvariantBroken;
 import io.nexus.statemachine.rows.BranchesRow;
+import io.nexus.statemachine.rows.CausalLengthCheck;
 import io.nexus.statemachine.storage.DigestMismatch;
+import io.nexus.statemachine.storage.RowUpdate;
 import io.nexus.statemachine.storage.SegmentStore;
 import java.util.EnumSet;
 import java.util.List;
@@ -290,7 +292,7 @@ final class FollowedStream implements SnapshotTransferSlot.Events, SegmentRepair
 
     private boolean apply(Step step) {
         try {
-            store.commitStep(step);
+            store.commitStep(step, this::checkCausalLengths);
         } catch (DigestMismatch | InvariantBroken e) {
             LOG.atError().addKeyValue("stream", stream).setCause(e).log("The store rejected a change set");
             handle(receiver.digestMismatch(storedPosition()));
@@ -299,6 +301,14 @@ final class FollowedStream implements SnapshotTransferSlot.Events, SegmentRepair
         picker.succeeded();
         context.listener().onStep(step);
         return true;
+    }
+
+    /** A violation does not stop the replica, because it must equal the voters, which have applied the change set. */
+    private void checkCausalLengths(Position after, List<RowUpdate> updates) {
+        List<CausalLengthCheck.Violation> violations = CausalLengthCheck.violations(after.seq(), updates);
+        if (!violations.isEmpty()) {
+            reporter.backwardChanges(after, violations);
+        }
     }
 
     private void subscribe(Effect.Subscribe subscribe) {

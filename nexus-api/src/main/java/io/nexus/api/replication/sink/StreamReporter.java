@@ -3,6 +3,9 @@ package io.nexus.api.replication.sink;
 import io.nexus.crdt.CorruptBytes;
 import io.nexus.crdt.Effect;
 import io.nexus.crdt.Position;
+import io.nexus.statemachine.rows.CausalLengthCheck;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -10,9 +13,11 @@ import org.slf4j.LoggerFactory;
 /** Reports the events of one followed stream to the log, the metrics and the feed listener. Writer thread only. */
 final class StreamReporter {
     private static final Logger LOG = LoggerFactory.getLogger(StreamReporter.class);
+    private static final long BACKWARD_LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final int stream;
     private final FollowContext context;
+    private long nextBackwardLogNanos = System.nanoTime();
 
     StreamReporter(int stream, FollowContext context) {
         this.stream = stream;
@@ -43,6 +48,21 @@ final class StreamReporter {
                 .addKeyValue("position", position)
                 .addKeyValue("why", reason)
                 .log("Read replica diverged and will be repaired");
+    }
+
+    /** Counts every violation, but logs at most one a minute, because a defect could affect every change set. */
+    void backwardChanges(Position position, List<CausalLengthCheck.Violation> violations) {
+        context.metrics().backwardChanges(violations.size());
+        long now = System.nanoTime();
+        if (now - nextBackwardLogNanos >= 0) {
+            nextBackwardLogNanos = now + BACKWARD_LOG_INTERVAL_NANOS;
+            LOG.atError()
+                    .addKeyValue("stream", stream)
+                    .addKeyValue("position", position)
+                    .addKeyValue("addresses", violations.size())
+                    .addKeyValue("first", violations.get(0))
+                    .log("Applied a change set that lowers the causal length of an address");
+        }
     }
 
     void superseded(Position position) {
