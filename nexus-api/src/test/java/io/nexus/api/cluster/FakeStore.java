@@ -94,11 +94,6 @@ public final class FakeStore implements NodeStore {
         }
 
         @Override
-        public Position commitStep(io.nexus.crdt.Step step, CommitListener listener) {
-            return commitStep(step);
-        }
-
-        @Override
         public Position commitStep(io.nexus.crdt.Step step) {
             throw new AssertionError("what is tested here changes no rows");
         }

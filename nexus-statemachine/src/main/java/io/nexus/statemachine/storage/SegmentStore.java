@@ -48,9 +48,19 @@ public interface SegmentStore extends Rows {
      */
     Position commitStep(Step step);
 
-    /** Like {@link #commitStep(Step)}, and then passes the changed rows with their previous values to the listener. */
+    /**
+     * Like {@link #commitStep(Step)}, and then passes the changed rows with their previous values to the listener. A store
+     * that reads those values anyway overrides this.
+     */
     @Internal
-    Position commitStep(Step step, CommitListener listener);
+    default Position commitStep(Step step, CommitListener listener) {
+        List<RowUpdate> updates = step.changes().stream()
+                .map(change -> new RowUpdate(change.key(), get(change.key()), change.value()))
+                .toList();
+        Position after = commitStep(step);
+        listener.onCommit(after, updates);
+        return after;
+    }
 
     /**
      * Advances only the position's term, index and clock, for a log entry that changed no row. None of them may

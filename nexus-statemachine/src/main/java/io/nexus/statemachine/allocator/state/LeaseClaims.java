@@ -2,6 +2,7 @@ package io.nexus.statemachine.allocator.state;
 
 import static io.nexus.statemachine.allocator.session.Loops.any;
 
+import io.nexus.crdt.CausalLength;
 import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.index.BngIndex;
 import io.nexus.statemachine.allocator.index.ClaimIndex;
@@ -182,7 +183,7 @@ public record LeaseClaims(BatchTransaction transaction) {
 
     /** Returns a generation that the lease has not had, so that the renewals of its earlier sessions fail. */
     public int nextGeneration(UnitState lease) {
-        lease.pool().raiseFloor(lease.row().generation() + 2);
+        lease.pool().raiseFloor(CausalLength.afterAdd(CausalLength.afterRemove(lease.row().generation())));
         transaction.pools().touch(lease.pool());
         return lease.pool().nextCausalLength();
     }
@@ -426,7 +427,7 @@ public record LeaseClaims(BatchTransaction transaction) {
                 : new FormerRow(
                         FormerRow.Kind.YIELDING,
                         lease.holder(),
-                        lease.generation() + 1,
+                        CausalLength.afterRemove(lease.generation()),
                         transaction.incarnation(),
                         transaction.seq(),
                         endedAtMillis,

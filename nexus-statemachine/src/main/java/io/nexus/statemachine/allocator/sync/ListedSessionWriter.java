@@ -1,5 +1,6 @@
 package io.nexus.statemachine.allocator.sync;
 
+import io.nexus.crdt.CausalLength;
 import io.nexus.statemachine.allocator.lease.RequestedLease;
 import io.nexus.statemachine.allocator.recovery.ClaimReclaims;
 import io.nexus.statemachine.allocator.session.ClaimLiveness;
@@ -184,7 +185,7 @@ final class ListedSessionWriter {
     /** Keeps the pool from issuing a generation below the one that lost writes have given to the session. */
     private void coverLostGeneration() {
         if (session.isLostGrant) {
-            pool.raiseFloor(generation | 1);
+            pool.raiseFloor(CausalLength.afterAdd(generation));
         }
     }
 
