@@ -73,7 +73,8 @@ record PoolFieldSample(FieldDescriptor field, PoolSpec base, PoolSpec sample) {
         String valueText = field.getName() + ": " + texts.value();
         PoolSpec base = TextFormat.parse(baseText.replace("#", number), PoolSpec.class);
         PoolSpec value = TextFormat.parse(valueText.replace("#", number), PoolSpec.class);
-        return new PoolFieldSample(field, base, base.toBuilder().mergeFrom(value).build());
+        return new PoolFieldSample(
+                field, base, base.toBuilder().mergeFrom(value).build());
     }
 
     /** Asserts that a pool has the sample value. */

@@ -162,7 +162,10 @@ final class PoolSpecFieldsTest {
     void httpPatch_changesTheField(PoolFieldSample field) throws Exception {
         create(field.base(), "");
 
-        send("PATCH", "/api/v1/pools/" + field.base().getId(), json(field.sample()).retain(jsonName(field.field())));
+        send(
+                "PATCH",
+                "/api/v1/pools/" + field.base().getId(),
+                json(field.sample()).retain(jsonName(field.field())));
 
         field.assertCarriedBy(stored(field.sample()));
     }
@@ -175,8 +178,8 @@ final class PoolSpecFieldsTest {
         create(field.base(), requestId);
 
         assertThatThrownBy(() -> create(field.sample(), requestId), "%s is not in the fingerprint", field)
-                .satisfies(thrown -> assertThat(Failure.of(thrown.getCause(), true).reason())
-                        .isEqualTo("REQUEST_ID_REUSED"));
+                .satisfies(thrown ->
+                        assertThat(Failure.of(thrown.getCause(), true).reason()).isEqualTo("REQUEST_ID_REUSED"));
     }
 
     @ParameterizedTest
@@ -253,7 +256,8 @@ final class PoolSpecFieldsTest {
         if (value instanceof EnumValueDescriptor constant) {
             // HTTP omits the prefix that an enum's constants share: HOLD_POLICY_STRICT is "strict".
             String prefix = constant.getType().getValues().get(0).getName().replace("UNSPECIFIED", "");
-            return JSON.valueToTree(constant.getName().substring(prefix.length()).toLowerCase(Locale.ROOT));
+            return JSON.valueToTree(
+                    constant.getName().substring(prefix.length()).toLowerCase(Locale.ROOT));
         }
         return JSON.valueToTree(value);
     }

@@ -33,7 +33,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 final class CausalLengthJoinProperties {
     /** @param holder null if the change deleted the row */
-    private record Change(String address, ElementState state, @Nullable Identity holder) {
+    private record Change(
+            String address, ElementState state, @Nullable Identity holder) {
         Change join(Change other) {
             return state.join(other.state).equals(state) ? this : other;
         }

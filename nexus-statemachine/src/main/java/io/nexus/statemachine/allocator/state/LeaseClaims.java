@@ -183,7 +183,9 @@ public record LeaseClaims(BatchTransaction transaction) {
 
     /** Returns a generation that the lease has not had, so that the renewals of its earlier sessions fail. */
     public int nextGeneration(UnitState lease) {
-        lease.pool().raiseFloor(CausalLength.afterAdd(CausalLength.afterRemove(lease.row().generation())));
+        lease.pool()
+                .raiseFloor(CausalLength.afterAdd(
+                        CausalLength.afterRemove(lease.row().generation())));
         transaction.pools().touch(lease.pool());
         return lease.pool().nextCausalLength();
     }
