@@ -33,7 +33,7 @@ public record LeaseSession(
         String gateway = lease.attachment().gateway();
         boolean hasSession = lease.claims().isNone()
                 ? lease.usage().binding() == null && lease.usage().sessions().isEmpty()
-                : lease.claims().has(claim -> claim.mayContinue() || claim.is(Claim.State.DISCONNECTED));
+                : lease.claims().has(claim -> claim.mayContinue() || claim.isHolders(Claim.State.DISCONNECTED));
         if (!hasSession || gateway.isEmpty() || lease.stage().isOffer()) {
             return Optional.empty();
         }
