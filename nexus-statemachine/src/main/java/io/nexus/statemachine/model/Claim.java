@@ -184,6 +184,11 @@ public record Claim(
         return otherHolder == null && gateway().equals(gateway);
     }
 
+    /** True if the holder's newest session is at this BNG, and nothing has ended its claim. */
+    public boolean isRunningAt(String gateway) {
+        return state == State.ACTIVE && isAt(gateway) && end == End.NONE;
+    }
+
     /** True if the claim is that of the holder's newest session, which may renew or reclaim the lease. */
     public boolean mayContinue() {
         return (isHolders(State.ACTIVE) || isHolders(State.HANDED_OVER)) && end != End.RELEASED;

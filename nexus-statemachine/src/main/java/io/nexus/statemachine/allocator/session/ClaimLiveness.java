@@ -41,16 +41,23 @@ public record ClaimLiveness(
             return false;
         }
         long lapsedMillis = nowMillis - deadlines.applyAsLong(claim);
-        // The release may have hit a session whose deadline is still a lease time away.
-        long leadMillis = claim.end() == Claim.End.UNPROVEN_RELEASE ? claim.leaseMillis() : 0;
-        // Without a lease time, no renewal ever shows that the release has hit a running session.
-        boolean mayBeProbable = claim.end() == Claim.End.NONE || leadMillis > 0;
-        return claim.state() == Claim.State.OFFERED
-                || lapsedMillis >= silenceMillis
-                || (claim.end() == Claim.End.UNLISTED && lapsedMillis >= leaseMillis(claim))
-                || (mayBeProbable
-                        && lapsedMillis >= leaseMillis(claim) + leadMillis
-                        && hasCalledFor(claim, (leaseMillis(claim) + leadMillis) / 2));
+        if (claim.state() == Claim.State.OFFERED || lapsedMillis >= silenceMillis) {
+            return true;
+        }
+        return switch (claim.end()) {
+            case UNLISTED -> lapsedMillis >= leaseMillis(claim);
+            case NONE -> hasHadTimeToReclaim(claim, lapsedMillis, leaseMillis(claim));
+            // The release may have hit a session whose deadline is still a lease time away. Without a lease time, no
+            // renewal ever
+            // shows that.
+            case UNPROVEN_RELEASE ->
+                claim.leaseMillis() > 0 && hasHadTimeToReclaim(claim, lapsedMillis, 2 * claim.leaseMillis());
+            case GATEWAY_RELEASED, RELEASED -> false;
+        };
+    }
+
+    private boolean hasHadTimeToReclaim(Claim claim, long lapsedMillis, long waitMillis) {
+        return lapsedMillis >= waitMillis && hasCalledFor(claim, waitMillis / 2);
     }
 
     /**

@@ -81,15 +81,15 @@ public record LeaseClaims(BatchTransaction transaction) {
     public Claims of(UnitState lease) {
         AllocationRow row = lease.row();
         String gateway = row.attachment().gateway();
-        if (!row.claims().isNone()) { // a restore or a postponed expiry rewrites the lease alone
-            return row.claims()
-                    .changing(
-                            claim -> claim.isHolders(State.ACTIVE)
-                                    && claim.isAt(gateway)
-                                    && !claim.isSynchronized()
-                                    && claim.end() == Claim.End.NONE
-                                    && !row.stage().isOffer(),
-                            claim -> renewed(claim, row));
+        if (!row.claims().isNone()) {
+            // A restore or a postponed expiry rewrites the lease alone, so its owner's claim takes the deadline from
+            // the row.
+            return row.stage().isOffer()
+                    ? row.claims()
+                    : row.claims()
+                            .changing(
+                                    claim -> claim.isRunningAt(gateway) && !claim.isSynchronized(),
+                                    claim -> renewed(claim, row));
         }
         Claims claims = new Claims(List.of(), row.generation(), isProvisioned(lease));
         return gateway.isEmpty() || row.usage().binding() != null
@@ -212,11 +212,7 @@ public record LeaseClaims(BatchTransaction transaction) {
         AllocationRow row = sender == null || !sender.synchronizes()
                 ? lease
                 : lease.withClaims(lease.claims()
-                        .changing(
-                                claim -> claim.isHolders(State.ACTIVE)
-                                        && claim.isAt(sender.bng().name())
-                                        && claim.end() == Claim.End.NONE,
-                                Claim::synchronize));
+                        .changing(claim -> claim.isRunningAt(sender.bng().name()), Claim::synchronize));
         Claim owner = row.claims()
                 .newest(claim -> claim.isAt(row.attachment().gateway())
                         && claim.end() == Claim.End.NONE
@@ -377,12 +373,9 @@ public record LeaseClaims(BatchTransaction transaction) {
     public @Nullable FormerRow protect(
             UnitState lease, @Nullable FormerRow former, EndReason reason, long endedAtMillis) {
         AllocationRow row = lease.row();
-        boolean hasUnstoredClaim = (reason == EndReason.EXPIRED || reason == EndReason.GATEWAY_RELEASED)
-                && transaction.rules().tracksClaims()
-                && !row.attachment().gateway().isEmpty()
-                && row.usage().binding() == null
-                && row.usage().importState() != LeaseUsage.ImportState.UNUSED
-                && (former == null || former.suspicion() == null);
+        boolean isUnproven = reason == EndReason.EXPIRED || reason == EndReason.GATEWAY_RELEASED;
+        boolean isSuspect = former != null && former.suspicion() != null;
+        boolean hasUnstoredClaim = isUnproven && !isSuspect && isInUseOnApi(row);
         if (reason == EndReason.SUPERSEDED || (row.claims().isNone() && !hasUnstoredClaim)) {
             return former;
         }
@@ -391,6 +384,14 @@ public record LeaseClaims(BatchTransaction transaction) {
             claims = afterGatewayRelease(claims, row.attachment().gateway());
         }
         return judge(lease.pool(), row.withClaims(claims), former, endedAtMillis);
+    }
+
+    /** True if a BNG on the API may use the lease, although an import or an earlier feature level has stored no claim for it. */
+    private boolean isInUseOnApi(AllocationRow lease) {
+        return transaction.rules().tracksClaims()
+                && !lease.attachment().gateway().isEmpty()
+                && lease.usage().binding() == null
+                && lease.usage().importState() != LeaseUsage.ImportState.UNUSED;
     }
 
     public Claims afterGatewayRelease(Claims claims, String gateway) {

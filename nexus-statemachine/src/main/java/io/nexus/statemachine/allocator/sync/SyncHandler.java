@@ -251,18 +251,22 @@ public final class SyncHandler {
         return complete == null ? 0 : complete.token().atMillis();
     }
 
+    /** True if this log has not issued the token, or if the token is too old or precedes that of the BNG's current table. */
+    private boolean isOutdated(TableToken token, TableToken current) {
+        if (token.epoch() != current.epoch() || token.incarnation() != transaction.incarnation()) {
+            return true;
+        }
+        if (token.seq() >= transaction.seq() || token.atMillis() > now) {
+            return true;
+        }
+        long oldestSeq = current.incarnation() == token.incarnation() ? current.seq() : 0;
+        return token.seq() < oldestSeq || now - token.atMillis() > TOKEN_MILLIS_MAX;
+    }
+
     private PageResult take(SyncRow before, SyncCommand.Page page, List<PoolState> pools, ListedSessions listed) {
         TableToken token = page.token();
         Table current = before.current();
-        if (token.epoch() != current.token().epoch()
-                || token.incarnation() != transaction.incarnation()
-                || token.seq()
-                        < (current.token().incarnation() == token.incarnation()
-                                ? current.token().seq()
-                                : 0)
-                || token.seq() >= transaction.seq()
-                || token.atMillis() > now
-                || now - token.atMillis() > TOKEN_MILLIS_MAX) {
+        if (isOutdated(token, current.token())) {
             return PageResult.OUTDATED;
         }
         List<PoolState> covered = covered(pools, token);
@@ -279,9 +283,10 @@ public final class SyncHandler {
                         .with(new Table(page.table(), token, Phase.COLLECTING, 0, 0, Differences.NONE));
         Table table = row.current();
         byte[] earlier = rows.get(row.key().ofPage(page.number()));
-        if (table.phase() == Phase.VOID
-                || (earlier != null && TablePageRow.decode(earlier).digest() != page.digest())
-                || (page.isLast() && page.number() + 1 < table.pages())) {
+        // Either shows that the BNG has read its sessions twice under one token.
+        boolean hasChanged = earlier != null && TablePageRow.decode(earlier).digest() != page.digest();
+        boolean hasShrunk = page.isLast() && page.number() + 1 < table.pages();
+        if (table.phase() == Phase.VOID || hasChanged || hasShrunk) {
             close(row, Phase.VOID);
             return PageResult.REPEATED;
         }
