@@ -79,7 +79,7 @@ final class SyncingBng implements AutoCloseable {
     }
 
     private JsonNode sendTable() throws IOException {
-        operator.apply(new String[] {"bng", "request-table", ID});
+        assertThat(operator.apply(new String[] {"bng", "request-table", ID})).contains(ID);
         succeeded(gateway.syncNow().join());
         for (JsonNode sync : new ObjectMapper()
                 .readTree(operator.apply(new String[] {"bng", "list", "-o", "json"}))

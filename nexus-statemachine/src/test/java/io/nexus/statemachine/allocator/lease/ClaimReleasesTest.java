@@ -17,7 +17,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests which claim the release of a BNG means, and whether the release proves the end of that claim. */
 final class ClaimReleasesTest {
     private final ClaimSegment pool = new ClaimSegment();
-    private final TestSegment segment = pool.segment;
     private final TestBng bng = pool.bng("bng-1");
     private final TestBng other = pool.bng("bng-2");
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.statemachine.allocator.ClaimSegment;
 import io.nexus.statemachine.allocator.TestBng;
-import io.nexus.statemachine.allocator.TestSegment;
 import io.nexus.statemachine.command.Reclaim;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Claims;
@@ -20,7 +19,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests that claims stay with their address when a row is full, and when a lease ends or begins. */
 final class LeaseClaimsTest {
     private final ClaimSegment pool = new ClaimSegment();
-    private final TestSegment segment = pool.segment;
 
     /** The ninth claim makes one claim stand for the two oldest, and either of them may have the later deadline. */
     @ParameterizedTest
