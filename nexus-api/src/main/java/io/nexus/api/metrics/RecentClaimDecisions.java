@@ -15,17 +15,17 @@ public final class RecentClaimDecisions {
     private final AtomicReferenceArray<@Nullable ClaimDecision> slots = new AtomicReferenceArray<>(SLOTS);
 
     public void add(ClaimDecision decision) {
-        slots.setRelease(slot(decision.poolId(), decision.address()), decision);
+        slots.setRelease(slot(decision.instance(), decision.address()), decision);
     }
 
-    public @Nullable ClaimDecision latest(String poolId, Prefix address) {
-        ClaimDecision found = slots.get(slot(poolId, address));
-        return found != null && found.poolId().equals(poolId) && found.address().equals(address) ? found : null;
+    public @Nullable ClaimDecision latest(int instance, Prefix address) {
+        ClaimDecision found = slots.get(slot(instance, address));
+        return found != null && found.instance() == instance && found.address().equals(address) ? found : null;
     }
 
     /** The multiplication spreads prefixes, whose low bits are all zero, over the slots. */
-    private static int slot(String poolId, Prefix address) {
-        int hash = (31 * poolId.hashCode() + address.hashCode()) * 0x9E3779B9;
+    private static int slot(int instance, Prefix address) {
+        int hash = (31 * instance + address.hashCode()) * 0x9E3779B9;
         return hash >>> (Integer.SIZE - Integer.numberOfTrailingZeros(SLOTS));
     }
 }

@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
  * end. Needs feature level 4.
  *
  * <p>The {@link State} says how the BNG's session stands to the lease. These are all of its transitions. "This BNG" is the
- * claim's, and "-" means that the BNG has no claim.
+ * claim's, and "-" means no claim. An offer is a claim of its own, so a BNG can have one beside the claim of an earlier session.
  *
  * <pre>
  * From                 To            Trigger                                                     Class
- * -                    OFFERED       An Offer to this BNG, unless it has a live session          ClaimGrants
- * - or any             ACTIVE        An Allocate, Confirm or takeover by this BNG succeeds       ClaimGrants
+ * -                    OFFERED       An Offer to this BNG, unless its session is ACTIVE          ClaimGrants, LeaseClaims
+ * - or any             ACTIVE        An Allocate, Confirm or takeover by this BNG succeeds       ClaimGrants, LeaseClaims
  *                                    A renewal with in_use gets the lease back                   ClaimReclaims
- *                                    This BNG's table takes or creates the lease                 ListedSession
+ *                                    This BNG's table takes or creates the lease                 ListedSessionWriter
  * OFFERED              ACTIVE        A Confirm without a gateway id may have been this BNG's     ClaimGrants
  * CONTESTED            ACTIVE        The newer session's claim ends before that session came up  ClaimReleases
  * ACTIVE               HANDED_OVER   Another BNG renews, reclaims or lists the same session      LeaseClaims
@@ -26,28 +26,32 @@ import org.jspecify.annotations.Nullable;
  *                                    or by RADIUS, and this BNG synchronizes
  *                      DISPLACED     The same, and this BNG does not synchronize                 LeaseClaims
  * DISCONNECTED         DISPLACED     The holder gets a newer session at another BNG              LeaseClaims
- * CONTESTED            DISPLACED     The newer session renews, is listed or sends its Start      Claims
- * - or any             CONTESTED     This BNG's table has a session that gets no lease           ListedSession
- * - or any             DISPLACED     This BNG lists or reclaims another subscriber's address     ListedSession, ClaimReclaims
- * any but OFFERED      DISPLACED     Another subscriber reclaims a restored lease's address      LeaseClaims
+ * CONTESTED            DISPLACED     The newer session renews, is listed or sends its Start      Claims, ListedSessionWriter
+ * - or any             CONTESTED     This BNG's table has a session that gets no lease           ListedSessionWriter
+ * - or any             DISPLACED     This BNG lists or reclaims another subscriber's address     ListedSessionWriter, ClaimReclaims
+ * any but OFFERED      DISPLACED     Another subscriber's renewal with in_use replaces the       LeaseClaims
+ *                                    restored lease. A table that does so leaves the state.
  * ACTIVE, HANDED_OVER  DISCONNECTED  An operator disconnects the session                         ClaimGrants
  * any                  DISCONNECTED  An operator releases the lease, and this BNG synchronizes   ClaimReleases
- *                                    This BNG lists a session whose claim has the end RELEASED   ListedSession
- * any                  -             This BNG's release proves the end of the session            ClaimReleases
+ *                                    This BNG lists a session whose claim has the end RELEASED   ListedSessionWriter
+ * any                  -             This BNG's release or decline proves the session's end      ClaimReleases
  *                                    The claim has ended, and the time for a reclaim is over     ClaimLiveness
  *                                    This BNG does not synchronize, and uses the lease by RADIUS LeaseClaims
  *                                    An operator has released it, and another subscriber's       LeaseClaims
  *                                    lease of the address begins
  *                                    The row has too many claims, so one stands for the oldest   LeaseClaims
- * OFFERED              -             The owner declines, or a running session gets the address   ClaimReleases, ClaimReclaims
+ * OFFERED              -             The owner declines                                          ClaimReleases
+ *                                    A running session gets the address back                     ClaimReclaims, ListedSessionWriter
+ *                                    A pool group turns its provisional offer into the grant     PoolGroupBindingHandler
  * </pre>
  *
  * <p>A claim can also end without proof. It then stays in the row and keeps its state, and its {@link End} says why:
  *
  * <pre>
  * To                Trigger                                                                      Class
- * UNPROVEN_RELEASE  A release or a RADIUS Stop of this BNG may be that of another session        ClaimReleases
- *                   This BNG's table has the session, but the address has changed since          ListedSession
+ * UNPROVEN_RELEASE  A release of this BNG may be that of another session                         ClaimReleases
+ *                   This BNG sends a RADIUS Stop, which may be that of another session           LeaseUsageWriter
+ *                   This BNG's table has the session, but the address has changed since          ListedSessionWriter
  * UNLISTED          This BNG's complete table, or its answer to a question, lacks the session    ClaimSweeper
  * GATEWAY_RELEASED  Somebody releases all leases of this BNG                                     LeaseClaims
  * RELEASED          An operator releases the lease, and this BNG does not synchronize            ClaimReleases

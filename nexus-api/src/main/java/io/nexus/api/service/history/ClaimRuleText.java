@@ -1,20 +1,29 @@
 package io.nexus.api.service.history;
 
-import io.nexus.api.metrics.RecentClaimDecisions;
 import io.nexus.api.metrics.SessionRuleLog;
 import io.nexus.api.service.access.Scope;
 import io.nexus.statemachine.allocator.session.ClaimDecision;
+import io.nexus.statemachine.model.Identity;
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 
 /** Names the rule that last decided about the claims on an address, for {@code explain}. */
 public final class ClaimRuleText {
     private ClaimRuleText() {}
 
-    /** Returns the view with that rule at the end of its explanation, if this node remembers one that the reader may see. */
-    public static UnitView addTo(UnitView view, RecentClaimDecisions decisions, Scope reader) {
-        ClaimDecision latest = decisions.latest(view.poolId(), view.prefix());
-        String holder = view.holder() == null ? "" : view.holder().subscriber();
-        if (latest == null || !reader.isOwnUser(latest.subscriber(), holder)) {
+    /**
+     * Returns the view with the rule at the end of its explanation, unless the reader may not see the rule's subscriber. A decision from
+     * before the present lease or hold says nothing about it, and a free address must not name its last user.
+     */
+    public static UnitView addTo(UnitView view, @Nullable ClaimDecision latest, Scope reader) {
+        Identity holder = view.holder();
+        if (latest == null || holder == null || latest.atMillis() < view.sinceMillis()) {
+            return view;
+        }
+        boolean isOfAnother = !latest.subscriber().equals(holder.subscriber());
+        if (isOfAnother
+                && (latest.atMillis() == view.sinceMillis()
+                        || !reader.isOwnUser(latest.subscriber(), holder.subscriber()))) {
             return view;
         }
         String clause = "; the " + SessionRuleLog.kind(latest.rule()) + " rule " + latest.rule() + " decided for "

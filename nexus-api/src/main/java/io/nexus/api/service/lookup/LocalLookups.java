@@ -199,9 +199,16 @@ public final class LocalLookups implements Lookups {
                 .readAfterBarrier(query, ReadConsistency.LOCAL, segments, read, context.deadlineNanos())
                 .thenApply(found -> new Explanation(
                         found.value().stream()
-                                .map(view -> ClaimRuleText.addTo(view, claimDecisions, context.scope()))
+                                .map(view -> withClaimRule(view, context))
                                 .toList(),
                         found.positions()));
+    }
+
+    private UnitView withClaimRule(UnitView view, CallContext context) {
+        PoolEntry pool = sources.directory().byId(view.poolId());
+        return pool == null
+                ? view
+                : ClaimRuleText.addTo(view, claimDecisions.latest(pool.instance(), view.prefix()), context.scope());
     }
 
     @Override

@@ -196,8 +196,8 @@ public record ClaimGrants(BatchTransaction transaction, RenewHandler renewHandle
         Claim latest = at.gateway().isEmpty()
                 ? null
                 : claims.newest(claim -> claim.isAt(at.gateway()) && !(namesSession && claim.isHolders(State.OFFERED)));
-        if ((isOffer && !namesSession)
-                || (latest != null && latest.isHolders(State.OFFERED) && isLive(lease, latest))) {
+        boolean hasOwnOffer = latest != null && latest.isHolders(State.OFFERED) && isLive(lease, latest);
+        if (hasOwnOffer || (isOffer && !namesSession)) {
             return confirm(lease, terms, at);
         }
         // With the current generation, the BNG of an earlier session is the standby of the newest.

@@ -388,7 +388,7 @@ public record ClaimReclaims(
         return reason == EndReason.EXPIRED || reason == EndReason.GATEWAY_RELEASED;
     }
 
-    private ReclaimRule announce(ReclaimRule rule) {
+    ReclaimRule announce(ReclaimRule rule) {
         transaction.claims().announce(rule, target, command.inUse().holder().subscriber(), gateway());
         return rule;
     }

@@ -4,6 +4,7 @@ import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.lease.AllocateHandler;
 import io.nexus.statemachine.allocator.lease.RenewHandler;
 import io.nexus.statemachine.allocator.lease.RequestedLease;
+import io.nexus.statemachine.allocator.session.ReclaimRule;
 import io.nexus.statemachine.allocator.session.UnboundLeases;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.CommandDeduplicator;
@@ -103,6 +104,7 @@ public record ReclaimHandler(
                     : Rejections.noAllocation(pool, inUse.holder(), inUse.requested());
         }
         if (isFromBng && claims.hasSessionSinceLoss()) {
+            claims.announce(ReclaimRule.SESSION_HAS_TO_END);
             return Rejections.noAllocation(pool, inUse.holder(), inUse.requested());
         }
         UnitState own = transaction.subscribers().findIncludingHold(pool, inUse.holder());
@@ -113,7 +115,15 @@ public record ReclaimHandler(
                 && claims.mayFollowRadiusSessions();
         Rejected conflict = conflict(command, target, own, joinsRadius);
         if (conflict != null) {
-            return isFromBng && target.isAllocated() && !isOutdated(target, command) ? claims.conflict() : conflict;
+            if (!isFromBng) {
+                return conflict;
+            }
+            boolean isTaken = target.isAllocated() && !isOutdated(target, command);
+            claims.announce(isTaken ? ReclaimRule.CONFLICT : ReclaimRule.UNAVAILABLE);
+            return isTaken ? claims.conflict() : conflict;
+        }
+        if (isFromBng) {
+            claims.announce(ReclaimRule.LOST_LEASE);
         }
         if (own != null && own.unit() != target.unit()) {
             leave(own);

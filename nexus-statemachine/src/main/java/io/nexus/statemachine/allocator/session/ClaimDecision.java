@@ -7,8 +7,9 @@ import io.nexus.statemachine.model.Prefix;
  * Says which rule has decided about a subscriber's claim at a BNG. No row stores it.
  *
  * @param rule a {@link TableRule}, {@link ReleaseRule}, {@link ReclaimRule} or {@link GrantRule}
+ * @param instance the pool's instance, because a later pool may reuse its id
  * @param atMillis the state machine's clock
  */
 @Internal
 public record ClaimDecision(
-        Enum<?> rule, String poolId, Prefix address, String subscriber, String gateway, long atMillis) {}
+        Enum<?> rule, int instance, Prefix address, String subscriber, String gateway, long atMillis) {}

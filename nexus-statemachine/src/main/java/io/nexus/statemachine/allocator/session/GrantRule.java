@@ -18,12 +18,15 @@ public enum GrantRule {
     /** No other BNG has a session that could go on, as after an offer or for a provisioned lease. The generation stays. */
     ONLY_SESSION,
     /**
-     * A BNG on the API was granted the lease after the last login, or that login was a repeated one. The claims stay
-     * as they are.
+     * A BNG on the API was granted the lease after the last login, or that login was a repeated one. The claims of
+     * other BNGs keep their state.
      */
     RADIUS_LOGIN_IS_EARLIER,
-    /** A login is the subscriber's newest session. The claims of other BNGs are displaced or contested. */
+    /**
+     * A login is the subscriber's newest session, and has not reported yet. The claims of other BNGs are displaced or
+     * contested.
+     */
     RADIUS_LOGIN,
-    /** That login's session has reported, so the sessions with contested claims have to end too. */
+    /** The newest session is such a login's, and has reported. The sessions with contested claims have to end too. */
     RADIUS_START
 }

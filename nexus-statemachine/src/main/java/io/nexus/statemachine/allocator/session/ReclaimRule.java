@@ -4,7 +4,8 @@ import io.nexus.crdt.Internal;
 
 /**
  * What a BNG's renewal with {@code in_use} gets. {@code ClaimReclaims} tries the first four rules in this order if the subscriber has
- * the lease, and otherwise the rest.
+ * the lease, and otherwise the next five. If lost writes may have had the lease, no evidence is needed: {@code ReclaimHandler}
+ * then refuses by one of the same rules, or applies the last.
  */
 @Internal
 public enum ReclaimRule {
@@ -28,8 +29,16 @@ public enum ReclaimRule {
     CONFLICT,
     /** Refused: the subscriber has a newer session, or an operator has released or disconnected this one. */
     SESSION_HAS_TO_END,
-    /** Refused: the subscriber has another address in the pool, or this one is in a strict quarantine or a wider prefix. */
+    /**
+     * Refused: the subscriber has another address in the pool, this one is in a strict quarantine or a wider prefix,
+     * or the pool has used up its generations. After lost writes, a reservation for somebody else counts too.
+     */
     UNAVAILABLE,
     /** The session gets its lease back, with a new generation. */
-    RESUMED
+    RESUMED,
+    /**
+     * Lost writes may have had the session's lease, so it gets one without further evidence. That ends a restored
+     * lease in the way that nobody has verified.
+     */
+    LOST_LEASE
 }

@@ -19,7 +19,7 @@ public interface RuleListener {
      */
     void decided(Enum<?> rule, String subscriber, String sessionId, @Nullable Prefix address);
 
-    /** Receives the details of a decision about a claim, after {@link #decided}. A table that changes no row sends none. */
+    /** Receives the details of a decision about a claim, after {@link #decided}. Routine decisions send none. */
     default void onClaim(ClaimDecision decision) {}
 
     /** What has happened to a suspect address. */

@@ -56,13 +56,14 @@ public enum TableRule {
      */
     LEASE_ELSEWHERE,
     /**
-     * The address is reserved for somebody else, or the pool has used up its generations. Only a contested claim
-     * protects the address.
+     * The address is reserved for somebody else, and only a contested claim protects it. Or the pool has used up its
+     * generations, so that a free address cannot even get that claim.
      */
     UNAVAILABLE,
     /**
      * The address becomes the subscriber's lease. That ends an offer of the address, and any restored lease in the way
-     * that nobody has verified.
+     * that nobody has verified. Another subscriber's claims stay, so a later table with that subscriber's session
+     * finds a conflict.
      */
     NEW_LEASE
 }

@@ -10,6 +10,8 @@ import io.nexus.statemachine.allocator.session.ClaimDecision;
 import io.nexus.statemachine.allocator.session.ClaimLiveness;
 import io.nexus.statemachine.allocator.session.EndEvidence;
 import io.nexus.statemachine.allocator.session.GrantRule;
+import io.nexus.statemachine.allocator.session.ReclaimRule;
+import io.nexus.statemachine.allocator.session.ReleaseRule;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Attachment;
@@ -51,11 +53,14 @@ public record LeaseClaims(BatchTransaction transaction) {
     /** Tells the metrics, the log and {@code nexus explain} which rule has decided about the subscriber's claim at this BNG. */
     public void announce(Enum<?> rule, UnitState unit, String subscriber, String gateway) {
         Prefix address = unit.pool().plan().prefix(unit.unit());
-        String poolId = unit.pool().entry().spec().id();
         transaction.listener().decided(rule, subscriber, "", address);
-        transaction
-                .listener()
-                .onClaim(new ClaimDecision(rule, poolId, address, subscriber, gateway, transaction.clockMillis()));
+        // These two say nothing about the row, and must not hide the decision that has made it what it is.
+        if (rule != ReleaseRule.OTHER_BNG && rule != ReclaimRule.RENEWAL) {
+            transaction
+                    .listener()
+                    .onClaim(new ClaimDecision(
+                            rule, unit.pool().instance(), address, subscriber, gateway, transaction.clockMillis()));
+        }
     }
 
     /** Like a lease, a claim gets back the time that clock steps have skipped since its deadline was set. */

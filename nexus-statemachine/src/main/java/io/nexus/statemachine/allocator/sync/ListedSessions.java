@@ -88,12 +88,15 @@ final class ListedSessions {
         UnitState target = session.target;
         UnitRow before = target.currentRow();
         TableRule rule = new ListedSessionWriter(context, session, () -> nextLeaseId++).apply(isAnswer);
-        Prefix address = target.pool().plan().prefix(target.unit());
+        Prefix address = Objects.requireNonNull(session.listed.inUse().requested());
         if (rule == TableRule.TAKES_LEASE || rule == TableRule.NEW_LEASE) {
             added++;
         } else if (rule == TableRule.CONFLICT) {
             conflicts.add(new SyncCommand.Ending(
-                    target.pool().instance(), address, session.holder, SyncCommand.Why.CONFLICT));
+                    target.pool().instance(),
+                    target.pool().plan().prefix(target.unit()),
+                    session.holder,
+                    SyncCommand.Why.CONFLICT));
         }
         // Most sessions of a table change nothing, and must not hide the decision that has made the row what it is.
         if (Objects.equals(

@@ -45,7 +45,10 @@ class RuleNamesPageTest {
                 page,
                 GrantRule.class,
                 "what does a new session mean for the [claims](../design/claims.md) on its subscriber's lease?");
-        section(page, ReleaseRule.class, "does the release of a BNG on the API end its claim?");
+        section(
+                page,
+                ReleaseRule.class,
+                "does the release of a BNG on the API end its claim? With proof, the claim ends, and usually the lease. With doubt, the lease ends in the same way, but the claim stays and leaves the address suspect.");
         section(page, ReclaimRule.class, "what does a renewal with `in_use` get?");
         section(page, TableRule.class, "what does a session table mean for a session that it lists?");
 
@@ -57,7 +60,7 @@ class RuleNamesPageTest {
         page.heading(2, name + " rules");
         page.paragraph("`kind=\"" + name.toLowerCase(Locale.ROOT) + "\"`: " + question);
         if (type == ReleaseRule.class) {
-            page.table(rows(ReleaseRule.class, rule -> Stream.of(effect(rule))), "Rule", "Condition", "The claim");
+            page.table(rows(ReleaseRule.class, rule -> Stream.of(effect(rule))), "Rule", "Condition", "Effect");
         } else {
             page.table(rows(type, rule -> Stream.of()), "Rule", "Meaning");
         }
@@ -65,9 +68,9 @@ class RuleNamesPageTest {
 
     private static String effect(ReleaseRule rule) {
         return switch (rule.effect()) {
-            case NONE -> "stays";
-            case DOUBT -> "may have ended";
-            case PROOF -> "ends";
+            case NONE -> "none";
+            case DOUBT -> "doubt";
+            case PROOF -> "proof";
         };
     }
 
