@@ -94,9 +94,11 @@ archive() {
   JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 "$1" archive
 }
 
+# Builds all releases, or only the given one. Usage: build_releases [NEWEST_COMMIT]
+# shellcheck disable=SC2120 # only .ci/run passes the argument
 build_releases() {
   local newest
-  newest=$(scripts/build-release)
+  newest=$(scripts/build-release "$@")
   compgen -G "$newest/lib/classes-*.jsa" || archive "$newest/bin/nexus"
 }
 
