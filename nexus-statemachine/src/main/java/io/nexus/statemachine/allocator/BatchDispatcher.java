@@ -56,7 +56,9 @@ import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.command.ShrinkPool;
 import io.nexus.statemachine.command.StaticCommand;
 import io.nexus.statemachine.command.SyncCommand;
+import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AllocPolicy;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.storage.RowUpdate;
@@ -192,9 +194,8 @@ final class BatchDispatcher {
         }
         suspectSelector.beginCommand(checked instanceof Command.Allocate || LastResort.isIn(proposed));
         ClaimCommand.Caller caller = wrapper == null ? ClaimCommand.Caller.PLAIN : wrapper.caller();
-        if (wrapper != null
-                && command instanceof Command.ReleaseGateway release) { // a BNG that still runs gets its leases back
-            sync.apply(commandId, new SyncCommand.RequestTable(release.gateway(), caller.tenant()));
+        if (wrapper != null && command instanceof Command.ReleaseGateway release) {
+            sync.onRelease(release, caller.tenant());
         }
         ApiCall call = transaction.rules().tracksClaims() && !(command instanceof SessionCommand)
                 ? new ApiCall(proposed, (pool, gateway) -> sync.onRequest(pool, gateway, caller))
@@ -210,6 +211,11 @@ final class BatchDispatcher {
         ApiCall.Sender sender = call.sender();
         if (sender != null) {
             state.guard.called(sender.pool(), sender.bng(), 0);
+            // A release does not state its caller's scope.
+            boolean isRelease = command instanceof Command.Release || command instanceof Command.Decline;
+            if (caller.featureLevel() >= FeatureLevel.LEVEL_5 && !isRelease && !sender.isInferred()) {
+                state.guard.usedBy(sender.pool(), sender.bng(), caller.tenant(), false);
+            }
             learning.onCall(sender);
         }
         return outcome;
@@ -248,6 +254,8 @@ final class BatchDispatcher {
             return renewHandler.grants().disconnect(disconnect, pools.get(disconnect.instance()));
         } else if (command instanceof ClaimCommand.ReleaseDeclines release) {
             return releaseHandler.releaseDeclines(release, pools.get(release.instance()));
+        } else if (command instanceof SyncCommand.OpenPoolAwaiting open) {
+            return openPool(open.pool(), open.listers());
         } else if (command instanceof SyncCommand call) {
             return sync.apply(commandId, call);
         } else if (command instanceof Command.Expire expire) {
@@ -359,6 +367,10 @@ final class BatchDispatcher {
     }
 
     private Outcome openPool(PoolEntry entry) {
+        return openPool(entry, List.of());
+    }
+
+    private Outcome openPool(PoolEntry entry, List<SyncCommand.Lister> listers) {
         PoolState existing = pools.get(entry.instance());
         boolean contradicts = existing != null
                 && existing.entry().revision() == entry.revision()
@@ -373,7 +385,7 @@ final class BatchDispatcher {
                     state.segment);
         }
         if (existing != null) {
-            return existing.isSealed() ? Rejections.sealed(existing) : updatePool(existing, entry);
+            return existing.isSealed() ? Rejections.sealed(existing) : updatePool(existing, entry, listers);
         }
         PoolState pool;
         try {
@@ -388,6 +400,7 @@ final class BatchDispatcher {
         recovery.restoreProgress().onPoolOpened(pool);
         new ClockOffsetHandler(state, transaction).onPoolOpened(pool);
         recovery.pauseBlocks(pool, transaction);
+        sync.onPoolChanged(pool, null, listers);
         return Accepted.of(true, entry);
     }
 
@@ -405,12 +418,13 @@ final class BatchDispatcher {
                         Rejections.allocations(pool.allocated()));
     }
 
-    private Outcome updatePool(PoolState pool, PoolEntry next) {
+    private Outcome updatePool(PoolState pool, PoolEntry next, List<SyncCommand.Lister> listers) {
         if (pool.entry().revision() >= next.revision()) {
             return Accepted.of(false, pool.entry());
         }
         boolean leavesLru =
                 pool.terms().policy() == AllocPolicy.LRU && next.spec().terms().policy() != AllocPolicy.LRU;
+        AddressPlan earlier = pool.plan();
         try {
             pool.update(next, transaction.clockMillis());
         } catch (IllegalArgumentException e) { // the catalogue should have rejected this pool
@@ -423,6 +437,7 @@ final class BatchDispatcher {
         }
         shrinkHandler.clearRemovedRange(pool);
         recovery.pauseBlocks(pool, transaction);
+        sync.onPoolChanged(pool, earlier, listers);
         return Accepted.of(true, next);
     }
 

@@ -6,6 +6,7 @@ import io.nexus.statemachine.codec.MalformedBytes;
 import io.nexus.statemachine.codec.RestartCodec;
 import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.rows.AwaitedTablesRow;
 import io.nexus.statemachine.rows.BlockRow;
 import io.nexus.statemachine.rows.BlockSummaryRow;
 import io.nexus.statemachine.rows.BngRow;
@@ -105,6 +106,7 @@ final class RowAudit {
             }
             case RowKeys.SYNC -> SyncRow.decode(value);
             case RowKeys.TABLE_PAGE -> TablePageRow.decode(value);
+            case RowKeys.AWAITED_TABLES -> AwaitedTablesRow.decode(value);
             case RowKeys.LEARNING -> LearningRow.decode(value);
             case RowKeys.BNG -> BngRow.decode(value);
             case RowKeys.EXPIRY_GUARD -> ExpiryGuardRow.decode(value);

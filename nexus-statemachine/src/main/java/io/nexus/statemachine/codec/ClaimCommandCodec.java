@@ -3,19 +3,21 @@ package io.nexus.statemachine.codec;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.model.FeatureLevel;
 
 /** Encodes {@link ClaimCommand}. */
 final class ClaimCommandCodec {
     static final int CALL = 151;
     static final int DISCONNECT = 152;
     static final int RELEASE_DECLINES = 153;
+    static final int CALL_5 = 166;
 
     private ClaimCommandCodec() {}
 
     static void write(ByteWriter writer, ClaimCommand command) {
         if (command instanceof ClaimCommand.Call call) {
             Token token = call.token();
-            writer.u8(CALL).bool(call.hasBindingGeneration()).bool(token != null);
+            writer.u8(call.requiredFeatureLevel() == FeatureLevel.LEVEL_4 ? CALL : CALL_5).bool(call.hasBindingGeneration()).bool(token != null);
             if (token != null) {
                 writer.vint31(token.stream()).vint31(token.incarnation()).vint(token.seq());
             }
@@ -31,20 +33,22 @@ final class ClaimCommandCodec {
 
     static Command read(int type, ByteReader reader) {
         return switch (type) {
-            case CALL -> readCall(reader);
+            case CALL -> readCall(reader, FeatureLevel.LEVEL_4);
+            case CALL_5 -> readCall(reader, FeatureLevel.LEVEL_5);
             case DISCONNECT ->
                 new ClaimCommand.Disconnect(reader.vint31(), IdentityCodec.read(reader), reader.vint31());
             default -> new ClaimCommand.ReleaseDeclines(reader.vint31());
         };
     }
 
-    private static Command readCall(ByteReader reader) {
+    private static Command readCall(ByteReader reader, int featureLevel) {
         boolean hasBindingGeneration = reader.bool();
         Token token = reader.bool() ? new Token(reader.vint31(), reader.vint31(), reader.vint()) : null;
-        ClaimCommand.Caller caller = new ClaimCommand.Caller(reader.svint(), reader.bool());
+        ClaimCommand.Caller caller = new ClaimCommand.Caller(reader.svint(), reader.bool(), featureLevel);
         int inner = reader.u8();
         if (DedupCodec.isWrapper(inner)
                 || inner == CALL
+                || inner == CALL_5
                 || SessionCommandCodec.isLogin(inner)) { // bounds the recursion
             throw reader.malformed("Call cannot wrap type " + inner);
         }

@@ -21,19 +21,20 @@ final class ExpiryCommandCodec {
     static final int CONTINUE_RESTARTS = 145;
     static final int SET_LIMITS_4 = 150;
     static final int SKIP_TIME = 164;
+    static final int SET_LIMITS_5 = 165;
 
     private ExpiryCommandCodec() {}
 
     static void write(ByteWriter writer, ExpiryCommand command) {
         if (command instanceof SetLimits set) {
-            boolean isLevel2 = set.requiredFeatureLevel() == FeatureLevel.LEVEL_2;
-            writer.u8(
-                            isLevel2
-                                    ? SET_LIMITS
-                                    : set.requiredFeatureLevel() == FeatureLevel.LEVEL_3 ? SET_LIMITS_3 : SET_LIMITS_4)
-                    .vint(set.limits().silenceMillis())
-                    .vint(set.limits().graceMillis());
-            if (!isLevel2) {
+            int type = switch (set.requiredFeatureLevel()) {
+                case FeatureLevel.LEVEL_2 -> SET_LIMITS;
+                case FeatureLevel.LEVEL_3 -> SET_LIMITS_3;
+                case FeatureLevel.LEVEL_4 -> SET_LIMITS_4;
+                default -> SET_LIMITS_5;
+            };
+            writer.u8(type).vint(set.limits().silenceMillis()).vint(set.limits().graceMillis());
+            if (type != SET_LIMITS) {
                 writer.bool(set.limits().isSuspended());
             }
         } else if (command instanceof ExpiryCommand.ReleaseSuspects release) {
@@ -69,6 +70,8 @@ final class ExpiryCommandCodec {
                 new SetLimits(new ExpiryLimits(reader.vint(), reader.vint(), FeatureLevel.LEVEL_3, reader.bool()));
             case SET_LIMITS_4 ->
                 new SetLimits(new ExpiryLimits(reader.vint(), reader.vint(), FeatureLevel.LEVEL_4, reader.bool()));
+            case SET_LIMITS_5 ->
+                new SetLimits(new ExpiryLimits(reader.vint(), reader.vint(), FeatureLevel.LEVEL_5, reader.bool()));
             case RELEASE_SUSPECTS -> new ExpiryCommand.ReleaseSuspects(reader.vint31(), reader.bool());
             case SET_CLOCK_OFFSET -> new ExpiryCommand.SetClockOffset(reader.svint(), reader.vint());
             case SKIP_TIME -> new ExpiryCommand.SkipTime(reader.vint());

@@ -33,6 +33,7 @@ public final class OutcomeCodec {
     private static final int REPORTED_HEARTBEAT = 102;
     private static final int CREDENTIAL_ACCEPTED = 110;
     private static final int SYNCHRONIZED = 154;
+    private static final int SYNCHRONIZED_5 = 167;
 
     private OutcomeCodec() {}
 
@@ -63,7 +64,7 @@ public final class OutcomeCodec {
         } else if (outcome instanceof Outcome.Compared compared) {
             ListingCodec.writeOutcome(writer, compared);
         } else if (outcome instanceof Outcome.Synchronized answer) {
-            SyncCodec.writeOutcome(writer.u8(SYNCHRONIZED), answer);
+            SyncCodec.writeOutcome(writer.u8(answer.details() == null ? SYNCHRONIZED : SYNCHRONIZED_5), answer);
         } else if (outcome instanceof Outcome.Pinned pinned) {
             DedupCodec.writeTargets(writer.u8(PINNED), pinned.targets());
         } else if (outcome instanceof Outcome.Reported reported) {
@@ -86,7 +87,8 @@ public final class OutcomeCodec {
     private static Outcome read(int type, ByteReader reader) {
         return switch (type) {
             case ListingCodec.TYPE -> ListingCodec.readOutcome(reader);
-            case SYNCHRONIZED -> SyncCodec.readOutcome(reader);
+            case SYNCHRONIZED -> SyncCodec.readOutcome(reader, false);
+            case SYNCHRONIZED_5 -> SyncCodec.readOutcome(reader, true);
             case PINNED -> new Outcome.Pinned(DedupCodec.readTargets(reader));
             case REPORTED, REPORTED_HEARTBEAT -> SessionOutcomeCodec.read(reader, type == REPORTED_HEARTBEAT);
             case BNGS_FOUND -> new Outcome.BngsFound(ListCodec.read(reader, 1, LeaseUsageCodec::readBng));

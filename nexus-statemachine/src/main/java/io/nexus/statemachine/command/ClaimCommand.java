@@ -54,6 +54,11 @@ public sealed interface ClaimCommand extends Command.Further {
             this(step, hasBindingGeneration, token, Caller.PLAIN);
         }
 
+        @Override
+        public int requiredFeatureLevel() {
+            return caller.featureLevel;
+        }
+
         /** Returns this wrapper if the command has it. */
         public static @Nullable Call in(Command command) {
             Command inner = command instanceof DedupCommand.Retry retry ? retry.command() : command;
@@ -64,13 +69,33 @@ public sealed interface ClaimCommand extends Command.Further {
     }
 
     /**
-     * Decides whether a grant has a deadline.
+     * What the node knows about the caller.
      *
      * @param tenant as in {@link SyncCommand.Call}
-     * @param synchronizes the request says that its BNG synchronizes
+     * @param synchronizes the request says that its BNG synchronizes, so a grant gets no deadline
+     * @param featureLevel 4 or 5. The call raises its segment to that level, because it may arrive before the leader has done so.
      */
-    record Caller(long tenant, boolean synchronizes) {
+    record Caller(long tenant, boolean synchronizes, int featureLevel) {
         public static final Caller PLAIN = new Caller(0, false);
+
+        public Caller {
+            if (featureLevel < FeatureLevel.LEVEL_4 || featureLevel > FeatureLevel.LEVEL_5) {
+                throw new IllegalArgumentException("A call cannot have feature level " + featureLevel);
+            }
+        }
+
+        /** Creates a caller of feature level 4. */
+        public Caller(long tenant, boolean synchronizes) {
+            this(tenant, synchronizes, FeatureLevel.LEVEL_4);
+        }
+
+        /** Returns the caller in the newest form that a cluster at this feature level can store. */
+        public static Caller of(long tenant, boolean synchronizes, int clusterLevel) {
+            return new Caller(
+                    tenant,
+                    synchronizes,
+                    clusterLevel < FeatureLevel.LEVEL_5 ? FeatureLevel.LEVEL_4 : FeatureLevel.LEVEL_5);
+        }
     }
 
     /** Refuses the further renewals of the holder's session, so that its BNG ends it. The lease stays until then. */

@@ -40,6 +40,8 @@ public final class CommandLimits {
         Command command = SessionCommand.Login.unwrap(DedupCommand.unwrap(proposed));
         if (command instanceof Command.OpenPool open) {
             return check(open.pool());
+        } else if (command instanceof SyncCommand.OpenPoolAwaiting open) {
+            return check(open.pool());
         } else if (command instanceof Command.CreatePool create) {
             return check(create.spec());
         } else if (command instanceof Command.UpdatePool update) {

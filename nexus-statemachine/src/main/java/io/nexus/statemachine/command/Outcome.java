@@ -131,6 +131,7 @@ public sealed interface Outcome {
      * @param hasBacklog the segment has work left, which the next call continues
      * @param asked the addresses about which the segment is in doubt
      * @param conflicts the listed sessions that this call has found on the address of another subscriber
+     * @param details null below feature level 5
      */
     @Internal
     record Synchronized(
@@ -140,7 +141,8 @@ public sealed interface Outcome {
             SyncCommand.PageResult page,
             List<SyncCommand.Ending> endings,
             List<Prefix> asked,
-            List<SyncCommand.Ending> conflicts)
+            List<SyncCommand.Ending> conflicts,
+            SyncCommand.@Nullable Details details)
             implements Outcome {
         public Synchronized {
             endings = List.copyOf(endings);

@@ -4,15 +4,20 @@ import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.TableToken;
+import io.nexus.statemachine.model.UnplacedSessions;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Commands for BNGs that <em>synchronize</em>: they call regularly, and state their session table when asked. */
 @Internal
 public sealed interface SyncCommand extends Command.Further
-        permits SyncCommand.Call, SyncCommand.RequestTable, SyncCommand.Waive, ListingStep {
+        permits SyncCommand.Call, SyncCommand.OpenPoolAwaiting, SyncCommand.RequestTable, SyncCommand.Waive, ListingStep {
     long CALL_INTERVAL_MILLIS = 10_000;
 
     /** A BNG or process that has not called for this long has had an outage. */
@@ -32,18 +37,29 @@ public sealed interface SyncCommand extends Command.Further
      *
      * @param tenant tells apart callers with different scopes, whose gateway ids may be equal; 0 for an unlimited one
      * @param pools the instances of the caller's pools in the segment
+     * @param featureLevel 4 or 5, as in {@link ClaimCommand.Caller}
      */
     record Call(
             String gateway,
             long tenant,
             long process,
             List<Integer> pools,
-            @Nullable Page page) implements SyncCommand {
+            @Nullable Page page,
+            int featureLevel) implements SyncCommand {
         public Call {
             pools = List.copyOf(pools);
             if (gateway.isEmpty() || !new Attachment(gateway, "").isPossible()) {
                 throw new IllegalArgumentException("The gateway id of a call is empty or too long");
             }
+            boolean needsLevel5 = page != null && !page.outside.equals(Outside.NONE);
+            if (featureLevel != FeatureLevel.LEVEL_5 && (featureLevel != FeatureLevel.LEVEL_4 || needsLevel5)) {
+                throw new IllegalArgumentException("This call cannot have feature level " + featureLevel);
+            }
+        }
+
+        @Override
+        public int requiredFeatureLevel() {
+            return featureLevel;
         }
     }
 
@@ -63,7 +79,8 @@ public sealed interface SyncCommand extends Command.Further
             int digest,
             List<Reclaim> sessions,
             List<Integer> pending,
-            List<Prefix> asked) {
+            List<Prefix> asked,
+            Outside outside) {
         public Page {
             sessions = List.copyOf(sessions);
             pending = List.copyOf(pending);
@@ -74,10 +91,64 @@ public sealed interface SyncCommand extends Command.Further
         }
     }
 
+    /**
+     * The sessions of a page that the node could give to no pool. Every segment gets all of them. Needs feature level 5.
+     *
+     * @param revisions the revision by which the node has judged each pool instance of the segment; empty if there are no ranges
+     */
+    record Outside(UnplacedSessions sessions, Map<Integer, Integer> revisions) {
+        public static final Outside NONE = new Outside(UnplacedSessions.NONE, Map.of());
+
+        public Outside {
+            revisions = Collections.unmodifiableMap(new TreeMap<>(revisions));
+        }
+    }
+
+    /**
+     * Like {@link Command.OpenPool}, if BNGs have listed unplaced sessions in the pool's range. The segment knows only the BNGs
+     * that call it, and a BNG does not call a segment before that has one of its pools.
+     */
+    record OpenPoolAwaiting(PoolEntry pool, List<Lister> listers) implements SyncCommand {
+        /** This many fit into one log entry. */
+        public static final int LISTERS_MAX = 512;
+
+        public OpenPoolAwaiting {
+            listers = List.copyOf(listers);
+        }
+
+        @Override
+        public int requiredFeatureLevel() {
+            return FeatureLevel.LEVEL_5;
+        }
+    }
+
+    /** A BNG whose table has unplaced sessions in these prefixes. */
+    record Lister(String gateway, long tenant, List<Prefix> prefixes) {
+        public Lister {
+            prefixes = List.copyOf(prefixes);
+        }
+    }
+
+    /**
+     * What a segment at feature level 5 adds to its answer.
+     *
+     * @param waitsForTurn the BNG's table is due, but other BNGs are sending theirs
+     * @param agreed the sessions of the page that the segment knew
+     * @param added those that have got a lease or a claim
+     * @param excluded the positions in {@link Page#sessions} of those on an address that their pool cannot give out
+     * @param skipped the positions of those whose pool does not take this table. All remaining sessions are conflicts.
+     */
+    record Details(boolean waitsForTurn, int agreed, int added, List<Integer> excluded, List<Integer> skipped) {
+        public Details {
+            excluded = List.copyOf(excluded);
+            skipped = List.copyOf(skipped);
+        }
+    }
+
     /** Has the BNG asked for its table at its next call. Changes nothing unless it synchronizes with the segment. */
     record RequestTable(String gateway, long tenant) implements SyncCommand {}
 
-    /** Stops a learning pool from waiting for the BNG with this name or address. */
+    /** Stops a pool from waiting for the BNG with this name or address. */
     record Waive(int instance, String bng) implements SyncCommand {}
 
     /** A session that its BNG has to end. */

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Maps between the units of a pool and their prefixes, and computes which units are withheld from allocation. A unit is
@@ -178,6 +179,20 @@ public final class AddressPlan {
 
     public boolean isWithheld(long unit) {
         return contains(withheld, unit);
+    }
+
+    /**
+     * Returns the units that this plan can allocate and an earlier one of the same pool could not, ascending.
+     *
+     * @param earlier null for a new pool
+     */
+    @Internal
+    public List<UnitRange> gainedSince(@Nullable AddressPlan earlier) {
+        List<UnitRange> others = new ArrayList<>(withheld);
+        if (earlier != null) {
+            others.addAll(earlier.complement(earlier.withheld));
+        }
+        return complement(merged(others));
     }
 
     /** Returns the units that the pool never chooses, ascending: the withheld ones, those on request, and those of another allocator. */
@@ -366,7 +381,9 @@ public final class AddressPlan {
         return new UnitRange(unit, unit);
     }
 
-    private static List<UnitRange> merged(List<UnitRange> ranges) {
+    /** Sorts the ranges, and returns them without any that overlap or touch. */
+    @Internal
+    public static List<UnitRange> merged(List<UnitRange> ranges) {
         ranges.sort(Comparator.comparingLong(UnitRange::first));
         List<UnitRange> merged = new ArrayList<>();
         for (UnitRange next : ranges) {

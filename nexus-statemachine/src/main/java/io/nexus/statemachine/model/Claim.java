@@ -52,7 +52,8 @@ import org.jspecify.annotations.Nullable;
  * UNPROVEN_RELEASE  A release of this BNG may be that of another session                         ClaimReleases
  *                   This BNG sends a RADIUS Stop, which may be that of another session           LeaseUsageWriter
  *                   This BNG's table has the session, but the address has changed since          ListedSessionWriter
- * UNLISTED          This BNG's complete table, or its answer to a question, lacks the session    ClaimSweeper
+ * UNLISTED_ONCE     This BNG's complete table, or its answer to a question, lacks the session    ClaimSweeper
+ * UNLISTED          A later table or answer lacks it too. At level 4, the first one is enough.   ClaimSweeper
  * GATEWAY_RELEASED  Somebody releases all leases of this BNG                                     LeaseClaims
  * RELEASED          An operator releases the lease, and this BNG does not synchronize            ClaimReleases
  * NONE              This BNG renews, reclaims or lists the session after all                     as above
@@ -110,7 +111,12 @@ public record Claim(
         /** All leases of the BNG were released. */
         GATEWAY_RELEASED,
         /** Somebody other than the BNG has released the lease, so the BNG cannot reclaim it. */
-        RELEASED
+        RELEASED,
+        /**
+         * One table or answer lacks the address. It may be wrong, so the claim keeps others out until the BNG has denied the
+         * session again. Only for a BNG that synchronizes; needs feature level 5.
+         */
+        UNLISTED_ONCE
     }
 
     /**
@@ -220,6 +226,16 @@ public record Claim(
         return new Claim(state, attachment, mac, otherHolder, grant, leaseMillis, SYNCHRONIZED, End.UNPROVEN_RELEASE);
     }
 
+    /** Returns the claim after the first table or answer that lacks its session. */
+    public Claim unlistedOnce() {
+        return new Claim(state, attachment, mac, otherHolder, grant, leaseMillis, SYNCHRONIZED, End.UNLISTED_ONCE);
+    }
+
+    /** True if the BNG's latest table or answer lacks the session. */
+    public boolean isUnlisted() {
+        return end == End.UNLISTED || end == End.UNLISTED_ONCE;
+    }
+
     public Claim withDeadline(long millis) {
         return new Claim(state, attachment, mac, otherHolder, grant, leaseMillis, millis, end);
     }
@@ -269,6 +285,7 @@ public record Claim(
         if (isSynchronized() && (how == End.UNPROVEN_RELEASE || how == End.RELEASED)) {
             return how == End.RELEASED ? in(State.DISCONNECTED) : inQuestion();
         }
+        End earlier = isUnlisted() ? End.UNLISTED : end;
         return new Claim(
                 state,
                 attachment,
@@ -277,6 +294,6 @@ public record Claim(
                 grant,
                 leaseMillis,
                 Math.min(expiresAtMillis, byMillis),
-                how.compareTo(end) > 0 ? how : end);
+                how.compareTo(earlier) > 0 ? how : earlier);
     }
 }

@@ -77,7 +77,7 @@ public record Claims(List<Claim> all, int firstGeneration, boolean isProvisioned
     }
 
     public boolean mayHaveNewestSession() {
-        return has(claim -> claim.isHolders(Claim.State.ACTIVE) && claim.end() != Claim.End.UNLISTED);
+        return has(claim -> claim.isHolders(Claim.State.ACTIVE) && !claim.isUnlisted());
     }
 
     public Claims withAll(List<Claim> next) {

@@ -8,7 +8,7 @@ import java.time.Duration;
  *
  * @param silenceMillis how long after its deadline a RADIUS session is kept while its BNG is silent
  * @param graceMillis how long after an outage a lease is kept that ran out during the outage
- * @param featureLevel selects the rules of expiry: 2 to 4
+ * @param featureLevel selects the rules of expiry: 2 to 5
  * @param isSuspended silence ends no session, because a node that is out of touch may be acknowledging its reports
  */
 @Internal
@@ -21,7 +21,7 @@ public record ExpiryLimits(long silenceMillis, long graceMillis, int featureLeve
      * The last level that changed the rules of a segment. Each level up to it has its own type byte for {@code SetLimits}, and
      * its own version of the expiry guard row.
      */
-    private static final int NEWEST_LEVEL = FeatureLevel.LEVEL_4;
+    private static final int NEWEST_LEVEL = FeatureLevel.LEVEL_5;
 
     public ExpiryLimits(long silenceMillis, long graceMillis) {
         this(silenceMillis, graceMillis, FeatureLevel.LEVEL_2, false);

@@ -174,6 +174,9 @@ public record LeaseUsage(
 
     /** The lowest feature level at which a row may store this. */
     public int requiredFeatureLevel() {
+        if (claims.has(claim -> claim.end() == Claim.End.UNLISTED_ONCE)) {
+            return FeatureLevel.LEVEL_5;
+        }
         if (!claims.isNone() || ListingMark.untilMillis(this) != 0) {
             return FeatureLevel.LEVEL_4;
         }

@@ -6,6 +6,8 @@ import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.codec.LeaseUsageCodec;
 import io.nexus.statemachine.model.Bng;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * | version | bng | has alias: bool | [alias] | leases | conflicts | reported at | requested interval | observed interval |
  * | heard since | heard until | longest wait | longest wait at |          numbers are vints, times in ms
  * version 2 appends the {@link BngPaths}
+ * version 3 then appends | kept | count | tenants: u64 ... |, and needs feature level 5
  * </pre>
  *
  * @param bng exactly as the sessions store it, so a BNG behind two proxies has two rows
@@ -41,11 +44,13 @@ public record BngRow(
         long requestedMillis,
         long observedMillis,
         Heard heard,
-        BngPaths paths) {
+        BngPaths paths,
+        OnApi onApi) {
     public static final long PRECISION_MILLIS = 5_000;
 
     private static final int VERSION = 1;
     private static final int VERSION_PATHS = 2;
+    private static final int VERSION_ON_API = 3;
     private static final int RELAY_LEASES_MAX = 32;
 
     /**
@@ -57,9 +62,50 @@ public record BngRow(
      */
     public record Heard(long sinceMillis, long untilMillis, long longestWaitMillis, long longestWaitAtMillis) {}
 
+    /**
+     * What a pool knows about a BNG on the API from feature level 5 on.
+     *
+     * @param kept the addresses that the BNG keeps from other subscribers although it has no lease of them. It lags like the leases.
+     * @param tenants the scopes under which a caller with this gateway id has requested or listed addresses of the pool. It is
+     *     empty until the first such call after an upgrade or a restore.
+     */
+    public record OnApi(long kept, List<Long> tenants) {
+        public static final OnApi NONE = new OnApi(0, List.of());
+
+        /** A further scope replaces the oldest one. */
+        public static final int TENANTS_MAX = 4;
+
+        public OnApi {
+            tenants = List.copyOf(tenants);
+        }
+
+        /** True if only callers with other scopes have used the pool under this gateway id, so that the claims are theirs. */
+        public boolean belongsToOtherThan(long tenant) {
+            return !tenants.isEmpty() && !tenants.contains(tenant);
+        }
+    }
+
+    public BngRow(
+            Bng bng,
+            @Nullable Bng alias,
+            long leases,
+            long conflicts,
+            long reportedAtMillis,
+            long requestedMillis,
+            long observedMillis,
+            Heard heard,
+            BngPaths paths) {
+        this(bng, alias, leases, conflicts, reportedAtMillis, requestedMillis, observedMillis, heard, paths, OnApi.NONE);
+    }
+
     public BngRow withPaths(BngPaths next) {
         return new BngRow(
-                bng, alias, leases, conflicts, reportedAtMillis, requestedMillis, observedMillis, heard, next);
+                bng, alias, leases, conflicts, reportedAtMillis, requestedMillis, observedMillis, heard, next, onApi);
+    }
+
+    public BngRow with(OnApi next) {
+        return new BngRow(
+                bng, alias, leases, conflicts, reportedAtMillis, requestedMillis, observedMillis, heard, paths, next);
     }
 
     /** The time within which a live session of the pool is expected to report. */
@@ -95,8 +141,8 @@ public record BngRow(
     }
 
     public byte[] encode() {
-        boolean hasPaths = !paths.equals(BngPaths.NONE);
-        ByteWriter out = new ByteWriter().u8(hasPaths ? VERSION_PATHS : VERSION);
+        int version = !onApi.equals(OnApi.NONE) ? VERSION_ON_API : !paths.equals(BngPaths.NONE) ? VERSION_PATHS : VERSION;
+        ByteWriter out = new ByteWriter().u8(version);
         LeaseUsageCodec.writeBng(out, bng);
         out.bool(alias != null);
         if (alias != null) {
@@ -111,8 +157,12 @@ public record BngRow(
                 .vint(heard.untilMillis)
                 .vint(heard.longestWaitMillis)
                 .vint(heard.longestWaitAtMillis);
-        if (hasPaths) {
+        if (version >= VERSION_PATHS) {
             paths.write(out);
+        }
+        if (version >= VERSION_ON_API) {
+            out.vint(onApi.kept).vint(onApi.tenants.size());
+            onApi.tenants.forEach(out::u64);
         }
         return out.toByteArray();
     }
@@ -121,7 +171,7 @@ public record BngRow(
     public static BngRow decode(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = in.u8();
-        if (version != VERSION && version != VERSION_PATHS) {
+        if (version < VERSION || version > VERSION_ON_API) {
             throw in.malformed("BNG row has unknown version " + version);
         }
         BngRow row = new BngRow(
@@ -133,8 +183,18 @@ public record BngRow(
                 in.vint(),
                 in.vint(),
                 new Heard(in.vint(), in.vint(), in.vint(), in.vint()),
-                version == VERSION ? BngPaths.NONE : BngPaths.read(in));
+                version == VERSION ? BngPaths.NONE : BngPaths.read(in),
+                version == VERSION_ON_API ? readOnApi(in) : OnApi.NONE);
         in.end();
         return row;
+    }
+
+    private static OnApi readOnApi(ByteReader in) {
+        long kept = in.vint();
+        List<Long> tenants = new ArrayList<>();
+        for (int left = in.vint(OnApi.TENANTS_MAX); left > 0; left--) {
+            tenants.add(in.u64());
+        }
+        return new OnApi(kept, tenants);
     }
 }

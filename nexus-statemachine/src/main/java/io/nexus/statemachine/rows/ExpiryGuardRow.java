@@ -31,7 +31,7 @@ public record ExpiryGuardRow(
         long resumedMillis,
         long unheardSinceMillis) {
     private static final int VERSION = 1;
-    private static final int VERSION_LEVEL_4 = 3;
+    private static final int VERSION_LEVEL_5 = 4;
 
     public ExpiryGuardRow(ExpiryLimits limits) {
         this(limits, 0, 0, 0, 0, 0);
@@ -87,7 +87,7 @@ public record ExpiryGuardRow(
     public static ExpiryGuardRow decode(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = in.u8();
-        if (version < VERSION || version > VERSION_LEVEL_4) {
+        if (version < VERSION || version > VERSION_LEVEL_5) {
             throw in.malformed("expiry guard row has unknown version " + version);
         }
         ExpiryLimits limits = new ExpiryLimits(in.vint(), in.vint());

@@ -1,5 +1,6 @@
 package io.nexus.statemachine.rows;
 
+import io.nexus.crdt.Internal;
 import java.util.Arrays;
 
 /**
@@ -35,6 +36,8 @@ public final class RowKeys {
     public static final byte SYNC = 0x0E;
 
     public static final byte TABLE_PAGE = 0x0F;
+
+    public static final byte AWAITED_TABLES = 0x0D;
 
     /** Pool group bindings, see {@link SeatKeys}. */
     public static final byte SEAT = 0x13;
@@ -210,6 +213,11 @@ public final class RowKeys {
 
     public static byte[] learning(int instance) {
         return ofInstance(LEARNING, instance, INSTANCE_KEY_BYTES);
+    }
+
+    @Internal
+    public static byte[] awaitedTables(int instance) {
+        return ofInstance(AWAITED_TABLES, instance, INSTANCE_KEY_BYTES);
     }
 
     public static byte[] blockSummary(int instance) {

@@ -31,7 +31,7 @@ public record TablePageRow(int digest, RoaringBitmap pending, NavigableMap<Integ
         return out.toByteArray();
     }
 
-    private static void write(ByteWriter out, RoaringBitmap set) {
+    static void write(ByteWriter out, RoaringBitmap set) {
         out.vint(set.getCardinality());
         int previous = 0;
         for (int member : set.toArray()) {
@@ -54,7 +54,7 @@ public record TablePageRow(int digest, RoaringBitmap pending, NavigableMap<Integ
         return row;
     }
 
-    private static RoaringBitmap read(ByteReader in) {
+    static RoaringBitmap read(ByteReader in) {
         RoaringBitmap set = new RoaringBitmap();
         int member = 0;
         for (int count = in.vint(Integer.MAX_VALUE); count > 0; count--) {

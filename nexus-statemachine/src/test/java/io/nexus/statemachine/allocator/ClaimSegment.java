@@ -24,7 +24,7 @@ import io.nexus.statemachine.rows.UnitRow;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A {@link TestSegment} at feature level 4, with one pool of four addresses for {@linkplain TestBng BNGs on the API}. */
+/** A {@link TestSegment} at the highest feature level, with one pool of four addresses for {@linkplain TestBng BNGs on the API}. */
 public final class ClaimSegment {
     public static final int POOL = 1;
 
@@ -49,7 +49,7 @@ public final class ClaimSegment {
         this.segment = segment;
         segment.with(POOL, pool);
         segment.accepted(new ExpiryCommand.SetLimits(
-                new ExpiryLimits(SILENCE * 1_000L, 60_000).at(FeatureLevel.LEVEL_4, false)));
+                new ExpiryLimits(SILENCE * 1_000L, 60_000).at(FeatureLevel.HIGHEST, false)));
     }
 
     /** Returns a pool in which every address of the network can be allocated. */

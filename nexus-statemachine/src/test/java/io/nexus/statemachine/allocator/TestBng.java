@@ -12,6 +12,7 @@ import io.nexus.statemachine.command.Reclaim;
 import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
@@ -22,10 +23,19 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** One process of a BNG on the API. It sends its requests, {@code SyncGateway} calls and session tables to a {@link TestSegment}. */
-public record TestBng(TestSegment segment, String gateway, long process) {
+public record TestBng(TestSegment segment, String gateway, long process, long tenant) {
+    public TestBng(TestSegment segment, String gateway, long process) {
+        this(segment, gateway, process, 0);
+    }
+
+    /** Returns another process that uses the same gateway id with a credential of another scope. */
+    public TestBng ofTenant(long other) {
+        return new TestBng(segment, gateway, process + other, other);
+    }
+
     /** Returns a second process that uses the same gateway id. */
     public TestBng otherProcess() {
-        return new TestBng(segment, gateway, process + 1);
+        return new TestBng(segment, gateway, process + 1, tenant);
     }
 
     public Attachment attachment() {
@@ -35,7 +45,7 @@ public record TestBng(TestSegment segment, String gateway, long process) {
     /* --------------- requests --------------- */
 
     public Outcome send(Command request) {
-        return segment.apply(new LastResort(new ClaimCommand.Call(request)));
+        return segment.apply(new LastResort(new ClaimCommand.Call(request, ClaimCommand.Caller.of(tenant, false, FeatureLevel.HIGHEST))));
     }
 
     /** Returns the one allocation of an outcome, which must be a success. */
@@ -97,7 +107,7 @@ public record TestBng(TestSegment segment, String gateway, long process) {
         segment.rows.scan(RowKeys.allOf(RowKeys.POOL), (key, value) -> {
             pools.add(RowKeys.instance(key));
         });
-        return (Outcome.Synchronized) segment.apply(new SyncCommand.Call(gateway, 0, process, pools, page));
+        return (Outcome.Synchronized) segment.apply(new SyncCommand.Call(gateway, tenant, process, pools, page, FeatureLevel.HIGHEST));
     }
 
     /** Returns a token that follows all requests so far. */
@@ -125,7 +135,7 @@ public record TestBng(TestSegment segment, String gateway, long process) {
 
     /** Returns the only page of a new table, or of an answer if it names the addresses about which Nexus has asked. */
     public SyncCommand.Page page(TableToken token, List<Reclaim> sessions, List<Prefix> asked) {
-        return new SyncCommand.Page(token, segment.newId(), 0, true, 0, sessions, List.of(), asked);
+        return new SyncCommand.Page(token, segment.newId(), 0, true, 0, sessions, List.of(), asked, SyncCommand.Outside.NONE);
     }
 
     /** Returns the session of this lease, as a table lists it and as a renewal with {@code in_use} states it. */

@@ -23,6 +23,7 @@ import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.Family;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.HoldPolicy;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.NodeEntry;
@@ -37,6 +38,7 @@ import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.SeatMove;
 import io.nexus.statemachine.model.Stage;
 import io.nexus.statemachine.model.TableToken;
+import io.nexus.statemachine.model.UnplacedSessions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -70,7 +72,7 @@ public final class RandomModel {
                 step,
                 random.nextBoolean(),
                 maybe(() -> new Token(random.nextInt(256), 1 + random.nextInt(9), number())),
-                new ClaimCommand.Caller(random.nextLong(1L << 62), random.nextBoolean()));
+                new ClaimCommand.Caller(random.nextLong(1L << 62), random.nextBoolean(), 4 + random.nextInt(2)));
         return random.nextBoolean() ? call : new LastResort(call);
     }
 
@@ -78,7 +80,30 @@ public final class RandomModel {
         return new TableToken(random.nextLong(), count(), number(), number());
     }
 
-    private SyncCommand.Page tablePage() {
+    public UnplacedSessions unplacedSessions() {
+        return new UnplacedSessions(
+                number(),
+                number(),
+                Stream.generate(() -> new UnplacedSessions.Range("space-" + random.nextInt(2), prefix()))
+                        .limit(random.nextInt(2 * UnplacedSessions.RANGES_MAX))
+                        .toList());
+    }
+
+    private Command syncCall() {
+        int level = FeatureLevel.LEVEL_4 + random.nextInt(2);
+        SyncCommand.Outside outside = level == FeatureLevel.LEVEL_4
+                ? SyncCommand.Outside.NONE
+                : new SyncCommand.Outside(unplacedSessions(), Map.of(count(), count()));
+        return new SyncCommand.Call(
+                "bng-" + count(),
+                random.nextLong(),
+                random.nextLong(),
+                List.of(count(), count()),
+                maybe(() -> tablePage(outside)),
+                level);
+    }
+
+    private SyncCommand.Page tablePage(SyncCommand.Outside outside) {
         return new SyncCommand.Page(
                 tableToken(),
                 random.nextLong(),
@@ -93,18 +118,16 @@ public final class RandomModel {
                         .limit(random.nextInt(3))
                         .toList(),
                 random.ints(random.nextInt(3)).boxed().toList(),
-                Stream.generate(this::prefix).limit(random.nextInt(3)).toList());
+                Stream.generate(this::prefix).limit(random.nextInt(3)).toList(),
+                outside);
     }
 
     public Command command() {
-        return switch (random.nextInt(40)) {
-            case 36 ->
-                new SyncCommand.Call(
-                        "bng-" + count(),
-                        random.nextLong(),
-                        random.nextLong(),
-                        List.of(count(), count()),
-                        maybe(this::tablePage));
+        return switch (random.nextInt(41)) {
+            case 36 -> syncCall();
+            case 40 ->
+                new SyncCommand.OpenPoolAwaiting(
+                        poolEntry(), List.of(new SyncCommand.Lister("bng-" + count(), random.nextLong(), List.of(prefix()))));
             case 37 -> new SyncCommand.RequestTable(text(), random.nextLong());
             case 39 ->
                 new ListingStep(

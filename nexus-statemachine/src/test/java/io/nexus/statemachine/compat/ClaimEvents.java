@@ -137,7 +137,7 @@ final class ClaimEvents implements EventSource {
                                 at);
                     default -> new Command.Allocate(instance, holder, mac, wish, type, choose.of(0, 0, 60), at);
                 },
-                new ClaimCommand.Caller(0, choose.oneIn(20)));
+                ClaimCommand.Caller.of(0, choose.oneIn(20), HighestLevels.CLUSTER));
         send(choose.oneIn(3) ? new LastResort(call) : call);
     }
 

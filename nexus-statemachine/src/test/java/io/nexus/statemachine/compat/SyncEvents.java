@@ -45,7 +45,8 @@ record SyncEvents(CommandScript script, Choices choose, WorkloadPool pool, List<
                             number,
                             sessions,
                             choose.oneIn(4) ? List.of("ann".hashCode()) : List.of(),
-                            asked));
+                            asked,
+                            SyncCommand.Outside.NONE));
             if (choose.oneIn(5)) {
                 script.repeatLast();
             }
@@ -85,7 +86,7 @@ record SyncEvents(CommandScript script, Choices choose, WorkloadPool pool, List<
     }
 
     private Outcome call(String gateway, SyncCommand.Page page) {
-        return script.apply(new SyncCommand.Call(gateway, 0, choose.oneIn(15) ? 2 : 1, List.of(pool.instance()), page));
+        return script.apply(new SyncCommand.Call(gateway, 0, choose.oneIn(15) ? 2 : 1, List.of(pool.instance()), page, HighestLevels.CLUSTER));
     }
 
     private Reclaim listed(Allocation grant, String gateway) {

@@ -49,7 +49,7 @@ final class SyncLimitScript {
         ScenarioPool pool = openPool(1, "10.1.0.0/22");
         SyncingBng bng = new SyncingBng(pool, "bng-1");
         bng.call();
-        allocate(pool, SyncCommand.ASKED_MAX + 1, new ClaimCommand.Caller(0, true));
+        allocate(pool, SyncCommand.ASKED_MAX + 1, ClaimCommand.Caller.of(0, true, HighestLevels.CLUSTER));
         Listing listing = new Listing(pool);
         listing.begin();
         listing.apply(Action.SCAN);
@@ -83,6 +83,6 @@ final class SyncLimitScript {
     }
 
     private static Command call(String gateway, long tenant) {
-        return new SyncCommand.Call(gateway, tenant, 1, List.of(), null);
+        return new SyncCommand.Call(gateway, tenant, 1, List.of(), null, HighestLevels.CLUSTER);
     }
 }

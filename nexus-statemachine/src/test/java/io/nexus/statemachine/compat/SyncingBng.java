@@ -23,6 +23,7 @@ final class SyncingBng {
     long table;
     int digest;
     List<Integer> pending = List.of();
+    SyncCommand.Outside outside = SyncCommand.Outside.NONE;
 
     SyncingBng(ScenarioPool pool, String gateway) {
         this.pool = pool;
@@ -64,17 +65,17 @@ final class SyncingBng {
         pool.script()
                 .acceptMany(
                         2 * turns,
-                        i -> new SyncCommand.Call(gateway, tenant, i % 2 == 0 ? process + 1 : process, pools(), null));
+                        i -> new SyncCommand.Call(gateway, tenant, i % 2 == 0 ? process + 1 : process, pools(), null, HighestLevels.CLUSTER));
     }
 
     private void send(int number, boolean isLast, List<Prefix> asked, ApiSession... sessions) {
         List<Reclaim> listed = Stream.of(sessions).map(ApiSession::asReclaim).toList();
         pool.script()
-                .apply(command(new SyncCommand.Page(token, table, number, isLast, digest, listed, pending, asked)));
+                .apply(command(new SyncCommand.Page(token, table, number, isLast, digest, listed, pending, asked, outside)));
     }
 
     private Command command(SyncCommand.Page page) {
-        return new SyncCommand.Call(gateway, tenant, process, pools(), page);
+        return new SyncCommand.Call(gateway, tenant, process, pools(), page, HighestLevels.CLUSTER);
     }
 
     private List<Integer> pools() {

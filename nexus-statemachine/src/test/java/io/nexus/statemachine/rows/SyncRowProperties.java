@@ -10,6 +10,7 @@ import io.nexus.statemachine.codec.RandomModel;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.Seeded;
+import io.nexus.statemachine.model.UnitRange;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -25,12 +26,14 @@ final class SyncRowProperties {
     @Test
     void syncRow_survives() {
         Seeded.forAll(Rounds.scaled(300), random -> {
+            boolean isLevel5 = random.nextBoolean();
             SyncRow row = new SyncRow(
                     new SyncRow.Key("bng-" + random.nextInt(), random.nextLong()),
                     new SyncRow.Caller(random.nextLong(), number(random), number(random), random.nextInt(6)),
                     number(random),
-                    table(random),
-                    random.nextBoolean() ? null : table(random));
+                    table(random, isLevel5),
+                    random.nextBoolean() ? null : table(random, isLevel5),
+                    isLevel5 ? checks(random) : TableChecks.NONE);
             assertDecodes(row, row.encode(), SyncRow::decode, random);
         });
     }
@@ -42,6 +45,18 @@ final class SyncRowProperties {
             random.ints(random.nextInt(4), 1, Integer.MAX_VALUE)
                     .forEach(pool -> row.units().put(pool, set(random)));
             assertDecodes(row, row.encode(), TablePageRow::decode, random);
+        });
+    }
+
+    @Test
+    void awaitedTablesRow_survives() {
+        Seeded.forAll(Rounds.scaled(100), random -> {
+            long first = random.nextLong(1L << 31);
+            List<UnitRange> units = List.of(new UnitRange(first, first + random.nextLong(1L << 31)));
+            AwaitedTablesRow row = new AwaitedTablesRow(
+                    units,
+                    List.of(new AwaitedTablesRow.Awaited(new SyncRow.Key("bng-1", random.nextLong()), number(random), units)));
+            assertDecodes(row, row.encode(), AwaitedTablesRow::decode, random);
         });
     }
 
@@ -60,7 +75,10 @@ final class SyncRowProperties {
                         page,
                         endings,
                         List.of(model.prefix()),
-                        endings.subList(0, random.nextInt(3)));
+                        endings.subList(0, random.nextInt(3)),
+                        random.nextBoolean()
+                                ? null
+                                : new SyncCommand.Details(random.nextBoolean(), random.nextInt(999), random.nextInt(999), List.of(1, 7), List.of(2)));
                 assertDecodes(
                         outcome,
                         OutcomeCodec.encode(outcome),
@@ -76,7 +94,16 @@ final class SyncRowProperties {
                 .isInstanceOf(MalformedBytes.class);
     }
 
-    private static SyncRow.Table table(SplittableRandom random) {
+    private static TableChecks checks(SplittableRandom random) {
+        return new TableChecks(
+                set(random),
+                number(random),
+                new TableChecks.Position(random.nextInt(9), number(random)),
+                random.nextBoolean() ? null : table(random, true),
+                new TableChecks.Shrinkage(number(random), number(random)));
+    }
+
+    private static SyncRow.Table table(SplittableRandom random, boolean isLevel5) {
         SyncRow.Phase[] phases = SyncRow.Phase.values();
         return new SyncRow.Table(
                 random.nextLong(),
@@ -84,7 +111,10 @@ final class SyncRowProperties {
                 phases[random.nextInt(phases.length)],
                 random.nextInt(SyncCommand.PAGES_MAX + 1),
                 number(random),
-                new SyncRow.Differences(number(random), number(random), number(random)));
+                new SyncRow.Differences(number(random), number(random), number(random)),
+                isLevel5
+                        ? new TableContent(set(random), random.nextLong(), number(random), number(random), new RandomModel(random).unplacedSessions())
+                        : TableContent.NONE);
     }
 
     private static RoaringBitmap set(SplittableRandom random) {

@@ -20,6 +20,7 @@ import io.nexus.statemachine.command.RestoreCommand.PlacePool;
 import io.nexus.statemachine.command.RestoreCommand.RestoreRows;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.BlockLayout;
+import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.LeftOut;
 import io.nexus.statemachine.model.PoolEntry;
@@ -234,10 +235,12 @@ public final class PoolRestorer {
      */
     public CompletableFuture<RowsResult> restoreRows(
             PoolMapping mapping, long first, List<RowChange> rows, Restoration.Stage nextStage, CallContext context) {
-        if (router.featureLevel() < FeatureLevel.LEVEL_4 && rows.stream().anyMatch(PoolRestorer::isSuspectOfLevel4)) {
-            return CompletableFuture.failedFuture(
-                    Problem.upgradeRequired("This backup", FeatureLevel.LEVEL_4, router.featureLevel())
-                            .exception());
+        int required = router.featureLevel() == FeatureLevel.HIGHEST
+                ? FeatureLevel.BASE
+                : rows.stream().mapToInt(PoolRestorer::unstatedLevel).max().orElse(FeatureLevel.BASE);
+        if (required > router.featureLevel()) {
+            return CompletableFuture.failedFuture(Problem.upgradeRequired("This backup", required, router.featureLevel())
+                    .exception());
         }
         PoolEntry target = mapping.target();
         RowTranslator translator = new RowTranslator(mapping.source(), target);
@@ -252,17 +255,23 @@ public final class PoolRestorer {
         });
     }
 
-    /** The command cannot state the level of such a row, because it has the same version as at level 3. */
-    private static boolean isSuspectOfLevel4(RowChange row) {
+    /** Returns the feature level of a row that has the same version as at an earlier level, so that the command cannot state it. */
+    private static int unstatedLevel(RowChange row) {
         try {
-            Suspicion suspicion = RowKeys.kind(row.key()) == RowKeys.ALLOCATION
-                    ? UnitRow.decode(Objects.requireNonNull(row.value())).suspicion()
-                    : null;
-            return suspicion != null
+            if (RowKeys.kind(row.key()) != RowKeys.ALLOCATION) {
+                return FeatureLevel.BASE;
+            }
+            UnitRow unit = UnitRow.decode(Objects.requireNonNull(row.value()));
+            Suspicion suspicion = unit.suspicion();
+            if (unit.claims().has(claim -> claim.end() == Claim.End.UNLISTED_ONCE)) {
+                return FeatureLevel.LEVEL_5;
+            }
+            boolean isOfLevel4 = suspicion != null
                     && (suspicion.cause().compareTo(Suspicion.Cause.RELEASED) > 0
                             || suspicion.lease().usage().requiredFeatureLevel() > FeatureLevel.LEVEL_3);
+            return isOfLevel4 ? FeatureLevel.LEVEL_4 : FeatureLevel.BASE;
         } catch (RuntimeException e) {
-            return false; // the segment reports an unreadable row
+            return FeatureLevel.BASE; // the segment reports an unreadable row
         }
     }
 

@@ -3,10 +3,13 @@ package io.nexus.api.service.access;
 import io.nexus.api.service.directory.AllocationRateTracker;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.directory.PoolForecast;
+import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.rows.AwaitedTablesRow;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.ReservationRow;
@@ -73,6 +76,16 @@ record ScopedPoolDirectory(PoolDirectory directory, Scope scope) implements Pool
     @Override
     public @Nullable LearningRow learning(int instance) {
         return byInstance(instance) == null ? null : directory.learning(instance);
+    }
+
+    @Override
+    public AwaitedTablesRow awaitedTables(int instance) {
+        return byInstance(instance) == null ? AwaitedTablesRow.NONE : directory.awaitedTables(instance);
+    }
+
+    @Override
+    public List<SyncCommand.Lister> listersOf(PoolSpec pool) {
+        return directory.listersOf(pool);
     }
 
     @Override

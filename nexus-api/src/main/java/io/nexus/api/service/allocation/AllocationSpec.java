@@ -79,7 +79,7 @@ record AllocationSpec(
                         && featureLevel >= FeatureLevel.LEVEL_3,
                 request.getRunningSession(),
                 !request.getGatewayId().isEmpty() && featureLevel >= FeatureLevel.LEVEL_4
-                        ? new ClaimCommand.Caller(tenant, request.getSynchronizes())
+                        ? ClaimCommand.Caller.of(tenant, request.getSynchronizes(), featureLevel)
                         : null);
     }
 

@@ -58,7 +58,7 @@ record RenewalSpec(
                 Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
                 null,
                 featureLevel >= FeatureLevel.LEVEL_4,
-                new ClaimCommand.Caller(tenant, request.getSynchronizes()));
+                ClaimCommand.Caller.of(tenant, request.getSynchronizes(), featureLevel));
     }
 
     static RenewalSpec of(RenewRequest request, int featureLevel, long tenant) {
@@ -75,7 +75,7 @@ record RenewalSpec(
                 Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
                 request.hasInUse() && featureLevel >= FeatureLevel.LEVEL_3 ? request.getInUse() : null,
                 featureLevel >= FeatureLevel.LEVEL_4,
-                new ClaimCommand.Caller(tenant, false));
+                ClaimCommand.Caller.of(tenant, false, featureLevel));
     }
 
     /** The kind of request. It is hashed into the command id, so it must never change. */

@@ -78,7 +78,8 @@ final class BngDirectory {
                 row.requestedMillis(),
                 row.observedMillis(),
                 row.heard(),
-                row.paths());
+                row.paths(),
+                row.onApi());
     }
 
     void forget(int instance) {

@@ -2,11 +2,14 @@ package io.nexus.api.service.directory;
 
 import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
+import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.SplitMarks;
+import io.nexus.statemachine.rows.AwaitedTablesRow;
 import io.nexus.statemachine.rows.BlockSummaryRow;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.LearningRow;
@@ -90,6 +93,16 @@ public interface PoolDirectory {
     /** Returns how far the pool has recovered from lost writes, or null if it has never lost any. */
     default @Nullable LearningRow learning(int instance) {
         return null;
+    }
+
+    /** Returns the BNGs for whose tables the pool's new addresses wait. */
+    default AwaitedTablesRow awaitedTables(int instance) {
+        return AwaitedTablesRow.NONE;
+    }
+
+    /** Returns the BNGs whose tables have unplaced sessions in the pool's range, whatever the caller's scope. */
+    default List<SyncCommand.Lister> listersOf(PoolSpec pool) {
+        return List.of();
     }
 
     /** Returns how fast the pool fills, based on this node's observations. */

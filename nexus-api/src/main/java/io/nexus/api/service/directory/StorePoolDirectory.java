@@ -6,14 +6,17 @@ import io.nexus.api.replication.FeedListener;
 import io.nexus.crdt.RowChange;
 import io.nexus.crdt.Step;
 import io.nexus.statemachine.codec.PoolEntryCodec;
+import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Restoration;
 import io.nexus.statemachine.model.SessionTiming;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.AwaitedTablesRow;
 import io.nexus.statemachine.rows.BlockSummaryRow;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.CountersRow;
@@ -56,6 +59,8 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
             RowKeys.RESTORATION,
             RowKeys.BNG,
             RowKeys.LEARNING,
+            RowKeys.AWAITED_TABLES,
+            RowKeys.SYNC,
             RowKeys.RESERVATION,
             RowKeys.BLOCK_SUMMARY);
 
@@ -76,6 +81,8 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     private final Set<Integer> awaitingHistory = ConcurrentHashMap.newKeySet();
 
     private final Map<Integer, LearningRow> learning = new ConcurrentHashMap<>();
+    private final Map<Integer, AwaitedTablesRow> awaitedTables = new ConcurrentHashMap<>();
+    private final UnplacedDirectory unplaced = new UnplacedDirectory();
 
     /** The restored pools that their segments have not opened yet. */
     private final Set<Integer> awaitingRestore = ConcurrentHashMap.newKeySet();
@@ -225,6 +232,16 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     }
 
     @Override
+    public AwaitedTablesRow awaitedTables(int instance) {
+        return awaitedTables.getOrDefault(instance, AwaitedTablesRow.NONE);
+    }
+
+    @Override
+    public List<SyncCommand.Lister> listersOf(PoolSpec pool) {
+        return unplaced.listersOf(pool);
+    }
+
+    @Override
     public PoolForecast forecast(int instance) {
         PoolUsage usage = usage(instance);
         return usage == null ? PoolForecast.UNKNOWN : fillRates.forecast(instance, usage.size(), System.nanoTime());
@@ -288,6 +305,8 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
                     || kind == RowKeys.CUTOFFS
                     || kind == RowKeys.RESTORATION
                     || kind == RowKeys.LEARNING
+                    || kind == RowKeys.AWAITED_TABLES
+                    || kind == RowKeys.SYNC
                     || kind == RowKeys.BNG
                     || kind == RowKeys.RESERVATION
                     || kind == RowKeys.BLOCK_SUMMARY) {
@@ -374,8 +393,10 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
             restoring.remove(pool.instance());
             awaitingHistory.remove(pool.instance());
             learning.remove(pool.instance());
+            awaitedTables.remove(pool.instance());
             bngs.forget(pool.instance());
         }
+        unplaced.forget(segment);
         reservations.forget(pools.stream().map(PoolEntry::instance).collect(Collectors.toSet()));
         pools.forEach(pool -> reindex(pool.instance()));
     }
@@ -395,6 +416,9 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
                 case RowKeys.RESTORATION -> applyRestoration(instance, value);
                 case RowKeys.LEARNING ->
                     learning.compute(instance, (same, before) -> value == null ? null : LearningRow.decode(value));
+                case RowKeys.AWAITED_TABLES ->
+                    awaitedTables.compute(instance, (same, before) -> value == null ? null : AwaitedTablesRow.decode(value));
+                case RowKeys.SYNC -> unplaced.apply(segment, key, value);
                 case RowKeys.RESERVATION -> reservations.apply(key, value);
                 case RowKeys.BNG -> bngs.apply(key, value);
                 case RowKeys.BLOCK_SUMMARY ->

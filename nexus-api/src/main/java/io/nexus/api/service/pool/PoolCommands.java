@@ -10,8 +10,11 @@ import io.nexus.api.service.access.CallContext;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.command.SyncCommand;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -96,7 +99,11 @@ public final class PoolCommands {
     }
 
     private CompletableFuture<Outcome> submitOpen(PoolEntry pool, CallContext context) {
-        return router.submit(pool.segment(), context.ids().next(), new Command.OpenPool(pool), context)
+        List<SyncCommand.Lister> listers = context.directory().listersOf(pool.spec());
+        Command open = listers.isEmpty() || router.featureLevel() < FeatureLevel.LEVEL_5
+                ? new Command.OpenPool(pool)
+                : new SyncCommand.OpenPoolAwaiting(pool, listers);
+        return router.submit(pool.segment(), context.ids().next(), open, context)
                 .thenApply(result -> {
                     if (!(result.outcome() instanceof Outcome.Rejected)) {
                         context.resolver().markOpen(pool);

@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /**
  * Serves {@code SyncGateway}. It sends one command to each segment with pools of the caller, and merges the answers. The node
@@ -43,6 +44,9 @@ public final class SyncService {
     private static final long GATHERING_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private static final long BACKLOG_INTERVAL_MILLIS = 200;
+
+    /** A BNG whose table has to wait for those of others calls again after this time, or up to twice as much. */
+    private static final long TURN_INTERVAL_MILLIS = 500;
 
     /** Leaves room for the envelope within the router's limit of 512 KiB. */
     private static final int COMMAND_BYTES_MAX = 500 << 10;
@@ -79,14 +83,9 @@ public final class SyncService {
                         .computeIfAbsent(pool.segment(), segment -> new ArrayList<>())
                         .add(pool.instance());
             }
-            TablePageSpec page = request.hasTable()
-                    ? new TablePageSpec(
-                            request.getTable(),
-                            gateway,
-                            pools,
-                            Math.max(router.featureLevel(), FeatureLevel.LEVEL_4),
-                            context)
-                    : null;
+            int level = router.featureLevel() < FeatureLevel.LEVEL_5 ? FeatureLevel.LEVEL_4 : FeatureLevel.LEVEL_5;
+            TablePageSpec page =
+                    request.hasTable() ? new TablePageSpec(request.getTable(), gateway, pools, level, context) : null;
             CallContext step = context.withDeadline(Futures.partialDeadline(context.deadlineNanos(), 2))
                     .deferredBy(page == null ? GATHERING_NANOS : 0);
             Map<Integer, SyncCommand.Call> commands = new TreeMap<>();
@@ -95,7 +94,7 @@ public final class SyncService {
                 if (page == null || part != null) { // a segment that is down does not slow every page
                     commands.put(
                             segment,
-                            new SyncCommand.Call(gateway, context.scope().tenant(), process, ofSegment, part));
+                            new SyncCommand.Call(gateway, context.scope().tenant(), process, ofSegment, part, level));
                 }
             });
             commands.values().forEach(SyncService::requireFits);
@@ -115,7 +114,14 @@ public final class SyncService {
                                             .toList(),
                                     context)
                             .thenApply(done -> answers))
-                    .thenApply(answers -> merge(answers, context));
+                    .thenApply(answers -> {
+                        SyncGatewayResponse.Builder response = merge(answers, context);
+                        if (page != null && level == FeatureLevel.LEVEL_5) {
+                            response.setResult(page.results()
+                                    .complete(answers.stream().collect(Collectors.toMap(Answer::segment, Answer::outcome))));
+                        }
+                        return response.build();
+                    });
         });
     }
 
@@ -173,7 +179,7 @@ public final class SyncService {
         return value;
     }
 
-    private SyncGatewayResponse merge(List<Answer> answers, CallContext context) {
+    private SyncGatewayResponse.Builder merge(List<Answer> answers, CallContext context) {
         answers.stream()
                 .map(answer -> answer.outcome.page())
                 .min(Comparator.naturalOrder())
@@ -184,6 +190,11 @@ public final class SyncService {
         long nextMillis = interval - clock.millis() % interval;
         response.setNextCallMs(nextMillis < interval / 10 ? nextMillis + interval : nextMillis);
         for (Answer answer : answers) {
+            SyncCommand.Details details = answer.outcome.details();
+            if (details != null && details.waitsForTurn()) { // the random part spreads the calls of the waiting BNGs
+                long spread = TURN_INTERVAL_MILLIS + Math.floorMod(token.table(), TURN_INTERVAL_MILLIS);
+                response.setNextCallMs(Math.min(response.getNextCallMs(), spread));
+            }
             token.segments().put(answer.segment, answer.outcome.token());
             response.setTableWanted(response.getTableWanted() || answer.outcome.wantsTable());
             if (answer.outcome.hasBacklog()) {
@@ -205,7 +216,7 @@ public final class SyncService {
                 }
             }
         }
-        return response.setTableToken(token.encode()).build();
+        return response.setTableToken(token.encode());
     }
 
     /** Throws unless the best of the segments' results is that the page was taken. */

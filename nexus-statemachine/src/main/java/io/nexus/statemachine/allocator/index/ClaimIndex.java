@@ -43,7 +43,7 @@ public final class ClaimIndex {
 
     /** True if the claim depends on its BNG's calls. The others only wait for {@code silent_bng_max}. */
     public static boolean isIndexed(Claim claim) {
-        return (claim.end() == Claim.End.NONE || claim.end() == Claim.End.UNPROVEN_RELEASE)
+        return (claim.end() == Claim.End.NONE || claim.end() == Claim.End.UNPROVEN_RELEASE || claim.end() == Claim.End.UNLISTED_ONCE)
                 && !claim.gateway().isEmpty();
     }
 
@@ -124,6 +124,12 @@ public final class ClaimIndex {
     /** Returns the units on which the BNG's claim has no deadline. The caller must not modify them. */
     public RoaringBitmap synchronizedOf(String gateway) {
         return bngs.getOrDefault(gateway, EMPTY).synchronizedUnits;
+    }
+
+    /** Counts the addresses that a BNG which synchronizes keeps from other subscribers, although it owns no lease of them. */
+    public long countKept(String gateway) {
+        OfBng bng = bngs.getOrDefault(gateway, EMPTY);
+        return RoaringBitmap.andCardinality(bng.others, bng.synchronizedUnits);
     }
 
     public boolean synchronizes(String gateway) {

@@ -308,7 +308,8 @@ public final class AllocateHandler {
                 requestedUnit(request, pool),
                 seed,
                 request.attachment.gateway(),
-                request.isOffer);
+                request.isOffer,
+                request.isImport);
     }
 
     /** Returns the unit of the requested address, or {@link UnitBitmap#NONE} if the request names none. */

@@ -1,9 +1,7 @@
 package io.nexus.statemachine.allocator.legacy;
 
-import io.nexus.statemachine.allocator.session.SegmentRules;
-
 /** What a segment at feature level 3 does differently. */
-class Level3SegmentRules extends SegmentRules {
+class Level3SegmentRules extends Level4SegmentRules {
     @Override
     public boolean creditsAllClockSteps() {
         return false;

@@ -56,7 +56,7 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link ReportingPeriods} defines the period.
  *
  * <p>For a BNG on the API, a claim counts as a session, any call as a report, and half a lease time as the interval.
- * For one that synchronizes, the pool waits for a complete table instead. It cannot know who began to use it in the
+ * For one that synchronizes, the pool waits for two complete tables instead, or for one at level 4. It cannot know who began to use it in the
  * lost period, so it awaits every such BNG that calls. While WATCHING, only the requests of BNGs wait for those tables.
  *
  * <p>A pool of the API without a lease time stays AVOIDING, because its lost allocations never end. A pool with a shared range
@@ -297,6 +297,15 @@ public final class LearningHandler {
         return any(
                 pool.lostWrites().row().bngs(),
                 each -> each.awaitsTable() && !each.isDone() && each.bng().equals(Bng.ofApi(gateway)));
+    }
+
+    /** Forgets the tables of this gateway id, because a further caller has it. The next {@link #onSync} awaits it again. */
+    public void awaitAgain(PoolState pool, String gateway) {
+        List<BngProgress> bngs = pool.lostWrites().row().bngs();
+        Predicate<BngProgress> isMeant = each -> each.isDone() && each.bng().equals(Bng.ofApi(gateway));
+        if (any(bngs, isMeant)) {
+            setBngs(pool, filter(bngs, isMeant.negate()));
+        }
     }
 
     /** Notes a complete listing of a RADIUS BNG. It also ends the wait that this BNG's reports or logins have begun, but no longer one. */

@@ -49,7 +49,8 @@ import org.jspecify.annotations.Nullable;
  * {@linkplain BlockSelector its BNG's blocks} before rule 5. It falls back to the other rules, so blocks refuse nobody.
  *
  * <p>A pool that has {@linkplain LostWrites lost writes} reverses the order within rules 6 and 7. While it learns, it grants
- * only a verified unit, or one that a report or an API caller names as in use.
+ * only a verified unit, or one that a report or a caller other than a BNG names as in use. Units that the pool has gained while
+ * a BNG may use them {@linkplain PoolState#awaitedTables wait for that BNG's table}.
  *
  * <p>A unit in a {@linkplain WidePrefixIndex wide prefix} of a session is in use, so no rule selects it. Rules 5 to 9
  * also skip the <em>shared range</em>, whose addresses another allocator hands out, and the addresses that are available only on request.
@@ -100,6 +101,7 @@ public final class AddressSelector {
      * @param requestedUnit the requested unit, or {@link UnitBitmap#NONE} for any
      * @param seed the seed for policy RANDOM
      * @param gateway the gateway id of the BNG; empty if unknown
+     * @param isImport the request records an allocation that exists already
      */
     @SuppressWarnings("ArrayRecordComponent")
     public record Request(
@@ -109,27 +111,37 @@ public final class AddressSelector {
             long requestedUnit,
             long seed,
             String gateway,
-            boolean isOffer) {}
+            boolean isOffer,
+            boolean isImport) {}
 
     public Selection select(PoolState pool, Request request) {
         Selection selection = selectByRules(pool, request);
-        boolean waits = pool.lostWrites().isLearning()
-                || (transaction.call().sender() != null
-                        && pool.lostWrites().row().awaitsFirstTables(transaction.clockMillis()));
-        if (isForReports || !waits || !(selection instanceof Selected selected)) {
+        if (isForReports || !(selection instanceof Selected selected)) {
             return selection;
         }
+        if (awaitsLearning(pool, request, selected)) {
+            return notSelected(Rejections.learning(pool));
+        }
+        boolean isOwn = selected.prospect == Prospect.HELD_ALREADY || selected.prospect == Prospect.RETURNED;
+        return pool.awaitedTables().covers(selected.unit) && !isOwn && !request.isImport
+                ? notSelected(Rejections.awaitsTables(pool))
+                : selection;
+    }
+
+    /** True if lost writes may have given the selected unit to somebody else, and the pool has yet to find that out. */
+    private boolean awaitsLearning(PoolState pool, Request request, Selected selected) {
+        LostWrites lost = pool.lostWrites();
+        boolean isFromBng = transaction.call().sender() != null;
+        if (!lost.isLearning() && !(isFromBng && lost.row().awaitsFirstTables(transaction.clockMillis()))) {
+            return false;
+        }
+        // A BNG passes on what its client wishes for, as in a DHCPDISCOVER. It has other ways to state a running session.
+        boolean isWish = request.isOffer || (isFromBng && transaction.rules().delaysNamedAddresses());
         // The LoginHandler has checked the lease that a login finds.
-        // An offer names only a wish, as a DHCPDISCOVER does.
         boolean isInUse = suspects.isForLogin()
                 ? selected.prospect == Prospect.HELD_ALREADY
-                : request.requestedUnit != UnitBitmap.NONE && !request.isOffer;
-        return isInUse
-                        || !pool.lostWrites()
-                                .isUnverified(
-                                        transaction.unit(pool, selected.unit).currentRow())
-                ? selection
-                : notSelected(Rejections.learning(pool));
+                : request.requestedUnit != UnitBitmap.NONE && !isWish;
+        return !isInUse && lost.isUnverified(transaction.unit(pool, selected.unit).currentRow());
     }
 
     private Selection selectByRules(PoolState pool, Request request) {
@@ -254,14 +266,14 @@ public final class AddressSelector {
             previous = null; // the hold ran out in the lost period
         }
         Selected inBlock = blockSelector.select(pool, request, previous);
-        if (inBlock != null) {
+        if (inBlock != null && !pool.awaitedTables().covers(inBlock.unit)) {
             return inBlock;
         }
         if (previous != null) {
             return new Selected(Prospect.RETURNED, previous.unit());
         }
         long next = pool.nextFree(request.seed);
-        if (next != UnitBitmap.NONE) {
+        if (next != UnitBitmap.NONE && !pool.awaitedTables().covers(next)) {
             return new Selected(Prospect.NEXT_FREE, next);
         }
         long yieldingUnit = pool.lostWrites().isAvoiding()
@@ -279,6 +291,9 @@ public final class AddressSelector {
         long expiredUnit = firstExpired(pool, request.holder, false);
         if (expiredUnit != UnitBitmap.NONE) {
             return new Selected(Prospect.YIELDED, expiredUnit);
+        }
+        if (next != UnitBitmap.NONE) { // a short wait is better than an address that may be in use
+            return notSelected(Rejections.awaitsTables(pool));
         }
         long surplus = transaction.statics().surplus(pool);
         if (surplus != UnitBitmap.NONE) {

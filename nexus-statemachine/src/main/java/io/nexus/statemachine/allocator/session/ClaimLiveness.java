@@ -52,7 +52,7 @@ public record ClaimLiveness(
             // shows that.
             case UNPROVEN_RELEASE ->
                 claim.leaseMillis() > 0 && hasHadTimeToReclaim(claim, lapsedMillis, 2 * claim.leaseMillis());
-            case GATEWAY_RELEASED, RELEASED -> false;
+            case GATEWAY_RELEASED, RELEASED, UNLISTED_ONCE -> false;
         };
     }
 

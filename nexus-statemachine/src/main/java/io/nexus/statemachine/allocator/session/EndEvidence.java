@@ -75,7 +75,7 @@ public enum EndEvidence {
         }
         return switch (claim.end()) {
             case NONE -> liveness.isLive(claim) ? CLAIM_REMAINS : liveness.isCalling(claim) ? NOT_RENEWED : SILENT_BNG;
-            case UNLISTED -> UNLISTED;
+            case UNLISTED, UNLISTED_ONCE -> UNLISTED;
             case UNPROVEN_RELEASE -> UNPROVEN_RELEASE;
             case GATEWAY_RELEASED -> GATEWAY_RELEASED;
             case RELEASED -> RELEASED_IN_USE;

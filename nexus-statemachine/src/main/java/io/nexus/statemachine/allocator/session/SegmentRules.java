@@ -9,6 +9,24 @@ import io.nexus.statemachine.rows.AllocationRow;
  */
 @Internal
 public class SegmentRules {
+    /**
+     * The segment does not believe a single session table. It asks twice before it frees an address, tells apart the scopes
+     * that call under one gateway id, records the sessions that it cannot place, and asks only a few BNGs at a time.
+     */
+    public boolean checksTables() {
+        return true;
+    }
+
+    /** While a pool learns, a BNG's new session waits even if its request names an address. */
+    public boolean delaysNamedAddresses() {
+        return true;
+    }
+
+    /** A BNG that lists a session which its standby has taken over gets the lease back. */
+    public boolean returnsLeasesFromStandby() {
+        return true;
+    }
+
     /** A lease records which BNGs on the API may use it, and a pool counts each subscriber's declines. */
     public boolean tracksClaims() {
         return true;

@@ -3,6 +3,7 @@ package io.nexus.statemachine.allocator.state;
 import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.index.BngIndex;
 import io.nexus.statemachine.allocator.session.ReportInterval;
+import io.nexus.statemachine.allocator.session.SegmentRules;
 import io.nexus.statemachine.allocator.session.SessionLiveness;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Heartbeat;
@@ -108,7 +109,26 @@ public final class BngTable {
                 row.requestedMillis(),
                 0,
                 new Heard(since, nowMillis, 0, 0),
-                row.paths()));
+                row.paths(),
+                row.onApi()));
+    }
+
+    /**
+     * Records that a caller with this scope uses the pool under the BNG's id.
+     *
+     * @param isOnlyOne the caller's table has accounted for all claims, so none remains of another scope
+     */
+    void usedBy(Bng bng, long tenant, boolean isOnlyOne) {
+        BngRow row = rows.get(bng);
+        if (row == null || (!isOnlyOne && row.onApi().tenants().contains(tenant))) {
+            return;
+        }
+        List<Long> tenants = new ArrayList<>(isOnlyOne ? List.of() : row.onApi().tenants());
+        if (tenants.size() == BngRow.OnApi.TENANTS_MAX) {
+            tenants.remove(0);
+        }
+        tenants.add(tenant);
+        put(row.with(new BngRow.OnApi(row.onApi().kept(), tenants)));
     }
 
     /** True if the row shows a call that is recent enough to stand for this one. */
@@ -269,7 +289,7 @@ public final class BngTable {
     }
 
     /** Counts the leases and sessions of the touched BNGs. A BNG without sessions or claims in the pool loses its row. */
-    void recount(int instance, BngIndex index, boolean hasPaths) {
+    void recount(int instance, BngIndex index, SegmentRules rules) {
         for (Bng bng : uncounted) {
             BngRow row = Invariant.present(rows.remove(bng), "a touched BNG of pool %d has no row", instance);
             withAlias.remove(bng);
@@ -285,7 +305,10 @@ public final class BngTable {
                             bng.isOnApi() ? index.claims().renewalMillis(bng.name()) : row.requestedMillis(),
                             row.observedMillis(),
                             row.heard(),
-                            hasPaths ? row.paths().counted(path -> index.sessionsOn(bng, path)) : row.paths());
+                            rules.tracksPaths() ? row.paths().counted(path -> index.sessionsOn(bng, path)) : row.paths(),
+                            bng.isOnApi() && rules.checksTables()
+                                    ? new BngRow.OnApi(index.claims().countKept(bng.name()), row.onApi().tenants())
+                                    : row.onApi());
             if (next != null) {
                 load(next);
             }

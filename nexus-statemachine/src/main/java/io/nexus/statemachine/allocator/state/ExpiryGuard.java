@@ -203,6 +203,7 @@ public final class ExpiryGuard {
             if (level > current.limits().featureLevel()) {
                 row = current.withLimits(
                         current.limits().at(level, current.limits().isSuspended()), nowMillis);
+                countKeptAddresses();
             }
             return;
         }
@@ -217,6 +218,20 @@ public final class ExpiryGuard {
                 .forEach(first -> touchBngs(
                         first.getKey(),
                         transaction.unit(first.getKey(), first.getValue()).row()));
+    }
+
+    /** Rows of feature level 4 lack this count, and a dead BNG's row would never change again. */
+    private void countKeptAddresses() {
+        if (!rules().checksTables()) {
+            return;
+        }
+        for (PoolState pool : pools.values()) {
+            ClaimIndex claims = pool.bngs().claims();
+            for (String gateway : filter(claims.synchronizing(), each -> claims.countKept(each) > 0)) {
+                touched.put(pool.instance(), pool);
+                pool.bngTable().touch(Bng.ofApi(gateway), 0, nowMillis);
+            }
+        }
     }
 
     public Outcome apply(ExpiryCommand command) {
@@ -379,6 +394,15 @@ public final class ExpiryGuard {
         }
     }
 
+    /** Records the scope under which a BNG on the API has requested or listed an address; see {@link BngTable#usedBy}. */
+    public void usedBy(PoolState pool, Bng bng, long tenant, boolean isOnlyOne) {
+        BngRow known = pool.bngTable().get(bng);
+        if (known != null && rules().checksTables() && !known.onApi().tenants().equals(List.of(tenant))) {
+            touched.put(pool.instance(), pool);
+            pool.bngTable().usedBy(bng, tenant, isOnlyOne);
+        }
+    }
+
     /** Returns the pool's BNG rows for a change. */
     public BngTable bngs(PoolState pool) {
         hasSeenSessions = true;
@@ -403,7 +427,7 @@ public final class ExpiryGuard {
     }
 
     private void recountBngs() {
-        touched.forEach((instance, pool) -> pool.bngTable().recount(instance, pool.bngs(), rules().tracksPaths()));
+        touched.forEach((instance, pool) -> pool.bngTable().recount(instance, pool.bngs(), rules()));
     }
 
     /** Appends this batch's changes to the guard's row and the BNG rows. */

@@ -16,6 +16,7 @@ import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.UnitRange;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.AwaitedTablesRow;
 import io.nexus.statemachine.rows.CountersRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.ReservationRow;
@@ -59,6 +60,7 @@ public final class PoolState {
     private final BlockTable blocks = new BlockTable();
     private final LostWrites lostWrites = new LostWrites();
     private final Map<Long, Integer> collisions = new HashMap<>(); // rows by unit; never iterated
+    private AwaitedTablesRow awaitedTables = AwaitedTablesRow.NONE;
     private long allocated;
     private boolean sealed;
     private int floor;
@@ -193,6 +195,14 @@ public final class PoolState {
         return lostWrites;
     }
 
+    public AwaitedTablesRow awaitedTables() {
+        return awaitedTables;
+    }
+
+    public void awaitTables(AwaitedTablesRow row) {
+        awaitedTables = row;
+    }
+
     public boolean hasCollision(long unit) {
         return !collisions.isEmpty() && collisions.containsKey(unit);
     }
@@ -223,14 +233,26 @@ public final class PoolState {
     }
 
     /**
-     * Returns the next free unit by the pool's policy, or {@link UnitBitmap#NONE}.
+     * Returns the next free unit by the pool's policy, or {@link UnitBitmap#NONE}. It is one that {@linkplain #awaitedTables awaits
+     * a table} only if no other is free.
      *
      * @param seed the start of the search under policy RANDOM; any number that is the same on every replica
      */
     public long nextFree(long seed) {
-        return lostWrites.isAvoiding() && hasFreeUnit()
+        boolean isDownwards = lostWrites.isAvoiding() && hasFreeUnit();
+        long unit = isDownwards
                 ? widePrefixes.previousFree(units, avoidingStart(searchStart(seed)))
                 : widePrefixes.nextFree(units, searchStart(seed));
+        for (int left = awaitedTables.units().size(); left > 0; left--) {
+            UnitRange waiting = awaitedTables.rangeOf(unit);
+            if (waiting == null) {
+                break;
+            }
+            unit = isDownwards
+                    ? widePrefixes.previousFree(units, waiting.first())
+                    : widePrefixes.nextFree(units, (waiting.last() + 1) % units.units());
+        }
+        return unit;
     }
 
     /**

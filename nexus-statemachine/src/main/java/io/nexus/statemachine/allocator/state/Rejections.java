@@ -292,6 +292,16 @@ public final class Rejections {
                 id);
     }
 
+    public static Rejected awaitsTables(PoolState pool) {
+        String id = pool.entry().spec().id();
+        return Rejected.because(
+                Reason.SEGMENT_RECOVERING,
+                "The new addresses of pool %s wait for the session table of a BNG that may use some of them. Try again"
+                        + " shortly; `nexus pool show %s` names the BNG.",
+                id,
+                id);
+    }
+
     public static Rejected claimed(PoolState pool, long unit) {
         return Rejected.because(
                 Reason.ADDRESS_HELD,

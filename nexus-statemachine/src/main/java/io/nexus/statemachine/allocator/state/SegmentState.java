@@ -6,6 +6,7 @@ import io.nexus.statemachine.allocator.index.RecentCommands;
 import io.nexus.statemachine.model.Invariant;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.AwaitedTablesRow;
 import io.nexus.statemachine.rows.BlockRow;
 import io.nexus.statemachine.rows.BlockSummaryRow;
 import io.nexus.statemachine.rows.BngRow;
@@ -22,8 +23,6 @@ import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.rows.SyncRow;
 import io.nexus.statemachine.rows.UnitRow;
 import io.nexus.statemachine.storage.Rows;
-import java.util.Comparator;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
@@ -48,8 +47,7 @@ public final class SegmentState {
     public final RestartQueue restarts = new RestartQueue();
     public final HistorySweeper sweeper = new HistorySweeper();
     public final RecoveryProgress recovery = new RecoveryProgress();
-    public final Map<SyncRow.Key, SyncRow> synchronizing =
-            new TreeMap<>(Comparator.comparing(SyncRow.Key::gateway).thenComparingLong(SyncRow.Key::tenant));
+    public final NavigableMap<SyncRow.Key, SyncRow> synchronizing = new TreeMap<>(SyncRow.Key.ORDER);
     public final Set<Integer> poolsWithCutoffs =
             ConcurrentHashMap.newKeySet(); // pool instances with pending BNG releases
     public final Set<Integer> poolsWithLosses = new TreeSet<>(); // pool instances that the LearningHandler follows
@@ -117,6 +115,7 @@ public final class SegmentState {
                     poolsWithLosses.add(RowKeys.instance(key));
                 }
             }
+            case RowKeys.AWAITED_TABLES -> poolOf(key).awaitTables(AwaitedTablesRow.decode(value));
             case RowKeys.SYNC -> {
                 SyncRow row = SyncRow.decode(value);
                 synchronizing.put(row.key(), row);

@@ -12,6 +12,7 @@ import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.Claims;
 import io.nexus.statemachine.model.EndReason;
 import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.TableToken;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.ExpiryGuardRow;
@@ -21,6 +22,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.roaringbitmap.PeekableIntIterator;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -34,16 +36,29 @@ final class ClaimSweeper {
     private final SyncHandler.Context context;
     private final BatchTransaction transaction;
     private int visited;
-    private long ended;
+    private long removed;
+    private long firstDenials;
+
+    /**
+     * A complete table or an answer.
+     *
+     * @param followsDenials it was read after all of the BNG's first denials had been applied, so it can confirm them
+     */
+    record Reading(String gateway, TableToken token, TablePageRow listed, boolean followsDenials) {}
 
     ClaimSweeper(SyncHandler.Context context) {
         this.context = context;
         this.transaction = context.transaction();
     }
 
-    /** Counts the units whose claims have ended in this batch. */
-    long ended() {
-        return ended;
+    /** Counts the units of which this batch has found that their BNG no longer has the session. */
+    long removed() {
+        return removed;
+    }
+
+    /** Counts those among them about which the BNG has to be asked once more. */
+    long firstDenials() {
+        return firstDenials;
     }
 
     /** Takes the deadlines from the claims that the BNG had before its first call. */
@@ -67,32 +82,47 @@ final class ClaimSweeper {
     }
 
     /** Ends the claims that a complete table lacks. */
-    long endUnlisted(List<PoolState> pools, String gateway, TableToken token, TablePageRow table, long cursor) {
+    long endUnlisted(List<PoolState> pools, Reading table, long cursor) {
         return visit(
                 pools,
                 cursor,
                 pool -> RoaringBitmap.andNot(
-                        pool.bngs().claims().unitsOf(gateway), table.units().get(pool.instance())),
-                unit -> endUnlisted(unit, gateway, token, table));
+                        pool.bngs().claims().unitsOf(table.gateway), table.listed.units().get(pool.instance())),
+                unit -> endUnlisted(unit, table));
     }
 
-    private void endUnlisted(UnitState unit, String gateway, TableToken token, TablePageRow table) {
+    private void endUnlisted(UnitState unit, Reading reading) {
         Identity holder = Objects.requireNonNull(unit.currentRow()).holder();
-        end(unit, gateway, Claim.End.UNLISTED, claim -> {
+        TableToken token = reading.token;
+        TablePageRow table = reading.listed;
+        Predicate<Claim> isDenied = claim -> {
             Identity user = Objects.requireNonNullElse(claim.otherHolder(), holder);
             return !token.precedes(claim)
                     && !table.pending().contains(user.subscriber().hashCode())
                     && !table.pending().contains(ListedSessions.sessionKey(user, unit.unit()));
-        });
+        };
+        end(unit, reading.gateway, isDenied, claim -> denied(claim, reading));
+    }
+
+    /** One table may be wrong, so the first denial only ends the lease. The address is free for others after the second. */
+    private Claim denied(Claim claim, Reading reading) {
+        if (claim.end() == Claim.End.UNLISTED_ONCE && !reading.followsDenials) {
+            return claim;
+        }
+        if (claim.isSynchronized() && !claim.isUnlisted() && transaction.rules().checksTables()) {
+            firstDenials++;
+            return claim.unlistedOnce();
+        }
+        return transaction.claims().ended(claim, Claim.End.UNLISTED);
     }
 
     /** Ends the open claims on the asked addresses that the answer lacks. */
-    void endDenied(PoolState pool, String gateway, SyncCommand.Page page, TablePageRow answer) {
+    void endDenied(PoolState pool, Reading answer, List<Prefix> asked) {
         RoaringBitmap denied = new RoaringBitmap();
-        page.asked().forEach(address -> pool.plan().unitContaining(address).ifPresent(unit -> denied.add((int) unit)));
-        denied.and(pool.bngs().claims().openOf(gateway));
-        denied.andNot(answer.units().get(pool.instance()));
-        visit(List.of(pool), 0, any -> denied, unit -> endUnlisted(unit, gateway, page.token(), answer));
+        asked.forEach(address -> pool.plan().unitContaining(address).ifPresent(unit -> denied.add((int) unit)));
+        denied.and(pool.bngs().claims().openOf(answer.gateway));
+        denied.andNot(answer.listed.units().get(pool.instance()));
+        visit(List.of(pool), 0, any -> denied, unit -> endUnlisted(unit, answer));
     }
 
     /** Lets the claims of BNGs lapse that have been silent for {@code silent_bng_max}. After an outage, they get time to call. */
@@ -115,22 +145,25 @@ final class ClaimSweeper {
                         List.of(pool),
                         0,
                         any -> pool.bngs().claims().synchronizedOf(gateway).clone(),
-                        unit -> end(unit, gateway, Claim.End.NONE, Claim::isSynchronized));
+                        unit -> end(unit, gateway, Claim::isSynchronized, claim -> transaction.claims().ended(claim, Claim.End.NONE)));
             }
         }
     }
 
-    private void end(UnitState unit, String gateway, Claim.End how, Predicate<Claim> test) {
+    private void end(UnitState unit, String gateway, Predicate<Claim> test, UnaryOperator<Claim> ending) {
         long now = transaction.clockMillis();
         Claims claims = transaction.claims().ofAny(unit);
         Claims rest = claims.changing(
                 test.and(claim -> claim.gateway().equals(gateway) && claim.state() != Claim.State.OFFERED),
-                claim -> transaction.claims().ended(claim, how));
+                ending);
         if (rest.equals(claims)) {
             return;
         }
-        ended++;
-        if (!unit.isAllocated() || rest.has(claim -> claim.isAt(gateway) && claim.isSynchronized())) {
+        // A second denial ends the same session as the first, so it does not count again.
+        if (claims.has(claim -> claim.end() != Claim.End.UNLISTED_ONCE && !rest.all().contains(claim))) {
+            removed++;
+        }
+        if (!unit.isAllocated() || rest.has(claim -> claim.isAt(gateway) && claim.isSynchronized() && !claim.isUnlisted())) {
             transaction.claims().writeAny(unit, rest);
         } else if (!new ClaimReleases(transaction).stays(unit, rest, gateway)) {
             context.deduplicator().rememberEnd(unit, now);

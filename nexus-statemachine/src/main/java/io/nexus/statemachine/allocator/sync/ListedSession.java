@@ -92,7 +92,7 @@ final class ListedSession {
         boolean hasLease = target.isAllocated() && target.row().holder().equals(holder);
         boolean isInUse = hasLease && !target.row().stage().isOffer() && (owner != null || isUsedAtOtherRadiusBng());
         boolean hasOpenClaim = known != null && known.end() == Claim.End.NONE;
-        if (hasOpenClaim && isInUse && !target.row().attachment().gateway().isEmpty()) {
+        if (hasOpenClaim && isInUse && !target.row().attachment().gateway().isEmpty() && !takesBack(owner)) {
             return TableRule.AGREED;
         }
         if (isReleasedAfterToken(known)) {
@@ -170,8 +170,18 @@ final class ListedSession {
         if (own == null || isLostGrant || listed.generation() > own.grant().generation()) {
             return null;
         }
-        boolean hasEndedAsOrdered = own.isHolders(State.DISPLACED) && own.end() == Claim.End.UNLISTED;
+        boolean hasEndedAsOrdered = own.isHolders(State.DISPLACED) && own.isUnlisted();
         return hasEndedAsOrdered ? null : own;
+    }
+
+    /** True if the BNG lists a session that its standby had taken over before the table was read, so that it has the session again. */
+    private boolean takesBack(@Nullable Claim owner) {
+        return transaction.rules().returnsLeasesFromStandby()
+                && own != null
+                && own.isHolders(State.HANDED_OVER)
+                && owner != null
+                && owner.mayKnow(listed.generation())
+                && !hasChangedAfterToken();
     }
 
     /** A RADIUS session has no claim, so only the lease's sessions show it. */

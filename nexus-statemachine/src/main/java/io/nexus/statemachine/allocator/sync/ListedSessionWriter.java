@@ -70,8 +70,12 @@ final class ListedSessionWriter {
             case ANSWER_WITHOUT_CLAIM,
                     GRANTED_AFTER_TOKEN,
                     RELEASED_AFTER_TOKEN,
-                    CHANGED_WITH_CLAIM,
                     EXCLUDED_ADDRESS -> {}
+            case CHANGED_WITH_CLAIM -> {
+                if (own().isUnlisted()) { // only two denials in a row free an address
+                    protect(own().inQuestion());
+                }
+            }
             case HAS_TO_END -> keep(own().hasToEnd() ? own() : own().in(State.DISCONNECTED));
             case AGREED -> agree(own());
             case CHANGED_AFTER_TOKEN -> protect(claim(State.CONTESTED).inQuestion());

@@ -9,10 +9,13 @@ import io.nexus.statemachine.allocator.state.UnitState;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Reclaim;
 import io.nexus.statemachine.command.SyncCommand;
+import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.model.UnplacedSessions;
 import io.nexus.statemachine.rows.SyncRow;
+import io.nexus.statemachine.rows.TableContent;
 import io.nexus.statemachine.rows.TablePageRow;
 import io.nexus.statemachine.rows.UnitRow;
 import java.util.ArrayList;
@@ -31,13 +34,21 @@ final class ListedSessions {
     private final BatchTransaction transaction;
     private final String gateway;
     private final List<SyncCommand.Ending> conflicts = new ArrayList<>();
-    private long nextLeaseId;
-    private long added;
+    private final long tenant;
 
-    ListedSessions(SyncHandler.Context context, String gateway, long commandId) {
+    /** The addresses that their pools cannot give out, by the positions of their sessions in the page. */
+    private final Map<Integer, UnplacedSessions.Range> excluded = new TreeMap<>();
+
+    private final List<Integer> skipped = new ArrayList<>();
+    private long nextLeaseId;
+    private int agreed;
+    private int added;
+
+    ListedSessions(SyncHandler.Context context, SyncRow.Key bng, long commandId) {
         this.context = context;
         this.transaction = context.transaction();
-        this.gateway = gateway;
+        this.gateway = bng.gateway();
+        this.tenant = bng.tenant();
         this.nextLeaseId = UnitBitmap.mix(commandId + transaction.seq());
     }
 
@@ -49,6 +60,21 @@ final class ListedSessions {
         return new SyncRow.Differences(added, 0, conflicts.size());
     }
 
+    SyncCommand.Details details(boolean waitsForTurn) {
+        return new SyncCommand.Details(
+                waitsForTurn, agreed, added, List.copyOf(excluded.keySet()), skipped);
+    }
+
+    /** Returns the content of a table with that of this page. */
+    TableContent addTo(TableContent content, SyncCommand.Page page) {
+        return content.plus(agreed, excluded.size(), page.outside().sessions().plus(new UnplacedSessions(0, 0, List.copyOf(excluded.values()))));
+    }
+
+    /** Notes the retry of a page whose table is complete. The segment has applied its sessions, so they count as agreed. */
+    void repeat(SyncCommand.Page page) {
+        agreed += page.sessions().size();
+    }
+
     /** Applies the sessions in these pools, and returns what the page has listed. */
     TablePageRow apply(SyncCommand.Page page, List<PoolState> pools) {
         TablePageRow listed = new TablePageRow(page.digest(), new RoaringBitmap(), new TreeMap<>());
@@ -58,20 +84,25 @@ final class ListedSessions {
             byInstance.put(pool.instance(), pool);
             listed.units().put(pool.instance(), new RoaringBitmap());
         }
-        for (Reclaim session : page.sessions()) {
+        for (int position = 0; position < page.sessions().size(); position++) {
+            Reclaim session = page.sessions().get(position);
             Command.Allocate use = session.inUse();
             PoolState pool = byInstance.get(use.instance());
             long unit = pool == null
                     ? UnitBitmap.NONE
                     : pool.plan().unit(Objects.requireNonNull(use.requested())).orElse(UnitBitmap.NONE);
-            if (pool != null && unit != UnitBitmap.NONE) {
+            if (pool == null) {
+                skipped.add(position);
+            } else if (unit == UnitBitmap.NONE) { // the node has a later definition of the pool
+                exclude(position, pool, use);
+            } else {
                 Identity sharer = null;
                 if (use.attachment().gateway().equals(gateway)
                         && Rejections.validateHolder(use.holder(), use.mac(), use.attachment()) == null) {
                     UnitState target = transaction.unit(pool, unit);
                     context.bngReleases().applyCutoff(target);
                     ListedSession each = new ListedSession(transaction, session, target, page.token());
-                    apply(each, !page.asked().isEmpty());
+                    apply(position, each, !page.asked().isEmpty());
                     sharer = sharesUnit(transaction.unit(pool, unit), each.holder) ? each.holder : null;
                 }
                 if (sharer == null) {
@@ -81,26 +112,41 @@ final class ListedSessions {
                 }
             }
         }
+        listed.units().forEach((instance, units) -> {
+            if (!units.isEmpty()) {
+                transaction.guard().usedBy(Objects.requireNonNull(byInstance.get(instance)), Bng.ofApi(gateway), tenant, false);
+            }
+        });
         return listed;
     }
 
-    private void apply(ListedSession session, boolean isAnswer) {
+    private void exclude(int position, PoolState pool, Command.Allocate use) {
+        excluded.put(position, new UnplacedSessions.Range(pool.entry().spec().space(), Objects.requireNonNull(use.requested())));
+    }
+
+    private void apply(int position, ListedSession session, boolean isAnswer) {
         UnitState target = session.target;
         UnitRow before = target.currentRow();
         TableRule rule = new ListedSessionWriter(context, session, () -> nextLeaseId++).apply(isAnswer);
         Prefix address = Objects.requireNonNull(session.listed.inUse().requested());
+        boolean isUnchanged = Objects.equals(before, transaction.unit(target.pool(), target.unit()).currentRow());
         if (rule == TableRule.TAKES_LEASE || rule == TableRule.NEW_LEASE) {
             added++;
+        } else if (rule == TableRule.EXCLUDED_ADDRESS) {
+            exclude(position, target.pool(), session.listed.inUse());
         } else if (rule == TableRule.CONFLICT) {
             conflicts.add(new SyncCommand.Ending(
                     target.pool().instance(),
                     target.pool().plan().prefix(target.unit()),
                     session.holder,
                     SyncCommand.Why.CONFLICT));
+        } else if (session.own == null && !isUnchanged && transaction.rules().checksTables()) {
+            added++; // a claim without a lease
+        } else {
+            agreed++;
         }
         // Most sessions of a table change nothing, and must not hide the decision that has made the row what it is.
-        if (Objects.equals(
-                before, transaction.unit(target.pool(), target.unit()).currentRow())) {
+        if (isUnchanged) {
             transaction.listener().decided(rule, session.holder.subscriber(), "", address);
         } else {
             transaction.claims().announce(rule, target, session.holder.subscriber(), gateway);

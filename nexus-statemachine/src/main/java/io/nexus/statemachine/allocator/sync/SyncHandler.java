@@ -1,10 +1,10 @@
 package io.nexus.statemachine.allocator.sync;
 
+import static io.nexus.statemachine.allocator.session.Loops.all;
 import static io.nexus.statemachine.allocator.session.Loops.any;
 import static io.nexus.statemachine.allocator.session.Loops.filter;
 
 import io.nexus.crdt.Internal;
-import io.nexus.statemachine.allocator.index.UnitBitmap;
 import io.nexus.statemachine.allocator.lease.BngReleaseHandler;
 import io.nexus.statemachine.allocator.lease.RenewHandler;
 import io.nexus.statemachine.allocator.recovery.LearningHandler;
@@ -15,37 +15,37 @@ import io.nexus.statemachine.allocator.state.Rejections;
 import io.nexus.statemachine.allocator.state.RowOverlay;
 import io.nexus.statemachine.allocator.state.SegmentState;
 import io.nexus.statemachine.command.ClaimCommand;
+import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.ListingStep;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.command.SyncCommand.PageResult;
+import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.Bng;
-import io.nexus.statemachine.model.Invariant;
+import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.TableToken;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.SyncRow;
-import io.nexus.statemachine.rows.SyncRow.Differences;
 import io.nexus.statemachine.rows.SyncRow.Phase;
 import io.nexus.statemachine.rows.SyncRow.Table;
-import io.nexus.statemachine.rows.TablePageRow;
+import io.nexus.statemachine.rows.TableChecks;
 import io.nexus.statemachine.storage.RowUpdate;
 import io.nexus.statemachine.storage.Rows;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.RoaringBitmap;
 
 /**
  * Applies {@link SyncCommand}s. Lives for one batch. A BNG's call takes these steps:
  *
  * <ol>
- *   <li>The call keeps the BNG's claims in all its pools.
- *   <li>{@link ListedSessions} gives each session of a page a claim. A page row records the listed units.
- *   <li>After the last page, {@link ClaimSweeper} ends the claims that no page has listed. If there are many, later calls go on.
- *   <li>The answer names the sessions to end and the addresses in doubt, and says whether the segment wants the table.
+ *   <li>{@link TableReceiver} takes the call's page, and applies the table once it is complete.
+ *   <li>The call keeps the BNG's claims in all its pools, except those that {@link Namesakes} leaves to another caller.
+ *   <li>The answer names the sessions to end and the addresses in doubt. {@link TableSchedule} says whether it asks for the table.
  * </ol>
  */
 @Internal
@@ -53,15 +53,13 @@ public final class SyncHandler {
     /** The most BNGs of one tenant. Each has at most one open table. */
     private static final int BNGS_MAX = LearningRow.BNGS_MAX;
 
-    private static final long TABLE_INTERVAL_MILLIS = TimeUnit.MINUTES.toMillis(15);
-    private static final long TOKEN_MILLIS_MAX = TimeUnit.MINUTES.toMillis(10);
-
     private final SegmentState state;
     private final BatchTransaction transaction;
     private final LearningHandler learning;
     private final Context context;
-    private final ClaimSweeper sweeper;
-    private final RowOverlay rows;
+    private final RowOverlay overlay;
+    private final SyncRows rows;
+    private final Parts parts;
     private final long now;
 
     /** The parts of the batch that a call uses. */
@@ -71,48 +69,94 @@ public final class SyncHandler {
             BngReleaseHandler bngReleases,
             RenewHandler renewHandler) {}
 
+    /** What the handler shares with its {@link TableReceiver}s. */
+    record Parts(
+            BatchTransaction transaction,
+            SyncRows rows,
+            ClaimSweeper sweeper,
+            LearningHandler learning,
+            AwaitedTables awaited) {}
+
     public SyncHandler(SegmentState state, Rows stored, LearningHandler learning, Context context) {
         this.state = state;
         this.transaction = context.transaction;
         this.learning = learning;
         this.context = context;
-        this.sweeper = new ClaimSweeper(context);
-        this.rows = new RowOverlay(stored);
+        this.overlay = new RowOverlay(stored);
+        this.rows = new SyncRows(state, overlay);
         this.now = transaction.clockMillis();
+        this.parts = new Parts(transaction, rows, new ClaimSweeper(context), learning, new AwaitedTables(overlay, now));
     }
 
-    /** Every few seconds, drops abandoned tables, and the rows and claims of BNGs that are silent beyond {@code silent_bng_max}. */
+    /** Every few seconds, drops abandoned tables, and gives up on the BNGs that are silent beyond {@code silent_bng_max}. */
     public void advance(long previousMillis) {
         if (previousMillis / BngRow.PRECISION_MILLIS == now / BngRow.PRECISION_MILLIS
                 || !transaction.rules().tracksClaims()) {
             return;
         }
-        for (SyncRow row : List.copyOf(state.synchronizing.values())) {
-            if (row.current().pages() > 0 && now - row.current().token().atMillis() > TOKEN_MILLIS_MAX) {
-                close(row, Phase.VOID);
-            } else if (row.current().pages() == 0
-                    && now - row.caller().calledAtMillis()
-                            > Math.max(TOKEN_MILLIS_MAX, transaction.guard().silenceMillis())) {
-                state.synchronizing.remove(row.key());
-                rows.put(row.key().ofRow(), null);
+        long silenceMillis = Math.max(TableReceiver.TOKEN_MILLIS_MAX, transaction.guard().silenceMillis());
+        for (SyncRow row : List.copyOf(rows.all())) {
+            if (row.current().pages() > 0 && now - row.current().token().atMillis() > TableReceiver.TOKEN_MILLIS_MAX) {
+                rows.close(row, Phase.VOID);
+            } else if (row.current().pages() == 0 && (now - row.caller().calledAtMillis() > silenceMillis || isUnneeded(row))) {
+                rows.remove(row);
             }
         }
-        state.pools.values().forEach(sweeper::endSilent);
+        for (PoolState pool : state.pools.values()) {
+            parts.sweeper.endSilent(pool);
+            parts.awaited.stopAwaiting(pool, each -> pool.isSealed() || now - each.sinceMillis() > silenceMillis);
+        }
         transaction.guard().endCommand();
+    }
+
+    /** True for a silent BNG that has no session. Its row would use up one of the limited places, as with a pod's changing name. */
+    private boolean isUnneeded(SyncRow row) {
+        return transaction.rules().checksTables()
+                && now - row.caller().calledAtMillis() > 2 * SyncCommand.OUTAGE_MILLIS
+                && row.unplacedRanges().ranges().isEmpty()
+                && !any(state.pools.values(), pool -> pool.bngs().claims().contains(row.key().gateway()));
     }
 
     /** Notes any other request of a BNG. Returns true if the BNG synchronizes, so that a grant gets no deadline. */
     public boolean onRequest(PoolState pool, String gateway, ClaimCommand.Caller caller) {
-        SyncRow row = state.synchronizing.get(new SyncRow.Key(gateway, caller.tenant()));
+        SyncRow row = rows.find(new SyncRow.Key(gateway, caller.tenant()));
         boolean synchronizes = caller.synchronizes()
                 || pool.bngs().claims().synchronizes(gateway)
-                || (row != null && now - row.caller().calledAtMillis() < TABLE_INTERVAL_MILLIS);
+                || (row != null && now - row.caller().calledAtMillis() < TableSchedule.INTERVAL_MILLIS);
         if (synchronizes) {
             learning.onSync(pool, gateway, true);
         } else {
             learning.onRequest(pool);
         }
         return synchronizes;
+    }
+
+    /**
+     * Notes that a pool is new or has another definition, so that it may have gained addresses.
+     *
+     * @param earlier the plan before the change; null for a new pool
+     * @param elsewhere what the BNGs have listed according to the node, which also sees the other segments
+     */
+    public void onPoolChanged(PoolState pool, @Nullable AddressPlan earlier, List<SyncCommand.Lister> elsewhere) {
+        List<SyncCommand.Lister> listers = new ArrayList<>(elsewhere);
+        for (SyncRow row : rows.all()) {
+            List<Prefix> prefixes = row.unplacedRanges().overlapping(pool.entry().spec());
+            if (!prefixes.isEmpty()) {
+                listers.add(new SyncCommand.Lister(row.key().gateway(), row.key().tenant(), prefixes));
+            }
+        }
+        if (!listers.isEmpty()) {
+            parts.awaited.begin(pool, earlier, listers);
+        }
+    }
+
+    /** Notes the release of a whole BNG. If the BNG still runs, its table gets the leases back. */
+    public void onRelease(Command.ReleaseGateway release, long tenant) {
+        requestTable(release.gateway(), tenant);
+        PoolState pool = state.pools.get(release.instance());
+        if (pool != null && release.isOfEverything()) {
+            parts.awaited.stopAwaiting(pool, each -> each.bng().gateway().equals(release.gateway()));
+        }
     }
 
     public Outcome apply(long commandId, SyncCommand command) {
@@ -132,33 +176,31 @@ public final class SyncHandler {
                                     ^ step.label().hashCode()));
         } else if (command instanceof SyncCommand.Waive waive) {
             PoolState pool = state.pools.get(waive.instance());
-            return pool == null
-                    ? Rejections.unknownPool(waive.instance())
-                    : learning.stopAwaiting(pool, bng -> bng.hasLabel(waive.bng()))
-                            ? Outcome.Accepted.CHANGED
-                            : Outcome.Accepted.UNCHANGED;
+            if (pool == null) {
+                return Rejections.unknownPool(waive.instance());
+            }
+            boolean wasLearning = learning.stopAwaiting(pool, bng -> bng.hasLabel(waive.bng()));
+            boolean hadGained = parts.awaited.stopAwaiting(pool, each -> each.bng().gateway().equals(waive.bng()));
+            return wasLearning || hadGained ? Outcome.Accepted.CHANGED : Outcome.Accepted.UNCHANGED;
         }
         SyncCommand.RequestTable request = (SyncCommand.RequestTable) command;
-        List<SyncRow> named = filter(
-                List.copyOf(state.synchronizing.values()),
-                row -> row.key().gateway().equals(request.gateway())
-                        && (request.tenant() == 0
-                                || request.tenant() == row.key().tenant()));
-        named.forEach(row -> put(row.wantingTable(now)));
-        return Outcome.Accepted.counted(named.size());
+        return Outcome.Accepted.counted(requestTable(request.gateway(), request.tenant()));
+    }
+
+    /** Returns the number of BNGs whose table is now due. A caller without limits reaches the BNGs of all scopes. */
+    private int requestTable(String gateway, long tenant) {
+        List<SyncRow> named = filter(rows.named(gateway), row -> tenant == 0 || tenant == row.key().tenant());
+        named.forEach(row -> rows.put(row.wantingTable(now)));
+        return named.size();
     }
 
     private Outcome call(long commandId, SyncCommand.Call call) {
         SyncRow.Key key = new SyncRow.Key(call.gateway(), call.tenant());
-        if (!state.synchronizing.containsKey(key)
-                && state.synchronizing.keySet().stream()
-                                .filter(other -> other.tenant() == key.tenant())
-                                .count()
-                        >= BNGS_MAX) {
+        if (rows.find(key) == null
+                && rows.all().stream().filter(other -> other.key().tenant() == key.tenant()).count() >= BNGS_MAX) {
             return Rejections.invalid(
                     "gateway_id", "is new, and the limit of " + BNGS_MAX + " BNGs that synchronize has been reached");
         }
-        put(called(key, call.process(), commandId));
         List<PoolState> pools = call.pools().stream()
                 .sorted()
                 .distinct()
@@ -166,54 +208,99 @@ public final class SyncHandler {
                 .filter(pool ->
                         pool != null && !pool.isSealed() && state.recovery.rejectionForPool(pool.instance()) == null)
                 .toList();
+        Namesakes namesakes = Namesakes.of(key, rows.named(call.gateway()));
+        SyncRow called = called(key, call.process(), commandId);
+        rows.put(transaction.rules().checksTables() ? reaching(called, pools, namesakes) : called);
         SyncCommand.Page page = call.page();
-        ListedSessions listed = new ListedSessions(context, call.gateway(), commandId);
-        PageResult result = page == null ? PageResult.TAKEN : take(row(key), page, pools, listed);
+        ListedSessions listed = new ListedSessions(context, key, commandId);
+        TableReceiver receiver = new TableReceiver(parts, namesakes, pools);
+        PageResult result = page == null ? PageResult.TAKEN : receiver.take(page, listed);
+        List<PoolState> own = filter(pools, pool -> !namesakes.isForeign(pool));
+        own.forEach(pool -> transaction.guard().called(pool, Bng.ofApi(call.gateway()), 0));
         for (PoolState pool : pools) {
-            transaction.guard().called(pool, Bng.ofApi(call.gateway()), 0);
             learning.onSync(pool, call.gateway(), pool.bngs().claims().synchronizes(call.gateway()));
         }
-        boolean hasBacklog = !sweep(row(key), pools);
-        SyncRow row = row(key);
+        boolean isSweeping = !receiver.sweep();
+        SyncRow row = rows.get(key);
+        own.forEach(pool -> stopAwaitingIfTaught(pool, row, namesakes));
+
         OpenClaims open = new OpenClaims(
                 transaction,
                 call.gateway(),
                 filter(
-                        pools,
+                        own,
                         pool -> !pool.lostWrites().isLearning()
-                                && completeAt(row) >= pool.lostWrites().endedMillis()));
-        // The next call asks again if need be, so that a BNG which answers every response cannot spin.
-        boolean isAnswer = page != null && !page.asked().isEmpty();
+                                && row.completeAtMillis() >= pool.lostWrites().endedMillis()));
+        // The next call asks again if need be, so that a BNG which answers every response cannot spin. After a first
+        // denial, that pause also gives a BNG time to get over a fault.
+        boolean asks = (page == null || page.asked().isEmpty()) && !receiver.hasDenied();
+        // The answers of a rival settle nothing, so hurrying them would never end.
+        boolean hasMoreQuestions = open.isCutShort()
+                && (asks || (page != null && !page.asked().isEmpty()))
+                && all(own, pool -> namesakes.mayFree(pool, now));
         // While two processes call, a change of process makes no table due.
         boolean namesEndings =
                 row.caller().hasRival() ? page != null && page.isLast() && result == PageResult.TAKEN : hasListed(row);
+        TableSchedule.Request request = isSweeping
+                ? TableSchedule.Request.NONE
+                : new TableSchedule(rows, learning, transaction.rules(), now).request(row, pools, namesakes, page != null);
         return new Outcome.Synchronized(
                 token(row.current().token().epoch()),
-                !hasBacklog && wantsTable(row, pools),
-                hasBacklog || open.isCutShort(),
+                request == TableSchedule.Request.NOW,
+                isSweeping || hasMoreQuestions,
                 result,
                 Stream.concat(namesEndings ? open.endings().stream() : Stream.empty(), listed.conflicts().stream())
                         .distinct()
                         .toList(),
-                isAnswer ? List.of() : open.asked(),
-                listed.conflicts());
+                asks ? open.asked() : List.of(),
+                listed.conflicts(),
+                transaction.rules().checksTables() ? listed.details(request == TableSchedule.Request.LATER) : null);
     }
 
     /** Returns the BNG's row after a call. The first call, and the first after a restart or an outage, make a table due. */
     private SyncRow called(SyncRow.Key key, long process, long commandId) {
-        SyncRow row = state.synchronizing.get(key);
+        SyncRow row = rows.find(key);
         if (row == null) {
-            return new SyncRow(
-                    key,
-                    new SyncRow.Caller(process, now, 0, 0),
-                    now,
-                    new Table(0, token(commandId), Phase.OPTING_IN, 0, 0, Differences.NONE),
-                    null);
+            Table first = Table.begin(0, token(commandId), Phase.OPTING_IN);
+            return new SyncRow(key, new SyncRow.Caller(process, now, 0, 0), now, first, null, TableChecks.NONE);
         }
         SyncRow.Caller caller = row.caller().after(process, now);
-        boolean isBack = (process != row.caller().process() && !caller.hasRival())
-                || now - row.caller().calledAtMillis() > SyncCommand.OUTAGE_MILLIS;
-        return new SyncRow(key, caller, isBack ? now : row.wantedAtMillis(), row.current(), row.complete());
+        boolean wasSilent = now - row.caller().calledAtMillis() > SyncCommand.OUTAGE_MILLIS;
+        boolean isBack = wasSilent || (process != row.caller().process() && !caller.hasRival());
+        return new SyncRow(
+                key,
+                caller,
+                isBack ? now : row.wantedAtMillis(),
+                row.current(),
+                row.complete(),
+                wasSilent ? row.checks().askedAt(0) : row.checks());
+    }
+
+    /** Returns the row with the pools that this call reaches. The BNG's earlier tables say nothing about a further pool. */
+    private SyncRow reaching(SyncRow row, List<PoolState> pools, Namesakes namesakes) {
+        List<PoolState> further = filter(pools, pool -> !row.checks().pools().contains(pool.instance()));
+        for (PoolState pool : further) {
+            if (any(namesakes.others(), other -> other.checks().pools().contains(pool.instance()))) {
+                learning.awaitAgain(pool, row.key().gateway());
+            }
+        }
+        SyncRow next = row.with(row.checks().reaching(instancesOf(pools)));
+        boolean mayPlaceMore = any(further, pool -> !row.unplacedRanges().overlapping(pool.entry().spec()).isEmpty());
+        return mayPlaceMore ? next.wantingTable(now) : next;
+    }
+
+    /** A learning pool knows a BNG only by its gateway id, so it needs the tables of every caller with that id. */
+    private void stopAwaitingIfTaught(PoolState pool, SyncRow row, Namesakes namesakes) {
+        String gateway = row.key().gateway();
+        if (learning.awaitsTable(pool, gateway)
+                && TableSchedule.hasTaught(row, pool)
+                && all(namesakes.rivalsAt(pool.instance(), now), rival -> TableSchedule.hasTaught(rival, pool))) {
+            learning.stopAwaiting(pool, Bng.ofApi(gateway)::equals);
+        }
+    }
+
+    static RoaringBitmap instancesOf(List<PoolState> pools) {
+        return RoaringBitmap.bitmapOf(pools.stream().mapToInt(PoolState::instance).toArray());
     }
 
     /** The token ends before this batch, because a batch that changes nothing leaves its number to the next. */
@@ -221,166 +308,13 @@ public final class SyncHandler {
         return new TableToken(epoch, transaction.incarnation(), Math.max(0, transaction.seq() - 1), now);
     }
 
-    private boolean wantsTable(SyncRow row, List<PoolState> pools) {
-        String gateway = row.key().gateway();
-        // Each BNG has its own minute in the period, which is the same in all segments.
-        long dueAt = Math.max(
-                row.wantedAtMillis(),
-                now
-                        - Math.floorMod(
-                                now + UnitBitmap.mix(gateway.hashCode()) % TABLE_INTERVAL_MILLIS,
-                                TABLE_INTERVAL_MILLIS));
-        for (PoolState pool : pools) {
-            dueAt = Math.max(dueAt, pool.lostWrites().endedMillis() + 1);
-        }
-        if (!row.caller().isAloneAt(now)) { // such a table only adds claims, so one is enough
-            return row.current().phase() != Phase.DONE || row.current().token().atMillis() < dueAt;
-        }
-        return completeAt(row) < Math.max(dueAt, row.caller().otherCalledAtMillis())
-                || any(pools, pool -> learning.awaitsTable(pool, gateway));
-    }
-
     /** False while a table is due, because a new process may have taken over a newer session than the one that has to end. */
     private static boolean hasListed(SyncRow row) {
-        return completeAt(row) >= row.wantedAtMillis()
+        return row.completeAtMillis() >= row.wantedAtMillis()
                 || (row.current().phase() == Phase.DONE && row.current().token().atMillis() >= row.wantedAtMillis());
     }
 
-    private static long completeAt(SyncRow row) {
-        Table complete = row.complete();
-        return complete == null ? 0 : complete.token().atMillis();
-    }
-
-    /** True if this log has not issued the token, or if the token is too old or precedes that of the BNG's current table. */
-    private boolean isOutdated(TableToken token, TableToken current) {
-        if (token.epoch() != current.epoch() || token.incarnation() != transaction.incarnation()) {
-            return true;
-        }
-        if (token.seq() >= transaction.seq() || token.atMillis() > now) {
-            return true;
-        }
-        long oldestSeq = current.incarnation() == token.incarnation() ? current.seq() : 0;
-        return token.seq() < oldestSeq || now - token.atMillis() > TOKEN_MILLIS_MAX;
-    }
-
-    private PageResult take(SyncRow before, SyncCommand.Page page, List<PoolState> pools, ListedSessions listed) {
-        TableToken token = page.token();
-        Table current = before.current();
-        if (isOutdated(token, current.token())) {
-            return PageResult.OUTDATED;
-        }
-        List<PoolState> covered = covered(pools, token);
-        if (!page.asked().isEmpty()) {
-            TablePageRow answer = listed.apply(page, covered);
-            if (before.caller().isAloneAt(token.atMillis())) {
-                covered.forEach(pool -> sweeper.endDenied(pool, before.key().gateway(), page, answer));
-            }
-            return PageResult.TAKEN;
-        }
-        SyncRow row = page.table() == current.id()
-                ? before
-                : close(before, Phase.VOID)
-                        .with(new Table(page.table(), token, Phase.COLLECTING, 0, 0, Differences.NONE));
-        Table table = row.current();
-        byte[] earlier = rows.get(row.key().ofPage(page.number()));
-        // Either shows that the BNG has read its sessions twice under one token.
-        boolean hasChanged = earlier != null && TablePageRow.decode(earlier).digest() != page.digest();
-        boolean hasShrunk = page.isLast() && page.number() + 1 < table.pages();
-        if (table.phase() == Phase.VOID || hasChanged || hasShrunk) {
-            close(row, Phase.VOID);
-            return PageResult.REPEATED;
-        }
-        if (table.phase() != Phase.COLLECTING) {
-            return PageResult.TAKEN;
-        }
-        rows.put(row.key().ofPage(page.number()), listed.apply(page, covered).encode());
-        boolean isComplete = page.isLast()
-                && IntStream.range(0, page.number())
-                        .allMatch(number -> rows.get(row.key().ofPage(number)) != null);
-        put(row.with(table.in(
-                isComplete ? Phase.SWEEPING : Phase.COLLECTING,
-                Math.max(table.pages(), page.number() + 1),
-                0,
-                listed.differences())));
-        return page.isLast() && !isComplete ? PageResult.INCOMPLETE : PageResult.TAKEN;
-    }
-
-    /** A table that was read before a pool's restore or recovery had ended does not speak for that pool. */
-    private static List<PoolState> covered(List<PoolState> pools, TableToken token) {
-        return filter(pools, pool -> pool.lostWrites().endedMillis() < token.atMillis());
-    }
-
-    /** Continues the opt-in or the sweep of a complete table. Returns false if work remains. */
-    private boolean sweep(SyncRow row, List<PoolState> pools) {
-        Table table = row.current();
-        String gateway = row.key().gateway();
-        if (table.phase() == Phase.OPTING_IN) {
-            long next = sweeper.optIn(pools, gateway, table.cursor());
-            put(row.with(table.in(next == 0 ? Phase.VOID : Phase.OPTING_IN, 0, next, Differences.NONE)));
-            return next == 0;
-        } else if (table.phase() != Phase.SWEEPING) {
-            return true;
-        } else if (!row.caller().isAloneAt(table.token().atMillis())) {
-            close(row, Phase.DONE);
-            return true;
-        }
-        TablePageRow whole = merge(row);
-        List<PoolState> covered =
-                filter(covered(pools, table.token()), pool -> whole.units().containsKey(pool.instance()));
-        long before = sweeper.ended();
-        long next = sweeper.endUnlisted(covered, gateway, table.token(), whole, table.cursor());
-        Table swept = table.in(Phase.SWEEPING, table.pages(), next, new Differences(0, sweeper.ended() - before, 0));
-        if (next != 0) {
-            put(row.with(swept));
-            return false;
-        }
-        close(
-                new SyncRow(
-                        row.key(),
-                        row.caller(),
-                        covered.size() < pools.size() ? now : row.wantedAtMillis(),
-                        swept,
-                        swept),
-                Phase.DONE);
-        covered.forEach(pool -> learning.stopAwaiting(pool, Bng.ofApi(gateway)::equals));
-        return true;
-    }
-
-    /** Returns what all pages have listed, for the pools for which each of them speaks. */
-    private TablePageRow merge(SyncRow row) {
-        TablePageRow whole = page(row, 0);
-        for (int number = 1; number < row.current().pages(); number++) {
-            TablePageRow page = page(row, number);
-            whole.pending().or(page.pending());
-            whole.units().keySet().retainAll(page.units().keySet());
-            whole.units().forEach((instance, units) -> units.or(page.units().get(instance)));
-        }
-        return whole;
-    }
-
-    private TablePageRow page(SyncRow row, int number) {
-        return TablePageRow.decode(Invariant.present(
-                rows.get(row.key().ofPage(number)), "page %d of a complete table is missing", number));
-    }
-
-    /** Deletes the pages of the current table. */
-    private SyncRow close(SyncRow row, Phase phase) {
-        IntStream.range(0, row.current().pages())
-                .forEach(number -> rows.put(row.key().ofPage(number), null));
-        put(row.with(row.current().in(phase, 0, 0, Differences.NONE)));
-        return row(row.key());
-    }
-
-    private SyncRow row(SyncRow.Key key) {
-        return Objects.requireNonNull(state.synchronizing.get(key));
-    }
-
-    private void put(SyncRow row) {
-        state.synchronizing.put(row.key(), row);
-        rows.put(row.key().ofRow(), row.encode());
-    }
-
     public Collection<RowUpdate> updates() {
-        return rows.updates().values();
+        return overlay.updates().values();
     }
 }

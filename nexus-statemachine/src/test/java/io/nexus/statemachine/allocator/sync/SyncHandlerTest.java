@@ -11,6 +11,7 @@ import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.TableToken;
 import java.util.List;
@@ -102,7 +103,7 @@ final class SyncHandlerTest {
         assertThat(bng.call().endings()).isEmpty();
         bng.list(first, ann);
 
-        SyncCommand.Page page = new SyncCommand.Page(bng.token(), 99, 0, false, 0, List.of(), List.of(), List.of());
+        SyncCommand.Page page = new SyncCommand.Page(bng.token(), 99, 0, false, 0, List.of(), List.of(), List.of(), SyncCommand.Outside.NONE);
 
         assertThat(bng.call(page).endings())
                 .extracting(SyncCommand.Ending::address)
@@ -126,6 +127,6 @@ final class SyncHandlerTest {
 
     private Outcome.Synchronized callWithoutPools(SyncCommand.Page page) {
         return (Outcome.Synchronized)
-                segment.apply(new SyncCommand.Call(bng.gateway(), 0, bng.process(), List.of(), page));
+                segment.apply(new SyncCommand.Call(bng.gateway(), 0, bng.process(), List.of(), page, FeatureLevel.HIGHEST));
     }
 }

@@ -11,6 +11,7 @@ import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Envelope;
 import io.nexus.statemachine.command.RestoreCommand;
 import io.nexus.statemachine.command.ShrinkPool;
+import io.nexus.statemachine.command.SyncCommand;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -77,6 +78,7 @@ public record LogSummary(
 
     private static boolean changesPool(Command command) {
         return command instanceof Command.OpenPool
+                || command instanceof SyncCommand.OpenPoolAwaiting
                 || command instanceof Command.SealPool
                 || command instanceof Command.EndPool
                 || command instanceof ShrinkPool

@@ -1,0 +1,21 @@
+package io.nexus.statemachine.allocator.legacy;
+
+import io.nexus.statemachine.allocator.session.SegmentRules;
+
+/** What a segment at feature level 4 does differently. */
+class Level4SegmentRules extends SegmentRules {
+    @Override
+    public boolean checksTables() {
+        return false;
+    }
+
+    @Override
+    public boolean delaysNamedAddresses() {
+        return false;
+    }
+
+    @Override
+    public boolean returnsLeasesFromStandby() {
+        return false;
+    }
+}

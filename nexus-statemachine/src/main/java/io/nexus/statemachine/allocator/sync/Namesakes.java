@@ -1,0 +1,63 @@
+package io.nexus.statemachine.allocator.sync;
+
+import static io.nexus.statemachine.allocator.session.Loops.filter;
+
+import io.nexus.crdt.Internal;
+import io.nexus.statemachine.allocator.state.PoolState;
+import io.nexus.statemachine.command.SyncCommand;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.rows.BngRow;
+import io.nexus.statemachine.rows.SyncRow;
+import java.util.List;
+import org.roaringbitmap.RoaringBitmap;
+
+/**
+ * Tells a BNG from the callers that have its gateway id and another scope. A claim names only the id, so the table of one such
+ * caller could end the claims of another. Two rules prevent that:
+ *
+ * <ol>
+ *   <li>Two callers are <em>rivals</em> in every pool that both reach, for as long as both keep calling. Neither frees an
+ *       address there. If a BNG has only changed its key, the calls with the old one stop, and that ends the rivalry.
+ *   <li>A pool is <em>foreign</em> to a caller if only other scopes have used it under this id. Their BNG may be cut off, or may
+ *       renew instead of calling. The caller neither frees nor keeps the claims there until it requests or lists an address.
+ * </ol>
+ *
+ * <p>Rows below feature level 5 record neither pools nor scopes, so no rule applies to them. Pure.
+ *
+ * @param others the rows of the other scopes
+ */
+@Internal
+public record Namesakes(SyncRow.Key caller, List<SyncRow> others) {
+    /** @param named all rows with the caller's gateway id */
+    public static Namesakes of(SyncRow.Key caller, List<SyncRow> named) {
+        return new Namesakes(caller, filter(named, row -> !row.key().equals(caller)));
+    }
+
+    /** Returns the others that reach the pool and have called since shortly before this time. */
+    public List<SyncRow> rivalsAt(int instance, long millis) {
+        return filter(
+                others,
+                other -> other.checks().pools().contains(instance)
+                        && millis - other.caller().calledAtMillis() < SyncCommand.OUTAGE_MILLIS);
+    }
+
+    boolean isForeign(PoolState pool) {
+        BngRow row = pool.bngTable().get(Bng.ofApi(caller.gateway()));
+        return row != null && row.onApi().belongsToOtherThan(caller.tenant());
+    }
+
+    /** True if a table that the caller has read after this time may end claims in the pool. */
+    boolean mayFree(PoolState pool, long millis) {
+        return !isForeign(pool) && rivalsAt(pool.instance(), millis).isEmpty();
+    }
+
+    /** Returns when the last rivalry in these pools ended, or 0. An earlier table has freed nothing, so another one is due. */
+    long aloneSinceMillis(RoaringBitmap pools, long nowMillis) {
+        return others.stream()
+                .filter(other -> RoaringBitmap.intersects(pools, other.checks().pools()))
+                .mapToLong(other -> other.caller().calledAtMillis() + SyncCommand.OUTAGE_MILLIS)
+                .filter(millis -> millis <= nowMillis)
+                .max()
+                .orElse(0);
+    }
+}
