@@ -5,9 +5,11 @@ import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.ShrinkPool;
+import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.rows.BlockSummaryRow;
 import io.nexus.statemachine.rows.BngRow;
@@ -146,6 +148,11 @@ public final class LocalDirectory implements PoolDirectory {
 
     void takeStaticsFrom(PoolDirectory real) {
         statics = real;
+    }
+
+    @Override
+    public List<SyncCommand.Lister> listersOf(PoolSpec pool) {
+        return statics == null ? List.of() : statics.listersOf(pool);
     }
 
     @Override

@@ -45,11 +45,19 @@ public final class ClaimSegment {
         this(new TestSegment(), pool);
     }
 
+    public ClaimSegment(int featureLevel) {
+        this(new TestSegment(), spec("10.0.0.0/30", TTL, HoldPolicy.SOFT, 0), featureLevel);
+    }
+
     public ClaimSegment(TestSegment segment, PoolSpec pool) {
+        this(segment, pool, FeatureLevel.HIGHEST);
+    }
+
+    private ClaimSegment(TestSegment segment, PoolSpec pool, int featureLevel) {
         this.segment = segment;
         segment.with(POOL, pool);
         segment.accepted(new ExpiryCommand.SetLimits(
-                new ExpiryLimits(SILENCE * 1_000L, 60_000).at(FeatureLevel.HIGHEST, false)));
+                new ExpiryLimits(SILENCE * 1_000L, 60_000).at(featureLevel, false)));
     }
 
     /** Returns a pool in which every address of the network can be allocated. */
@@ -81,6 +89,13 @@ public final class ClaimSegment {
         segment.pass(1);
         segment.accepted(new LearningCommand.Begin(POOL, segment.newId(), 0, 0));
         segment.accepted(new LearningCommand.End(POOL, false));
+        segment.pass(1);
+    }
+
+    /** Like {@link #loseWrites}, but the pool goes on learning. */
+    public void beginLearning() {
+        segment.pass(1);
+        segment.accepted(new LearningCommand.Begin(POOL, segment.newId(), 0, 0));
         segment.pass(1);
     }
 

@@ -17,6 +17,7 @@ import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.TableToken;
+import io.nexus.statemachine.rows.ExpiryGuardRow;
 import io.nexus.statemachine.rows.RowKeys;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +39,12 @@ public record TestBng(TestSegment segment, String gateway, long process, long te
         return new TestBng(segment, gateway, process + 1, tenant);
     }
 
+    /** The BNG's commands do not raise the segment above level 4 unless a leader has done so. */
+    private int level() {
+        byte[] guard = segment.rows.get(RowKeys.expiryGuard());
+        return Math.max(FeatureLevel.LEVEL_4, guard == null ? 0 : ExpiryGuardRow.decode(guard).limits().featureLevel());
+    }
+
     public Attachment attachment() {
         return new Attachment(gateway, "");
     }
@@ -45,7 +52,7 @@ public record TestBng(TestSegment segment, String gateway, long process, long te
     /* --------------- requests --------------- */
 
     public Outcome send(Command request) {
-        return segment.apply(new LastResort(new ClaimCommand.Call(request, ClaimCommand.Caller.of(tenant, false, FeatureLevel.HIGHEST))));
+        return segment.apply(new LastResort(new ClaimCommand.Call(request, ClaimCommand.Caller.of(tenant, false, level()))));
     }
 
     /** Returns the one allocation of an outcome, which must be a success. */
@@ -107,7 +114,7 @@ public record TestBng(TestSegment segment, String gateway, long process, long te
         segment.rows.scan(RowKeys.allOf(RowKeys.POOL), (key, value) -> {
             pools.add(RowKeys.instance(key));
         });
-        return (Outcome.Synchronized) segment.apply(new SyncCommand.Call(gateway, tenant, process, pools, page, FeatureLevel.HIGHEST));
+        return (Outcome.Synchronized) segment.apply(new SyncCommand.Call(gateway, tenant, process, pools, page, level()));
     }
 
     /** Returns a token that follows all requests so far. */

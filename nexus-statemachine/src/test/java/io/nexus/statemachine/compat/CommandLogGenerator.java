@@ -55,6 +55,7 @@ public final class CommandLogGenerator {
         ClaimLapseScenarios.logs().forEach(logs::add);
         ReclaimScenarios.logs().forEach(logs::add);
         SyncCallScenarios.logs().forEach(logs::add);
+        TableCheckScenarios.logs().forEach(logs::add);
         TableScenarios.logs().forEach(logs::add);
         LostTableScenarios.logs().forEach(logs::add);
         ListingScenarios.logs().forEach(logs::add);

@@ -2,10 +2,12 @@ package io.nexus.statemachine.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.LastResort;
+import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.FeatureLevel;
 import java.util.List;
 import java.util.Set;
@@ -50,7 +52,7 @@ class CommandLogGeneratorTest {
         List<Command> older = ReleasedLogs.all().stream()
                 .flatMap(ReleasedLogs::acceptedCommands)
                 .filter(command ->
-                        command.requiredFeatureLevel() < FeatureLevel.LEVEL_3 || command instanceof LastResort)
+                        command.requiredFeatureLevel() < FeatureLevel.LEVEL_3 || command instanceof LastResort || command instanceof ClaimCommand.Call || command instanceof SyncCommand.Call)
                 .toList();
 
         assertThat(CommandForm.discover(older))

@@ -6,6 +6,7 @@ import io.nexus.statemachine.allocator.SegmentWorkload;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.LearningCommand;
+import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolEntry;
@@ -147,6 +148,12 @@ final class ScenarioPool {
     void beginShrink() {
         entry = entry.changed(entry.spec().shrinkingTo(PoolSpecs.prefix("10.0.0.52/30")));
         script.apply(new Command.OpenPool(entry));
+    }
+
+    /** Widens the pool. The listers are the BNGs of whose unplaced sessions the node knows. */
+    void grow(String cidr, List<SyncCommand.Lister> listers) {
+        entry = entry.changed(spec(cidr, TTL_SECONDS).after(entry.spec()));
+        script.apply(listers.isEmpty() ? new Command.OpenPool(entry) : new SyncCommand.OpenPoolAwaiting(entry, listers));
     }
 
     void seal() {

@@ -18,7 +18,7 @@ final class MixedPoolLearningTest {
 
     @BeforeEach
     void start() {
-        node.create(ClaimFixture.Layout.POOL, FeatureLevel.LEVEL_4);
+        node.create(ClaimFixture.Layout.POOL, FeatureLevel.HIGHEST);
     }
 
     @AfterEach
@@ -46,6 +46,7 @@ final class MixedPoolLearningTest {
 
         assertThat(allocate()).isEqualTo(WAITS);
         synchronizing.list();
+        synchronizing.list();
         assertThat(allocate()).isEqualTo(ClaimFixture.OK);
     }
 
@@ -59,6 +60,7 @@ final class MixedPoolLearningTest {
         }
 
         assertThat(line(2).access().text("reason")).isEqualTo(WAITS);
+        synchronizing.list();
         synchronizing.list();
         assertThat(line(2).access().status()).isEqualTo(200);
     }

@@ -1,6 +1,7 @@
 package io.nexus.api.transport.http;
 
 import io.nexus.api.local.LocalCluster;
+import io.nexus.api.service.access.Scope;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.SyncGatewayRequest;
 import io.nexus.api.v1.SyncGatewayResponse;
@@ -8,7 +9,11 @@ import io.nexus.api.v1.TablePage;
 import java.util.List;
 
 /** One process of a BNG that calls the sync service directly. */
-record SyncCaller(LocalCluster cluster, String gateway, String process) {
+record SyncCaller(LocalCluster cluster, String gateway, String process, Scope scope) {
+    SyncCaller(LocalCluster cluster, String gateway, String process) {
+        this(cluster, gateway, process, Scope.ALL);
+    }
+
     SyncGatewayResponse call() {
         return send(SyncGatewayRequest.newBuilder());
     }
@@ -19,7 +24,7 @@ record SyncCaller(LocalCluster cluster, String gateway, String process) {
 
     private SyncGatewayResponse send(SyncGatewayRequest.Builder request) {
         return cluster.sync
-                .sync(request.setGatewayId(gateway).setProcessId(process).build(), LocalCluster.deadline())
+                .sync(request.setGatewayId(gateway).setProcessId(process).build(), cluster.contexts.create(scope, LocalCluster.deadlineNanos()))
                 .join();
     }
 

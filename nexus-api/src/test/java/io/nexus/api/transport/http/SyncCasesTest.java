@@ -37,7 +37,7 @@ final class SyncCasesTest {
     /** An import splits a pool only after such a release of each lease, so the BNG's pool ids stay valid. */
     @Test
     void conditionalRelease_sparesAnImportedLeaseAfterTheOptIn() {
-        node.create(ClaimFixture.Layout.POOL, FeatureLevel.LEVEL_4);
+        node.create(ClaimFixture.Layout.POOL, FeatureLevel.HIGHEST);
         Allocation ann =
                 node.first.allocate(node.first.request("ann").setIp("10.0.0.2").setImported(true));
         bng.call();
@@ -50,7 +50,7 @@ final class SyncCasesTest {
     @ParameterizedTest
     @EnumSource(ClaimFixture.Layout.class)
     void cutOffBng_keepsItsAddressesInAFullPool(ClaimFixture.Layout layout) {
-        node.create(layout, FeatureLevel.LEVEL_4);
+        node.create(layout, FeatureLevel.HIGHEST);
 
         Allocation ann = node.first.allocate("ann");
         assertThat(bng.call().getTableWanted()).isTrue();
@@ -70,7 +70,7 @@ final class SyncCasesTest {
     @ParameterizedTest
     @EnumSource(ClaimFixture.Layout.class)
     void disconnect_isRepeatedUntilTheRelease(ClaimFixture.Layout layout) {
-        node.create(layout, FeatureLevel.LEVEL_4);
+        node.create(layout, FeatureLevel.HIGHEST);
         bng.list();
         Allocation ann = node.first.allocate("ann");
         node.cluster
@@ -98,7 +98,7 @@ final class SyncCasesTest {
     @ParameterizedTest
     @EnumSource(ClaimFixture.Layout.class)
     void unchangedTable_writesNoLeaseRow(ClaimFixture.Layout layout) {
-        node.create(layout, FeatureLevel.LEVEL_4);
+        node.create(layout, FeatureLevel.HIGHEST);
         bng.call();
         Allocation ann = node.first.allocate("ann");
         Set<Byte> kinds = ConcurrentHashMap.newKeySet();
@@ -112,7 +112,7 @@ final class SyncCasesTest {
 
     @Test
     void table_freesTheAddressesOfLostReleases_inAPoolWithoutALeaseTime() {
-        node.create(ClaimFixture.Layout.POOL, FeatureLevel.LEVEL_4);
+        node.create(ClaimFixture.Layout.POOL, FeatureLevel.HIGHEST);
         node.http.delete("/api/v1/pools/p");
         node.http.pool("p", "10.0.0.0/28");
         List<Allocation> all = IntStream.range(0, 13)
@@ -121,6 +121,7 @@ final class SyncCasesTest {
         assertThat(node.fill(1)).isEmpty();
 
         bng.list(all.get(0), all.get(1), all.get(2));
+        bng.send(bng.newTable().setLast(true).addAllAsked(bng.call().getAskedList()));
 
         assertThat(node.fill(13))
                 .containsExactlyInAnyOrderElementsOf(
@@ -129,7 +130,7 @@ final class SyncCasesTest {
 
     @Test
     void table_sparesPendingSubscribersAndLaterGrants() {
-        node.create(ClaimFixture.Layout.POOL, FeatureLevel.LEVEL_4);
+        node.create(ClaimFixture.Layout.POOL, FeatureLevel.HIGHEST);
         Allocation pending = node.first.allocate("pending");
         Allocation gone = node.first.allocate("gone");
         TablePage.Builder table = bng.newTable().setLast(true).addPending("pending");
@@ -143,7 +144,7 @@ final class SyncCasesTest {
 
     @Test
     void twoProcesses_freeNothingUntilOneHasStopped() {
-        node.create(ClaimFixture.Layout.POOL, FeatureLevel.LEVEL_4);
+        node.create(ClaimFixture.Layout.POOL, FeatureLevel.HIGHEST);
         SyncCaller rival = new SyncCaller(node.cluster, "bng-1", "second");
         Allocation ann = node.first.allocate("ann");
         Allocation bob = node.first.allocate("bob");
@@ -166,8 +167,8 @@ final class SyncCasesTest {
 
     @Test
     void silenceBeyondTheLimit_makesAddressesSuspect_andATableRestoresThem() {
-        node.create(ClaimFixture.Layout.POOL, FeatureLevel.LEVEL_4);
-        node.cluster.router.expiryLimits(new ExpiryLimits(900_000, 0).at(FeatureLevel.LEVEL_4, false));
+        node.create(ClaimFixture.Layout.POOL, FeatureLevel.HIGHEST);
+        node.cluster.router.expiryLimits(new ExpiryLimits(900_000, 0).at(FeatureLevel.HIGHEST, false));
         bng.call();
         Allocation ann = node.first.allocate("ann");
         Allocation bob = node.first.allocate("bob");
@@ -178,6 +179,7 @@ final class SyncCasesTest {
         other.keepCalling(30);
         assertThat(List.of(ann, bob)).allMatch(node::isSuspect);
 
+        bng.list(ann);
         bng.list(ann);
         assertThat(node.fill(16)).contains(bob.getIp()).doesNotContain(ann.getIp());
         assertLeased(ann);

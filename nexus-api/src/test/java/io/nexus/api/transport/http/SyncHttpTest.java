@@ -35,7 +35,7 @@ final class SyncHttpTest {
 
     @BeforeEach
     void start() {
-        node.create(ClaimFixture.Layout.POOL, FeatureLevel.LEVEL_4);
+        node.create(ClaimFixture.Layout.POOL, FeatureLevel.HIGHEST);
         key = key("any", "");
     }
 
@@ -111,12 +111,12 @@ final class SyncHttpTest {
     @Test
     void tenantsWithEqualGatewayIds_doNotAffectEachOther() {
         node.http.pool("blue", "10.9.0.0/24", "\"ttl\":120");
-        post("/allocate", lease("ann", "p", "bng-1"));
         String bob = post("/api/v1/allocations", lease("bob", "blue", "bng-1")).body();
         key = key("blue", "", "blue");
         String blueToken =
                 post("/sync", "{'gateway_id':'bng-1','process_id':'blue'}").text("table_token");
         key = key("red", "bng-1", "p");
+        post("/allocate", lease("ann", "p", "bng-1"));
 
         page(blueToken, "'sessions':[]");
         assertThat(holders("p")).containsExactly("ann");

@@ -31,7 +31,7 @@ final class SyncPagesTest {
 
     @BeforeEach
     void start() {
-        node.create(ClaimFixture.Layout.POOL, FeatureLevel.LEVEL_4);
+        node.create(ClaimFixture.Layout.POOL, FeatureLevel.HIGHEST);
         node.http.pool("wide", "10.8.0.0/16");
         ann = node.first.allocate("ann");
         table = bng.newTable();

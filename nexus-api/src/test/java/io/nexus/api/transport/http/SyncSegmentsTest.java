@@ -24,7 +24,7 @@ final class SyncSegmentsTest {
 
     @BeforeEach
     void start() {
-        node.create(ClaimFixture.Layout.GROUP_ELSEWHERE, FeatureLevel.LEVEL_4);
+        node.create(ClaimFixture.Layout.GROUP_ELSEWHERE, FeatureLevel.HIGHEST);
     }
 
     @AfterEach

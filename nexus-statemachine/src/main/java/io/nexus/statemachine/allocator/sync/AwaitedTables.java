@@ -86,7 +86,7 @@ record AwaitedTables(RowOverlay rows, long nowMillis) {
     void onTable(PoolState pool, SyncRow row, RoaringBitmap units) {
         stopAwaiting(pool, each -> {
             boolean hasAll = all(each.listed(), range -> units.contains(range.first(), range.last() + 1));
-            return each.bng().equals(row.key()) && row.tablesAfter(pool.instance(), each.sinceMillis() - 1) >= (hasAll ? 1 : 2);
+            return each.bng().equals(row.key()) && row.tablesAfter(pool.instance(), each.sinceMillis()) >= (hasAll ? 1 : 2);
         });
     }
 

@@ -7,15 +7,21 @@ import io.nexus.statemachine.allocator.ClaimSegment;
 import io.nexus.statemachine.allocator.TestBng;
 import io.nexus.statemachine.allocator.TestSegment;
 import io.nexus.statemachine.command.ClaimCommand;
+import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.TableToken;
+import io.nexus.statemachine.rows.AllocationRow;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which tables and answers of a BNG may end its claims, and what the response asks of the BNG. */
 final class SyncHandlerTest {
@@ -33,6 +39,7 @@ final class SyncHandlerTest {
         pool.releaseByOperator(ann);
         assertThat(bng.call().asked()).containsExactly(ann.prefix());
 
+        rival.deny(ann);
         assertThat(rival.deny(ann).page()).isEqualTo(SyncCommand.PageResult.TAKEN);
 
         assertThat(pool.fill()).hasSize(3).doesNotContain(ann.prefix());
@@ -40,11 +47,12 @@ final class SyncHandlerTest {
     }
 
     @Test
-    void denialByTheOnlyProcess_endsTheClaim() {
+    void twoDenialsByTheOnlyProcess_endTheClaim() {
         bng.list();
         Allocation ann = bng.allocate("ann");
         pool.releaseByOperator(ann);
 
+        bng.deny(ann);
         bng.deny(ann);
 
         assertThat(pool.fill()).contains(ann.prefix());
@@ -58,11 +66,50 @@ final class SyncHandlerTest {
         TableToken early = bng.token();
         pool.loseWrites();
 
-        assertThat(bng.list(early).wantsTable()).isTrue();
+        bng.list(early);
+        assertThat(bng.call().wantsTable()).isTrue();
         assertThat(pool.isLeased(ann)).isTrue();
 
         assertThat(bng.list().wantsTable()).isFalse();
         assertThat(pool.isLeased(ann)).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevel.LEVEL_4, FeatureLevel.LEVEL_5})
+    void learningPool_givesABngNoAddressThatItNames_butServesBilling(int level) {
+        ClaimSegment pool = new ClaimSegment(level);
+        TestBng first = pool.bng("bng-1");
+        TestBng second = pool.bng("bng-2");
+        first.list();
+        first.allocate("ann");
+        pool.beginLearning();
+
+        Outcome ofBng = second.send(second.request(Identity.of("bob"), ClaimSegment.address(2), 0));
+        Outcome ofBilling = pool.segment.apply(new Command.Allocate(
+                ClaimSegment.POOL, Identity.of("joe"), TestSegment.NO_MAC, ClaimSegment.address(3), null, 0, Attachment.NONE));
+
+        assertThat(ofBng instanceof Outcome.Rejected refusal && refusal.reason() == Reason.SEGMENT_RECOVERING)
+                .isEqualTo(level == FeatureLevel.LEVEL_5);
+        assertThat(TestBng.granted(ofBilling).prefix()).isEqualTo(ClaimSegment.address(3));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevel.LEVEL_4, FeatureLevel.LEVEL_5})
+    void bngThatTakesItsSessionBackFromAStandby_getsTheLease(int level) {
+        ClaimSegment pool = new ClaimSegment(level);
+        TestBng first = pool.bng("bng-1");
+        TestBng standby = pool.bng("standby");
+        first.list();
+        Allocation ann = first.allocate("ann");
+        TableToken beforeTakeover = first.token();
+        standby.list(ann);
+        first.list(beforeTakeover, ann);
+        assertThat(((AllocationRow) pool.row(ann)).attachment().gateway()).isEqualTo("standby");
+
+        first.list(ann);
+        standby.list();
+
+        assertThat(pool.isLeased(ann)).isEqualTo(level == FeatureLevel.LEVEL_5);
     }
 
     @Test

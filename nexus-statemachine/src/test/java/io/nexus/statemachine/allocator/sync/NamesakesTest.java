@@ -1,0 +1,112 @@
+package io.nexus.statemachine.allocator.sync;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexus.statemachine.allocator.ClaimSegment;
+import io.nexus.statemachine.allocator.TestBng;
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.rows.AllocationRow;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Two callers have one gateway id and different scopes. A test with a level also shows what feature level 4 does. */
+final class NamesakesTest {
+    private final ClaimSegment pool = new ClaimSegment();
+    private final TestBng ofOperator = pool.bng("bng-1");
+    private final TestBng ofTenant = ofOperator.ofTenant(5);
+
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevel.LEVEL_4, FeatureLevel.LEVEL_5})
+    void tablesOfANamesake_freeNothing_evenWhileTheBngIsCutOff(int level) {
+        ClaimSegment pool = new ClaimSegment(level);
+        TestBng ofOperator = pool.bng("bng-1");
+        TestBng ofTenant = ofOperator.ofTenant(5);
+        ofTenant.list();
+        Allocation ann = ofTenant.allocate("ann");
+
+        for (int round = 0; round < 4; round++) {
+            ofOperator.list();
+            pool.run(30, ofOperator);
+        }
+
+        assertThat(pool.isLeased(ann)).isEqualTo(level == FeatureLevel.LEVEL_5);
+        assertThat(pool.fill().contains(ann.prefix())).isEqualTo(level == FeatureLevel.LEVEL_4);
+    }
+
+    @Test
+    void leaseOfANamesakeThatRenews_keepsItsDeadline() {
+        Allocation ann = ofTenant.allocate("ann");
+
+        ofOperator.list();
+        ofOperator.list();
+
+        assertThat(((AllocationRow) pool.row(ann)).expiresAtMillis()).isEqualTo(ann.expiresAtMillis());
+    }
+
+    @Test
+    void callsOfANamesake_keepNoClaimOfADeadBng() {
+        ofTenant.list();
+        Allocation ann = ofTenant.allocate("ann");
+
+        pool.run(ClaimSegment.SILENCE + 60, ofOperator);
+
+        assertThat(pool.isLeased(ann)).isFalse();
+    }
+
+    @Test
+    void rivalsThatBothUseThePool_freeNothingUntilOneHasStopped() {
+        ofTenant.list();
+        ofOperator.list();
+        Allocation ann = ofTenant.allocate("ann");
+        Allocation bob = ofOperator.allocate("bob");
+        for (int round = 0; round < 3; round++) {
+            ofTenant.list(ann);
+            ofOperator.list(bob);
+        }
+        assertThat(List.of(ann, bob)).allMatch(pool::isLeased);
+
+        pool.run(30, ofTenant);
+
+        assertThat(ofTenant.call().wantsTable()).isTrue();
+        ofTenant.list(ann);
+        assertThat(pool.isLeased(bob)).isFalse();
+    }
+
+    @Test
+    void bngWithAKeyOfAnotherScope_takesOverItsClaims() {
+        ofOperator.list();
+        Allocation ann = ofOperator.allocate("ann");
+        Allocation gone = ofOperator.allocate("gone");
+
+        ofTenant.list(ann);
+        pool.run(30, ofTenant);
+        ofTenant.list(ann);
+        ofTenant.deny(gone);
+
+        assertThat(pool.fill()).contains(gone.prefix()).doesNotContain(ann.prefix());
+        pool.run(ClaimSegment.SILENCE + 60, ofTenant);
+        assertThat(pool.isLeased(ann)).isTrue();
+    }
+
+    @Test
+    void learningPool_awaitsTheTablesOfBoth() {
+        TestBng other = pool.bng("bng-2");
+        Command login = other.request(Identity.of("bob"), null, 0);
+        pool.beginLearning();
+        ofOperator.list();
+        ofOperator.list();
+
+        ofTenant.list(ofTenant.inUse("ann", ClaimSegment.address(3), 1));
+        pool.run(60, ofOperator, ofTenant);
+
+        assertThat(TestBng.refused(other.send(login))).isEqualTo(Reason.SEGMENT_RECOVERING);
+        ofTenant.list(ofTenant.inUse("ann", ClaimSegment.address(3), 1));
+        assertThat(TestBng.granted(other.send(login)).prefix()).isNotEqualTo(ClaimSegment.address(3));
+    }
+}
