@@ -3996,6 +3996,29 @@ components:
         table_token: {type: string, description: The token for one table or one answer.}
         asked: {type: array, items: {type: string}, description: The addresses whose sessions the BNG should list now.}
         next_call_ms: {type: integer, description: The time until the next call without a page.}
+        result: {$ref: '#/components/schemas/TablePageResult'}
+
+    TablePageResult:
+      type: object
+      description: What has become of the sessions of the request's page. Each counts once. Needs feature level 5.
+      required: [agreed, added, conflicts, unplaced, unplaced_sessions]
+      properties:
+        agreed: {type: integer, description: The sessions that Nexus knew.}
+        added: {type: integer, description: 'The sessions that Nexus did not know, or had at another BNG.'}
+        conflicts: {type: integer, description: The sessions on the address of another subscriber.}
+        unplaced: {type: integer, description: 'The sessions that Nexus could not take, so that this page does not keep their addresses.'}
+        unplaced_sessions:
+          type: array
+          items: {$ref: '#/components/schemas/UnplacedSession'}
+          description: Up to 100 of those.
+
+    UnplacedSession:
+      type: object
+      required: [subscriber_id, ip, reason]
+      properties:
+        subscriber_id: {type: string, description: As listed.}
+        ip: {type: string, description: As listed.}
+        reason: {type: string, description: 'NO_POOL, FOREIGN_REALM, EXCLUDED, OFFERED or UNAVAILABLE. Releases may add reasons.'}
 
     SessionEnd:
       type: object

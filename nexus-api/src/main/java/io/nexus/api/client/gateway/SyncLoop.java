@@ -9,6 +9,8 @@ import io.nexus.api.v1.SessionEnd;
 import io.nexus.api.v1.SyncGatewayRequest;
 import io.nexus.api.v1.SyncGatewayResponse;
 import io.nexus.api.v1.TablePage;
+import io.nexus.api.v1.TablePageResult;
+import io.nexus.api.v1.UnplacedSession;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.HashSet;
@@ -150,12 +152,23 @@ final class SyncLoop {
                         hasOptedIn = false;
                     } else if (thrown == null) {
                         hasOptedIn = true;
+                        logUnplaced(response.getResult());
                         for (SessionEnd end : response.getEndList()) {
                             table.named(end, startedBefore).forEach(lease -> tellToEnd(lease, end.getReason()));
                         }
                     }
                 });
         return Outcome.of(call).thenApply(outcome -> needsUpgrade ? upgradeRequired() : outcome);
+    }
+
+    private void logUnplaced(TablePageResult result) {
+        if (result.getUnplacedSessionsCount() > 0) {
+            UnplacedSession first = result.getUnplacedSessions(0);
+            LOG.log(
+                    Level.WARNING,
+                    "Nexus could not place %d of the sessions in a page of %s, such as that of %s on %s (%s), so the table does not keep their addresses."
+                            .formatted(result.getUnplaced(), plainCall.getGatewayId(), first.getSubscriberId(), first.getIp(), first.getReason()));
+        }
     }
 
     private void tellToEnd(SessionLease lease, String reason) {

@@ -22,6 +22,8 @@ import io.nexus.api.v1.SyncGatewayRequest;
 import io.nexus.api.v1.SyncGatewayResponse;
 import io.nexus.api.v1.SyncServiceGrpc;
 import io.nexus.api.v1.TablePage;
+import io.nexus.api.v1.TablePageResult;
+import io.nexus.api.v1.UnplacedSession;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -32,6 +34,7 @@ import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.logging.Logger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -116,6 +119,26 @@ final class SyncingGatewayTest {
         AllocateRequest sent = allocates.take().request;
         assertThat(sent.getSynchronizes()).isTrue();
         assertThat(sent.getRequestId()).isNotEqualTo("reused");
+    }
+
+    @Test
+    void unplacedSessions_areLogged() throws Exception {
+        BlockingQueue<String> messages = new LinkedBlockingQueue<>();
+        Logger logger = Logger.getLogger(SyncingGateway.class.getName());
+        logger.setFilter(entry -> messages.add(entry.getMessage()));
+        try {
+            firstCall.answer(response().setTableWanted(true).build());
+            syncs.take()
+                    .answer(response()
+                            .setResult(TablePageResult.newBuilder()
+                                    .setUnplaced(2)
+                                    .addUnplacedSessions(UnplacedSession.newBuilder().setIp("10.0.0.2").setReason("NO_POOL")))
+                            .build());
+
+            assertThat(messages.take()).contains("could not place 2 ", "10.0.0.2 (NO_POOL)");
+        } finally {
+            logger.setFilter(null);
+        }
     }
 
     @Test

@@ -33,6 +33,8 @@ import io.nexus.api.v1.RepairPoolResponse;
 import io.nexus.api.v1.SearchResponse;
 import io.nexus.api.v1.StatusResponse;
 import io.nexus.api.v1.SyncGatewayResponse;
+import io.nexus.api.v1.TablePageResult;
+import io.nexus.api.v1.UnplacedSession;
 import io.nexus.api.v1.UsageSample;
 import io.nexus.api.v1.UsageTrend;
 import io.nexus.api.v1.VerifyProgress;
@@ -115,6 +117,8 @@ final class OpenApiSchemasTest {
                         SearchResponse.getDescriptor(),
                         StatusResponse.getDescriptor(),
                         SyncGatewayResponse.getDescriptor(),
+                        TablePageResult.getDescriptor(),
+                        UnplacedSession.getDescriptor(),
                         UsageSample.getDescriptor(),
                         UsageTrend.getDescriptor(),
                         VerifyProgress.getDescriptor(),
