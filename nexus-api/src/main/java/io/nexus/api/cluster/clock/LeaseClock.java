@@ -25,6 +25,9 @@ import org.slf4j.LoggerFactory;
  * node that starts adopts the lease clock of a running peer. It starts from the wall time only if none of its peers
  * has a lease clock. Until one of the two happens, its clock is provisional and is not sent to peers.
  *
+ * <p>After a start from the wall time, no node has measured the time since the last log entry, so a fast wall clock cannot be
+ * told from an outage. Such a start therefore counts as a forward step, whose length leases get back ({@link SegmentClocks}).
+ *
  * <p>A wall time more than seven days after the last log entry is <em>implausible</em>. The clock then starts from that
  * entry instead, so the node serves, and the missing time ends no lease and deletes no history.
  *
@@ -256,7 +259,6 @@ public final class LeaseClock implements TimestampSource {
     private void reconcile() {
         OptionalLong wallTime = wall.millis();
         if (wallTime.isEmpty()) {
-            comparedUntilMillis = Math.min(loggedMillis.getAsLong(), wall.wallMillis());
             return;
         }
         long target = wallTime.getAsLong();
@@ -280,6 +282,8 @@ public final class LeaseClock implements TimestampSource {
             established = true;
             startedFromLog = isImplausible(target);
             time = startedFromLog ? before : target;
+            // No peer has to follow this step. Without the allowance for that, only logs from before the start doubt it.
+            steppedToMillis = time - FOLLOW_MILLIS;
         }
         long reached = Math.min(target, loggedMillis.getAsLong());
         // A smaller lead may come from this node's own entries, which must not keep it from following its peers.
@@ -294,7 +298,7 @@ public final class LeaseClock implements TimestampSource {
             // A peer that stays behind may lead a log, for which this clock's lead is a step.
             recordStep(others.stream().mapToLong(peer -> peer.latest(now)).reduce(before, Math::min), time);
         }
-        if (wasEstablished ? others.size() + 1 >= wall.majority() : established || wall.knowsMajority()) {
+        if (!wasEstablished || others.size() + 1 >= wall.majority()) {
             comparedUntilMillis = time + FOLLOW_MILLIS;
         }
     }
@@ -304,7 +308,7 @@ public final class LeaseClock implements TimestampSource {
         steppedToMillis = isForward ? toMillis : Math.min(steppedToMillis, toMillis);
     }
 
-    /** The time after this clock's latest forward step, for a heartbeat reply; 0 if it has made none. */
+    /** The time after this clock's latest forward step, or shortly before its start from the wall time, for a heartbeat reply. */
     public synchronized long steppedToMillis() {
         return steppedToMillis;
     }
@@ -316,9 +320,12 @@ public final class LeaseClock implements TimestampSource {
         }
     }
 
-    /** True if this clock has made a step that a log with this time may lack, or if that log went on while this node was cut off. */
+    /**
+     * True if less real time may have passed since a log entry with this timestamp than this clock shows. That is so while the
+     * clock is provisional, if it has stepped or started since the entry, or if the log went on while this node was cut off.
+     */
     synchronized boolean mayBeAheadOf(long logMillis) {
-        return logMillis < steppedToMillis + FOLLOW_MILLIS || logMillis > comparedUntilMillis;
+        return !established || logMillis < steppedToMillis + FOLLOW_MILLIS || logMillis > comparedUntilMillis;
     }
 
     /**

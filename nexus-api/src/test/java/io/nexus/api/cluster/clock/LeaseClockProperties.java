@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.nexus.crdt.BaseSeed;
 import java.time.Duration;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,17 +16,30 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Measures after every entry how early a lease can end. Two segments change their leaders, while wall clocks step by seconds or
- * by minutes, nodes restart, the operator confirms the time, and a follower is cut off. Repeat a failure with {@code -Dseed=<n>}.
+ * by minutes, nodes restart, the operator confirms the time, and a follower is cut off. In further runs, all nodes stop
+ * and start with wrong clocks, and a segment is idle for a while. Repeat a failure with {@code -Dseed=<n>}.
  */
 final class LeaseClockProperties {
     /** A BNG's deadline has a margin of two seconds, and rounding can take one of them. */
     private static final long EARLY_MILLIS_MAX = 1_000;
+
+    /** The bounds of a downtime and of a clock's error at a start. The last is beyond what a starting node accepts. */
+    private static final long[] BOUNDS_MILLIS = {2_000, 10_000, 100_000, 2 * 86_400_000L, 20 * 86_400_000L};
 
     @Test
     void wrongWallClocks_endNoLeaseBeforeItsBngsDeadline() {
         long first = Long.getLong("seed", BaseSeed.get());
         for (long seed = first; seed < first + Integer.getInteger("nexus.seeds", 10); seed++) {
             check(seed);
+        }
+    }
+
+    @Test
+    void startsOfAllNodes_endNoLeaseBeforeItsBngsDeadline() {
+        long first = Long.getLong("seed", BaseSeed.get());
+        for (long seed = first; seed < first + Integer.getInteger("nexus.seeds", 10); seed++) {
+            Run run = new Run(seed, seed % 2 == 0);
+            check(seed, run, run::injectFaultOrStartAllNodes, 30);
         }
     }
 
@@ -117,14 +131,16 @@ final class LeaseClockProperties {
     }
 
     private static void check(long seed) {
-        check(seed, new Run(seed, false));
-        check(seed, new Run(seed, true));
+        for (Run run : List.of(new Run(seed, false), new Run(seed, true))) {
+            check(seed, run, run::injectFault, 480);
+        }
     }
 
-    private static void check(long seed, Run run) {
+    /** @param roundsMax bounds the rounds of heartbeats between two faults */
+    private static void check(long seed, Run run, Runnable fault, int roundsMax) {
         for (int step = 0; step < 30; step++) {
-            run.injectFault();
-            run.passTime();
+            fault.run();
+            run.passTime(roundsMax);
             assertThat(run.earlyMillis).as("seed %d, step %d", seed, step).isLessThanOrEqualTo(EARLY_MILLIS_MAX);
         }
     }
@@ -174,10 +190,41 @@ final class LeaseClockProperties {
             }
         }
 
+        /** The second segment may get no entry until the next fault, so that its log learns late of a start. */
+        void injectFaultOrStartAllNodes() {
+            logs[1].isIdle = random.nextBoolean();
+            if (random.nextInt(3) == 0) {
+                startAllNodes();
+            } else {
+                injectFault();
+            }
+        }
+
+        /** The wall clocks have one common error, or each has its own. A node that is cut off wins no election. */
+        private void startAllNodes() {
+            long downMillis = 1_000 + random.nextLong(randomBoundMillis());
+            cluster.skip(Duration.ofMillis(downMillis));
+            long range = randomBoundMillis();
+            long common = random.nextLong(-range, range);
+            boolean isCommon = random.nextBoolean();
+            for (int node = 0; node < size; node++) {
+                cluster.node(node).wallOffsetMillis = isCommon ? common : random.nextLong(-range, range);
+                cluster.node(node).restart();
+            }
+            for (Log log : logs) {
+                log.idleMillis += downMillis;
+                log.leader = random.nextInt(cluster.node(size - 1).reachable ? size : size - 1);
+            }
+        }
+
+        private long randomBoundMillis() {
+            return BOUNDS_MILLIS[random.nextInt(BOUNDS_MILLIS.length)];
+        }
+
         /** The nodes send their heartbeats in turn. A node can lead once it has sent a round. */
-        void passTime() {
+        void passTime(int roundsMax) {
             long turnMillis = HEARTBEAT_MILLIS / size;
-            int turns = size * (4 + random.nextInt(480));
+            int turns = size * (4 + random.nextInt(roundsMax));
             for (int turn = 0; turn < turns; turn++) {
                 cluster.skip(Duration.ofMillis(turnMillis));
                 int candidate = random.nextInt(size);
@@ -201,9 +248,12 @@ final class LeaseClockProperties {
             for (int segment = 0; segment < SEGMENTS; segment++) {
                 Log log = logs[segment];
                 LeaseClockSimulation.Node leader = cluster.node(log.leader);
+                log.idleMillis += elapsedMillis;
+                if (log.isIdle) {
+                    continue;
+                }
                 long stamp = leader.stamp(segment);
                 long skipped = cluster.skippedMillis(segment);
-                log.idleMillis += elapsedMillis;
                 leader.clock().clusterWallMillis().ifPresent(wall -> log.append(stamp, skipped));
                 earlyMillis = Math.max(earlyMillis, (long) log.gainMillis);
             }
@@ -212,6 +262,7 @@ final class LeaseClockProperties {
 
     private static final class Log {
         int leader;
+        boolean isIdle;
         long idleMillis;
 
         /** How much more than 101 % of real time has passed in the log, for the lease that fares worst. */

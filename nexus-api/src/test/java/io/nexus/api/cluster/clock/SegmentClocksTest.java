@@ -101,9 +101,19 @@ final class SegmentClocksTest {
     }
 
     @Test
-    void outageWithRightClocks_isNoStep() {
+    void gapBeforeTheStart_isAStep() {
         logs[0] -= HOUR;
         leaseClock.setPeers(List.of());
+        assertThat(clocks.stamp(0, 0)).hasValue(new Stamp(wallMillis, new ExpiryCommand.SkipTime(logs[0])));
+    }
+
+    @Test
+    void gapThatTheNodeHasMeasured_isNoStep() {
+        for (int second = 0; second < 3_600; second++) {
+            leaseClock.setPeers(List.of());
+            elapsedMillis += 1_000;
+            wallMillis += 1_000;
+        }
         assertThat(clocks.stamp(0, 0)).hasValue(new Stamp(wallMillis, null));
     }
 
