@@ -157,15 +157,18 @@ public final class SegmentClocks implements TimestampSource {
         private long baseLeaseMillis;
         private long baseNanos;
         private long latestMillis;
+        private long latestLeaseMillis;
 
         long advance(long loggedMillis, long leaseMillis, long nowNanos) {
-            if (loggedMillis > latestMillis) { // another clock stamped that entry
-                baseMillis = loggedMillis;
+            // Another clock has stamped the log, or the lease clock has stepped back, which must not stop this one.
+            if (loggedMillis > latestMillis || leaseMillis < latestLeaseMillis) {
+                baseMillis = Math.max(loggedMillis, latestMillis);
                 baseLeaseMillis = leaseMillis;
                 baseNanos = nowNanos;
             }
+            latestLeaseMillis = leaseMillis;
             long elapsed = TimeUnit.NANOSECONDS.toMillis(nowNanos - baseNanos);
-            // The lease clock may have stepped.
+            // The lease clock may have stepped forward.
             long advanced = Math.max(elapsed / 10, Math.min(elapsed, leaseMillis - baseLeaseMillis));
             latestMillis = Math.max(latestMillis, baseMillis + advanced / 2);
             return latestMillis;

@@ -111,6 +111,31 @@ final class LeaseClockProperties {
         }
     }
 
+    /** A former leader recognizes another leader's entries by their timestamps, so a log's time must never stand still. */
+    @Test
+    void logThatIsAhead_keepsRunningWhenItsLeadersClockStepsBack() {
+        LeaseClockSimulation cluster = new LeaseClockSimulation(3);
+        cluster.run(Duration.ofSeconds(5));
+        LeaseClockSimulation.Node node = cluster.node(2);
+        node.reachable = false;
+        node.wallOffsetMillis = Duration.ofHours(2).toMillis();
+        node.restart();
+        cluster.run(Duration.ofSeconds(5));
+        node.stamp(0);
+        node.wallOffsetMillis = Duration.ofHours(1).toMillis();
+        node.restart();
+        for (int second = 0; second < 60; second++) {
+            cluster.run(Duration.ofSeconds(1));
+            node.stamp(0);
+        }
+        node.reachable = true;
+        cluster.run(Duration.ofSeconds(1));
+        long before = node.stamp(0);
+        cluster.run(Duration.ofSeconds(10));
+
+        assertThat(node.stamp(0) - before).isCloseTo(5_000, within(100L));
+    }
+
     @Test
     void stepThatWasUndone_isNotReportedByTheNextLeader() {
         LeaseClockSimulation cluster = new LeaseClockSimulation(3);
