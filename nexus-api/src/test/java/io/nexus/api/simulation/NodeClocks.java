@@ -10,8 +10,11 @@ import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.storage.NodeStore;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
@@ -21,10 +24,15 @@ final class NodeClocks {
     private final Run run;
     private final EventLoop loop;
     private final NodeStore store;
+    private final Set<Integer> stampedSinceStart = new HashSet<>();
+    private final List<Gap> gapsAtStarts = new ArrayList<>();
     private LeaseClock lease;
     private SegmentClocks segments;
     private long errorMillis;
     private long wrongUntilMillis;
+
+    /** The time between a segment's last entry before a start of all nodes and its first entry afterwards. */
+    private record Gap(int segment, long fromMillis, long toMillis) {}
 
     NodeClocks(Run run, NodeStore store) {
         this.run = run;
@@ -52,6 +60,7 @@ final class NodeClocks {
                 this::loggedMillis,
                 (segment, key) -> store.segment(segment).get(key));
         lease.setPeers(List.of());
+        stampedSinceStart.clear();
     }
 
     private long loggedMillis(int segment) {
@@ -81,7 +90,16 @@ final class NodeClocks {
     }
 
     TimestampSource.Stamp stamp(int segment) {
+        if (stampedSinceStart.add(segment) && loggedMillis(segment) > 0) {
+            gapsAtStarts.add(new Gap(segment, loggedMillis(segment), loop.now()));
+        }
         return segments.stamp(segment, 0).orElseThrow();
+    }
+
+    /** True if no node has measured this time for the segment, so that its history may warn of a wrong clock. */
+    boolean isInGapAtStart(int segment, long millis) {
+        return gapsAtStarts.stream()
+                .anyMatch(gap -> gap.segment == segment && gap.fromMillis <= millis && millis < gap.toMillis);
     }
 
     /** Runs a round of heartbeats, and returns what the segment's leader then proposes about its clock. */

@@ -141,6 +141,8 @@ final class TrueHistory implements Observer {
             answer.warnings().stream()
                     .map(warning -> warning.doubt())
                     .filter(doubt -> doubt.fromMillis() <= millis - slack && millis + slack < doubt.toMillis())
+                    .filter(doubt -> doubt.kind() != Doubt.Kind.MISDATED
+                            || !cluster.clocks.isInGapAtStart(use.pool.segment(), millis))
                     .forEach(doubt -> report(Kind.NEEDLESS_WARNING, exemptionOf(doubt, use), use, millis, doubt));
         }
     }
