@@ -3,6 +3,7 @@ import asyncio
 import tempfile
 import unittest
 from pathlib import Path
+from unittest.mock import AsyncMock, Mock, patch
 
 from bng import PAGE_SIZE, Bng, CallError
 from nexus.v1.allocation_pb2 import AllocateResponse, Allocation
@@ -68,6 +69,35 @@ class BngTest(unittest.IsolatedAsyncioTestCase):
         answer(SyncGatewayResponse(table_token="table", asked=["192.0.2.9"]))
         page = (await self.next_call())[0].table
         self.assertEqual((page.token, page.last, page.asked, len(page.sessions), page.pending), ("table", True, ["192.0.2.9"], 0, ["bob"]))
+
+    async def test_timer_logs_any_error_and_calls_again(self):
+        self.enterContext(patch("bng.RETRY_SECONDS", 0))
+        self.bng.sync = AsyncMock(side_effect=[ValueError("unexpected"), CallError("NO_LEADER"), asyncio.CancelledError])
+        with self.assertLogs("bng") as logs, self.assertRaises(asyncio.CancelledError):
+            await self.bng.run()
+        self.assertEqual(len(logs.records), 2)
+
+    async def test_failed_on_end_keeps_its_session_and_blocks_no_other(self):
+        await self.connect_ann()
+        other = {**LEASE, "subscriber_id": "bob", "ip": "192.0.2.3"}
+        self.bng.sessions[BOB] = self.bng.sessions[ANN]._replace(allocation=Allocation(**other))
+        self.bng.on_end = Mock(side_effect=[OSError("line card"), None])
+        _task, _, answer = await self.start(self.bng.run())
+        with self.assertLogs("bng"):
+            answer(SyncGatewayResponse(end=[*END.end, SessionEnd(**other, reason="MOVED")], table_wanted=True))
+            release, answer = await self.next_call()
+        answer(None)
+        page = (await self.next_call())[0].table
+        self.assertEqual((release.subscriber_id, [session.subscriber_id for session in page.sessions]), ("bob", ["ann"]))
+
+    async def test_failed_save_does_not_block_the_table(self):
+        await self.connect_ann()
+        self.bng.save = Mock(side_effect=OSError("disk full"))
+        _task, _, answer = await self.start(self.bng.run())
+        with self.assertLogs("bng"):
+            answer(SyncGatewayResponse(end=END.end, table_wanted=True))
+            page = (await self.next_call())[0].table
+        self.assertEqual((page.last, len(page.sessions)), (True, 0))
 
     async def test_pages_show_one_instant(self):
         await self.connect_ann()
