@@ -15,7 +15,8 @@ public record HistoryWarning(String poolId, Doubt doubt) {
                 : Instant.ofEpochMilli(doubt.toMillis()).toString();
         String cause = switch (doubt.kind()) {
             case LOST_WRITES -> "a restore or recovery may have lost sessions and their ends";
-            case MISDATED -> "a clock was wrong or a report was replayed, so entries may be misdated";
+            case MISDATED ->
+                "the cluster was off, a clock was wrong or a report was replayed, so entries may be misdated";
             case SUSPECT -> "no Stop or release proved the end of an earlier session, which may have kept the address";
             case RESTORING -> "a restore has not loaded all entries yet";
         };
