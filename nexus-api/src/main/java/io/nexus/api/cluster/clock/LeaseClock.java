@@ -25,8 +25,9 @@ import org.slf4j.LoggerFactory;
  * node that starts adopts the lease clock of a running peer. It starts from the wall time only if none of its peers
  * has a lease clock. Until one of the two happens, its clock is provisional and is not sent to peers.
  *
- * <p>After a start from the wall time, no node has measured the time since the last log entry, so a fast wall clock cannot be
- * told from an outage. Such a start therefore counts as a forward step, whose length leases get back ({@link SegmentClocks}).
+ * <p>After a start from the wall time, no node has measured the time since the last log entry, so a fast wall
+ * clock cannot be told from an outage. Such a start therefore counts as a forward step, whose length leases get back
+ * ({@link SegmentClocks}).
  *
  * <p>A wall time more than seven days after the last log entry is <em>implausible</em>. The clock then starts from that
  * entry instead, so the node serves, and the missing time ends no lease and deletes no history.
@@ -282,7 +283,8 @@ public final class LeaseClock implements TimestampSource {
             established = true;
             startedFromLog = isImplausible(target);
             time = startedFromLog ? before : target;
-            // No peer has to follow this step. Without the allowance for that, only logs from before the start doubt it.
+            // mayBeAheadOf adds the time that peers need to follow a step. No peer lags behind a start, so that time
+            // is subtracted here. Otherwise a failover soon after the start would state a needless step.
             steppedToMillis = time - FOLLOW_MILLIS;
         }
         long reached = Math.min(target, loggedMillis.getAsLong());
@@ -308,7 +310,7 @@ public final class LeaseClock implements TimestampSource {
         steppedToMillis = isForward ? toMillis : Math.min(steppedToMillis, toMillis);
     }
 
-    /** The time after this clock's latest forward step, or shortly before its start from the wall time, for a heartbeat reply. */
+    /** The time of this clock's latest forward step, for a heartbeat reply. A start from the wall time is one. */
     public synchronized long steppedToMillis() {
         return steppedToMillis;
     }
@@ -321,8 +323,9 @@ public final class LeaseClock implements TimestampSource {
     }
 
     /**
-     * True if less real time may have passed since a log entry with this timestamp than this clock shows. That is so while the
-     * clock is provisional, if it has stepped or started since the entry, or if the log went on while this node was cut off.
+     * True if less real time may have passed since a log entry with this timestamp than this clock shows. That is
+     * so while the clock is provisional, if it has stepped or started since the entry, or if the log went on while this
+     * node was cut off.
      */
     synchronized boolean mayBeAheadOf(long logMillis) {
         return !established || logMillis < steppedToMillis + FOLLOW_MILLIS || logMillis > comparedUntilMillis;

@@ -17,8 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Joins the clocks of three nodes to a real engine, in which a BNG holds the only address of a pool. The nodes then start
- * with fast clocks, and each test measures in real time when a new subscriber gets that address.
+ * Joins the clocks of three nodes to a real engine, in which a BNG holds the only address of a pool. The nodes then
+ * start with fast clocks, and each test measures in real time when a new subscriber gets that address.
  */
 final class FastClockAtStartTest {
     private static final int NODES = 3;

@@ -111,7 +111,7 @@ final class LeaseClockProperties {
         }
     }
 
-    /** A former leader recognizes another leader's entries by their timestamps, so a log's time must never stand still. */
+    /** A former leader recognizes another leader's entries by their timestamps, so these must keep advancing. */
     @Test
     void logThatIsAhead_keepsRunningWhenItsLeadersClockStepsBack() {
         LeaseClockSimulation cluster = new LeaseClockSimulation(3);
