@@ -7,7 +7,7 @@ from unittest.mock import AsyncMock, Mock, patch
 
 from bng import PAGE_SIZE, Bng, CallError
 from nexus.v1.allocation_pb2 import AllocateResponse, Allocation
-from nexus.v1.sync_pb2 import SessionEnd, SyncGatewayResponse
+from nexus.v1.sync_pb2 import SessionEnd, SyncGatewayResponse, TablePageResult, UnplacedSession
 
 ANN, BOB = ("ann", "lab"), ("bob", "lab")
 LEASE = {"subscriber_id": "ann", "pool_id": "lab", "ip": "192.0.2.2"}
@@ -69,6 +69,13 @@ class BngTest(unittest.IsolatedAsyncioTestCase):
         answer(SyncGatewayResponse(table_token="table", asked=["192.0.2.9"]))
         page = (await self.next_call())[0].table
         self.assertEqual((page.token, page.last, page.asked, len(page.sessions), page.pending), ("table", True, ["192.0.2.9"], 0, ["bob"]))
+
+    async def test_unplaced_sessions_are_logged(self):
+        task, _, answer = await self.start(self.bng.sync())
+        answer(SyncGatewayResponse(result=TablePageResult(unplaced=2, unplaced_sessions=[UnplacedSession(ip="192.0.2.2", reason="NO_POOL")])))
+        with self.assertLogs("bng", "WARNING") as logged:
+            await task
+        self.assertRegex(logged.output[0], "place 2 sessions.*NO_POOL")
 
     async def test_timer_logs_any_error_and_calls_again(self):
         self.enterContext(patch("bng.RETRY_SECONDS", 0))

@@ -10,6 +10,11 @@ class Level4SegmentRules extends SegmentRules {
     }
 
     @Override
+    public boolean creditsStepsToSilence() {
+        return false;
+    }
+
+    @Override
     public boolean delaysNamedAddresses() {
         return false;
     }

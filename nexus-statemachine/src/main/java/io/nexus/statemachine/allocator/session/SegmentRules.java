@@ -17,6 +17,11 @@ public class SegmentRules {
         return true;
     }
 
+    /** The time that a clock step has skipped is no silence of a BNG that synchronizes, because it may never have passed. */
+    public boolean creditsStepsToSilence() {
+        return true;
+    }
+
     /** While a pool learns, a BNG's new session waits even if its request names an address. */
     public boolean delaysNamedAddresses() {
         return true;

@@ -270,6 +270,11 @@ public final class ExpiryGuard {
         return (current == null ? ExpiryLimits.DEFAULT : current.limits()).silenceMillis();
     }
 
+    /** Returns how long a BNG that synchronizes has been silent if it last called at this time. */
+    public long silentMillis(long calledAtMillis) {
+        return nowMillis - calledAtMillis - (rules().creditsStepsToSilence() ? clockSteps.skippedSince(calledAtMillis) : 0);
+    }
+
     /** True if a request must leave alone a lease that has passed its deadline. */
     public boolean keeps(PoolState pool, AllocationRow lease) {
         return isShortenedByStep(lease) || awaitsHolder(pool, lease);

@@ -137,7 +137,7 @@ final class ClaimSweeper {
         for (String gateway : pool.bngs().claims().synchronizing()) {
             BngRow bng = pool.bngTable().get(Bng.ofApi(gateway));
             if (bng != null
-                    && now - bng.heard().untilMillis()
+                    && transaction.guard().silentMillis(bng.heard().untilMillis())
                             > Math.max(
                                     guard.limits().silenceMillis() + BngRow.PRECISION_MILLIS,
                                     SyncCommand.OUTAGE_MILLIS)) {

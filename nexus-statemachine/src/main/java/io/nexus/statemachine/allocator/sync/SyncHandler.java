@@ -10,6 +10,7 @@ import io.nexus.statemachine.allocator.lease.RenewHandler;
 import io.nexus.statemachine.allocator.recovery.LearningHandler;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.CommandDeduplicator;
+import io.nexus.statemachine.allocator.state.ExpiryGuard;
 import io.nexus.statemachine.allocator.state.PoolState;
 import io.nexus.statemachine.allocator.state.Rejections;
 import io.nexus.statemachine.allocator.state.RowOverlay;
@@ -94,19 +95,20 @@ public final class SyncHandler {
                 || !transaction.rules().tracksClaims()) {
             return;
         }
-        long silenceMillis = Math.max(TableReceiver.TOKEN_MILLIS_MAX, transaction.guard().silenceMillis());
+        ExpiryGuard guard = transaction.guard();
+        long silenceMillis = Math.max(TableReceiver.TOKEN_MILLIS_MAX, guard.silenceMillis());
         for (SyncRow row : List.copyOf(rows.all())) {
             if (row.current().pages() > 0 && now - row.current().token().atMillis() > TableReceiver.TOKEN_MILLIS_MAX) {
                 rows.close(row, Phase.VOID);
-            } else if (row.current().pages() == 0 && (now - row.caller().calledAtMillis() > silenceMillis || isUnneeded(row))) {
+            } else if (row.current().pages() == 0 && (guard.silentMillis(row.caller().calledAtMillis()) > silenceMillis || isUnneeded(row))) {
                 rows.remove(row);
             }
         }
         for (PoolState pool : state.pools.values()) {
             parts.sweeper.endSilent(pool);
-            parts.awaited.stopAwaiting(pool, each -> pool.isSealed() || now - each.sinceMillis() > silenceMillis);
+            parts.awaited.stopAwaiting(pool, each -> pool.isSealed() || guard.silentMillis(each.sinceMillis()) > silenceMillis);
         }
-        transaction.guard().endCommand();
+        guard.endCommand();
     }
 
     /** True for a silent BNG that has no session. Its row would use up one of the limited places, as with a pod's changing name. */

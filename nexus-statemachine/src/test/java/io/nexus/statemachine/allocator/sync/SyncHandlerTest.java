@@ -8,6 +8,7 @@ import io.nexus.statemachine.allocator.TestBng;
 import io.nexus.statemachine.allocator.TestSegment;
 import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.SyncCommand;
@@ -110,6 +111,24 @@ final class SyncHandlerTest {
         standby.list();
 
         assertThat(pool.isLeased(ann)).isEqualTo(level == FeatureLevel.LEVEL_5);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevel.LEVEL_4, FeatureLevel.LEVEL_5})
+    void timeThatAClockStepSkips_isNoSilence(int level) {
+        ClaimSegment pool = new ClaimSegment(level);
+        TestBng bng = pool.bng("bng-1");
+        bng.list();
+        Allocation ann = bng.allocate("ann");
+        long from = pool.segment.clock;
+        pool.segment.pass(ClaimSegment.SILENCE);
+        pool.segment.apply(new ExpiryCommand.SkipTime(from));
+
+        pool.run(600);
+        assertThat(pool.isLeased(ann)).isEqualTo(level == FeatureLevel.LEVEL_5);
+
+        pool.run(ClaimSegment.SILENCE);
+        assertThat(pool.isLeased(ann)).isFalse();
     }
 
     @Test
