@@ -13,9 +13,11 @@ import org.jspecify.annotations.Nullable;
  * @param all in the order of their grants
  * @param firstGeneration the lease's generation before it moved between BNGs
  * @param isProvisioned somebody other than a BNG has created the lease, so it outlasts its claims
+ * @param overridesReservation the lease was created for a session that already used the address, although the address was reserved
+ *     for somebody else. No other lease may contradict a reservation. Needs feature level 5.
  */
 @Internal
-public record Claims(List<Claim> all, int firstGeneration, boolean isProvisioned) {
+public record Claims(List<Claim> all, int firstGeneration, boolean isProvisioned, boolean overridesReservation) {
     /** The most claims in a row. One of them stands for any further ones. */
     public static final int MAX = 8;
 
@@ -24,6 +26,15 @@ public record Claims(List<Claim> all, int firstGeneration, boolean isProvisioned
 
     public Claims {
         all = List.copyOf(all);
+    }
+
+    public Claims(List<Claim> all, int firstGeneration, boolean isProvisioned) {
+        this(all, firstGeneration, isProvisioned, false);
+    }
+
+    /** True if a row can store these claims only from feature level 5 on. */
+    public boolean needLevel5() {
+        return overridesReservation || has(claim -> claim.end() == Claim.End.UNLISTED_ONCE);
     }
 
     public boolean isNone() {
@@ -81,11 +92,15 @@ public record Claims(List<Claim> all, int firstGeneration, boolean isProvisioned
     }
 
     public Claims withAll(List<Claim> next) {
-        return new Claims(next, firstGeneration, isProvisioned);
+        return new Claims(next, firstGeneration, isProvisioned, overridesReservation);
     }
 
     public Claims provisioned(boolean is) {
-        return new Claims(all, firstGeneration, is);
+        return new Claims(all, firstGeneration, is, overridesReservation);
+    }
+
+    public Claims overridingReservation() {
+        return new Claims(all, firstGeneration, isProvisioned, true);
     }
 
     /** Returns the claims as they come from another log, whose positions mean nothing here. */

@@ -174,7 +174,7 @@ public record LeaseUsage(
 
     /** The lowest feature level at which a row may store this. */
     public int requiredFeatureLevel() {
-        if (claims.has(claim -> claim.end() == Claim.End.UNLISTED_ONCE)) {
+        if (claims.needLevel5()) {
             return FeatureLevel.LEVEL_5;
         }
         if (!claims.isNone() || ListingMark.untilMillis(this) != 0) {

@@ -13,13 +13,16 @@ import java.util.List;
  * Encodes the {@link Claims} of an {@link AllocationRow}. Part of the durable format.
  *
  * <pre>
- * claims | first generation | is provisioned: bool | count | claims... |        numbers are vints
+ * claims | first generation | flags: u8 | count | claims... |        numbers are vints
+ *        flags: bit 0 is provisioned, bit 1 overrides a reservation
  * claim  | flags | first generation | generation | incarnation | seq | granted - allocated: svint |
  *        | [gateway | circuit | mac | lease time | expires at] | [subscriber | duid | iaid: u32] |
  *        flags: bits 0-2 state, bits 3-5 end, bit 6 is a repeat, bit 7 differs from the row, bit 8 has another holder
  * </pre>
  */
 final class ClaimsCodec {
+    private static final int IS_PROVISIONED = 0x01;
+    private static final int OVERRIDES_RESERVATION = 0x02;
     private static final int STATE_MASK = 0x07;
     private static final int END_SHIFT = 3;
     private static final int END_MASK = 0x07;
@@ -34,7 +37,8 @@ final class ClaimsCodec {
     static void write(ByteWriter out, AllocationRow row) {
         Claims claims = row.claims();
         out.vint(claims.firstGeneration())
-                .bool(claims.isProvisioned())
+                .u8((claims.isProvisioned() ? IS_PROVISIONED : 0)
+                        | (claims.overridesReservation() ? OVERRIDES_RESERVATION : 0))
                 .vint(claims.all().size());
         for (Claim claim : claims.all()) {
             Claim.Grant grant = claim.grant();
@@ -62,13 +66,17 @@ final class ClaimsCodec {
 
     static Claims read(ByteReader in, AllocationRow row) {
         int firstGeneration = in.vint(Integer.MAX_VALUE);
-        boolean isProvisioned = in.bool();
+        int flags = in.u8();
+        if (flags > (IS_PROVISIONED | OVERRIDES_RESERVATION)) {
+            throw in.malformed("the claims of a lease have unknown flags " + flags);
+        }
         if (firstGeneration == 0) {
             throw in.malformed("the claims of a lease have no generation");
         }
         Claim[] all = new Claim[in.vint(Claims.MAX)];
         Arrays.setAll(all, i -> readClaim(in, row));
-        return new Claims(List.of(all), firstGeneration, isProvisioned);
+        return new Claims(
+                List.of(all), firstGeneration, (flags & IS_PROVISIONED) != 0, (flags & OVERRIDES_RESERVATION) != 0);
     }
 
     private static Claim readClaim(ByteReader in, AllocationRow row) {

@@ -189,6 +189,13 @@ final class SessionCodecTest {
     }
 
     @Test
+    void leaseThatOverridesAReservation_needsFeatureLevelFive() {
+        Claims claims = new Claims(List.of(), 1, false).overridingReservation();
+
+        assertThat(PLAIN.withClaims(claims).usage().requiredFeatureLevel()).isEqualTo(FeatureLevel.LEVEL_5);
+    }
+
+    @Test
     void restartOfLevelTwo_needsAnEventTime() {
         ByteBuffer bytes = ByteBuffer.wrap(HEX.parseHex("026b01" + BNG_BYTES + "00020300"));
 

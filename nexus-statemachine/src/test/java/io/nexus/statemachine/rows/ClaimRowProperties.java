@@ -31,6 +31,7 @@ final class ClaimRowProperties {
                             .limit(random.nextInt(Claims.MAX + 1))
                             .toList(),
                     1 + random.nextInt(99),
+                    random.nextBoolean(),
                     random.nextBoolean());
             AllocationRow lease = LEASE.withClaims(claims);
             Suspicion suspicion = new Suspicion(

@@ -20,7 +20,6 @@ import io.nexus.statemachine.command.RestoreCommand.PlacePool;
 import io.nexus.statemachine.command.RestoreCommand.RestoreRows;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.BlockLayout;
-import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.LeftOut;
 import io.nexus.statemachine.model.PoolEntry;
@@ -263,7 +262,7 @@ public final class PoolRestorer {
             }
             UnitRow unit = UnitRow.decode(Objects.requireNonNull(row.value()));
             Suspicion suspicion = unit.suspicion();
-            if (unit.claims().has(claim -> claim.end() == Claim.End.UNLISTED_ONCE)) {
+            if (unit.claims().needLevel5()) {
                 return FeatureLevel.LEVEL_5;
             }
             boolean isOfLevel4 = suspicion != null

@@ -161,7 +161,12 @@ final class ListedSessionWriter {
         if (row != null && (target.isAllocated() || row.suspicion() != null)) {
             Claims ofRow = next.changing(any -> true, each -> each.moved(session.holder, row.holder()));
             leaseClaims.writeAny(
-                    target, new Claims(ofRow.all(), Math.max(1, next.firstGeneration()), next.isProvisioned()));
+                    target,
+                    new Claims(
+                            ofRow.all(),
+                            Math.max(1, next.firstGeneration()),
+                            next.isProvisioned(),
+                            next.overridesReservation()));
         } else if (pool.hasCausalLengthLeft() && !ReleasePolicy.isStrictQuarantine(target.former())) {
             // Only the end of a lease makes an address suspect, so the session gets a lease of no duration.
             AllocationRow lease = lease(transaction.clockMillis());
