@@ -115,7 +115,8 @@ final class AuditedPool {
                 claimant);
         if (row instanceof AllocationRow allocation) {
             findings.check(
-                    claimant.is(allocation.holder(), allocation.mac()),
+                    claimant.is(allocation.holder(), allocation.mac())
+                            || allocation.claims().overridesReservation(),
                     Kind.RESERVATION,
                     "%s is reserved for %s but held by %s",
                     describe(unit),

@@ -25,7 +25,10 @@ public record Violation(Kind kind, String detail) {
         OWNER(Remedy.STOP),
         /** A subscriber has more allocations than its pool allows. */
         LIMIT(Remedy.REPORT),
-        /** A unit is held by one subscriber but reserved for another, or a claimant has two reservations. */
+        /**
+         * A unit is held by one subscriber but reserved for another, and its lease does not record that it overrides the
+         * reservation. Or a claimant has two reservations.
+         */
         RESERVATION(Remedy.STOP),
         /** A causal length exceeds what the pool can have issued. */
         CAUSAL_LENGTH(Remedy.STOP),

@@ -8,6 +8,7 @@ import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Claimant;
+import io.nexus.statemachine.model.Claims;
 import io.nexus.statemachine.model.EndReason;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolTerms;
@@ -142,6 +143,20 @@ class SegmentAuditTest {
         assertStops(Kind.RESERVATION);
         corrupt(RowKeys.reservation(1, 40), new ReservationRow(other, 7).encode());
         assertThat(store.audit().counts()).containsEntry(Kind.RESERVATION, 2L);
+    }
+
+    @Test
+    void leaseWithClaimsOnAnotherSubscribersReservation_passesOnlyIfItRecordsTheOverride() {
+        byte[] key = keyOf("sub-3");
+        AllocationRow row = AllocationRow.decode(store.segment.get(key));
+        Claims claims = new Claims(List.of(), row.generation(), false);
+        corrupt(RowKeys.reservation(1, RowKeys.unit(key)), new ReservationRow(Claimant.subscriber("joe"), 7).encode());
+
+        corrupt(key, row.withClaims(claims).encode());
+        assertStops(Kind.RESERVATION);
+
+        corrupt(key, row.withClaims(claims.overridingReservation()).encode());
+        assertThat(store.audit().counts()).doesNotContainKey(Kind.RESERVATION);
     }
 
     @Test
