@@ -115,8 +115,7 @@ final class AuditedPool {
                 claimant);
         if (row instanceof AllocationRow allocation) {
             findings.check(
-                    claimant.is(allocation.holder(), allocation.mac())
-                            || allocation.claims().overridesReservation(),
+                    allocation.mayHaveAddressOf(claimant),
                     Kind.RESERVATION,
                     "%s is reserved for %s but held by %s",
                     describe(unit),

@@ -10,6 +10,7 @@ import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Claim;
+import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Claims;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
@@ -182,6 +183,12 @@ public record AllocationRow(
     @Internal
     public Claims claims() {
         return usage.claims();
+    }
+
+    /** True if this lease may exist on an address that is reserved for the claimant. */
+    @Internal
+    public boolean mayHaveAddressOf(Claimant claimant) {
+        return claimant.is(holder(), mac()) || claims().overridesReservation();
     }
 
     /** True if the lease has no deadline because its BNG synchronizes. */

@@ -2,10 +2,16 @@ package io.nexus.statemachine.compat;
 
 import static io.nexus.statemachine.compat.RadiusSession.BNG_2;
 import static io.nexus.statemachine.compat.RadiusSession.SECOND_LINE;
+import static io.nexus.statemachine.compat.ScenarioPool.ADDRESS;
 import static io.nexus.statemachine.compat.ScenarioPool.OTHER_ADDRESS;
 import static io.nexus.statemachine.compat.ScenarioPool.TTL_SECONDS;
 
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.StaticCommand;
+import io.nexus.statemachine.model.Claim;
+import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.StaticOrigin;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -23,6 +29,7 @@ final class LostTableScenarios {
                         Scenario.logs("listed-lost-lease", LostTableScenarios::listedLostLease),
                         Scenario.logs("listed-with-recurring-generation", LostTableScenarios::recurringGeneration),
                         Scenario.logs("listed-with-higher-rival", LostTableScenarios::contestedByHigherGeneration),
+                        Scenario.logs("in-use-on-reserved-address", LostTableScenarios::onReservedAddress),
                         Scenario.logs("listed-beside-second-line", LostTableScenarios::besideSecondLine))
                 .flatMap(Function.identity());
     }
@@ -129,6 +136,32 @@ final class LostTableScenarios {
         bng.finishTable(contested);
         s.maybe(pool::endDistrust);
         new SyncingBng(pool, "bng-2").sendTable(owner);
+    }
+
+    /** The restored rows reserve jane's address for john. Her BNG lists or reclaims her session, and john asks for an address. */
+    private static void onReservedAddress(Scenario s) {
+        ScenarioPool pool = ScenarioPool.open(s);
+        ApiSession session = pool.syncingSession();
+        ApiSession john = session.of("john").at("bng-2");
+        john.namesAddress = false;
+        john.mac = Claim.octetsOf(2);
+        s.oneStepOf(
+                () -> pool.reserveFor("john"),
+                () -> pool.script().apply(new Command.Reserve(pool.instance(), ADDRESS, Claimant.mac(john.mac))),
+                () -> pool.script().apply(new StaticCommand.Add(pool.instance(), ADDRESS, "john", StaticOrigin.REPLY)));
+        s.maybe(john::allocate);
+        session.assumeLostGrant(50);
+        pool.loseWrites();
+        s.maybe(john::renew);
+        s.oneStepOf(
+                () -> new SyncingBng(pool, "bng-1").sendTable(session),
+                session::reclaim,
+                () -> session.at("").reclaim());
+        s.maybe(pool::restore);
+        pool.endLearning();
+        john.allocate();
+        s.maybe(() -> session.mac = Claim.octetsOf(3));
+        s.oneStepOf(session::release, session::allocate, session::releaseByOperator);
     }
 
     /**

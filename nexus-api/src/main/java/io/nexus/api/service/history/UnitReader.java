@@ -215,8 +215,21 @@ public final class UnitReader {
                 : effective instanceof FormerRow former
                         ? describeFormer(former, clockMillis(pool))
                         : describeUnused(pool, unit, claimant);
+        boolean isOverridden = effective instanceof AllocationRow lease
+                && claimant != null
+                && !claimant.is(lease.holder(), lease.mac());
+        String overridden = isOverridden
+                ? "; this session was already using the address, so the reservation for " + claimant
+                        + " applies only after the lease has ended"
+                : "";
         String block = effective instanceof AllocationRow lease
-                ? BlockText.of(store.segment(pool.segment()), pool, unit, lease, claimant != null, clockMillis(pool))
+                ? BlockText.of(
+                        store.segment(pool.segment()),
+                        pool,
+                        unit,
+                        lease,
+                        claimant != null && !isOverridden,
+                        clockMillis(pool))
                 : "";
         return new UnitView(
                 pool.spec().id(),
@@ -227,7 +240,7 @@ public final class UnitReader {
                 claimant,
                 description.sinceMillis,
                 description.untilMillis,
-                description.explanation + block + describeStatic(reservation),
+                description.explanation + block + overridden + describeStatic(reservation),
                 description.suspect);
     }
 

@@ -16,7 +16,6 @@ import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.Claim.State;
-import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Claims;
 import io.nexus.statemachine.model.EndReason;
 import io.nexus.statemachine.model.Reason;
@@ -149,8 +148,7 @@ public record ClaimGrants(BatchTransaction transaction, RenewHandler renewHandle
     /** Ends the history entry of the earlier device. The lease keeps a MAC address for which its address is reserved. */
     private void followDevice(UnitState lease, long mac) {
         AllocationRow row = lease.row();
-        Claimant claimant = lease.pool().reservations().claimantOf(lease.unit());
-        if (mac != 0 && mac != Claim.macOf(row.mac()) && (claimant == null || claimant.kind() != Claimant.Kind.MAC)) {
+        if (mac != 0 && mac != Claim.macOf(row.mac()) && !lease.isReservedForItsMac()) {
             transaction.history().add(lease, EndReason.MOVED, transaction.clockMillis());
             transaction.replace(lease, row.withDevice(Claim.octetsOf(mac), transaction.clockMillis()));
         }

@@ -48,15 +48,19 @@ public final class ReserveHandler {
         }
         return pool.plan().isWithheld(pool.plan().unit(command.prefix()).orElseThrow())
                 ? Rejections.withheld(pool, command.prefix())
-                : reserveEvenIfWithheld(
-                        command.prefix(), pool, transaction.statics().newRow(command.claimant(), origin));
+                : add(command.prefix(), pool, transaction.statics().newRow(command.claimant(), origin), false);
     }
 
     /**
-     * Reserves a unit even if the pool withholds it. Such a reservation takes effect when the unit is no longer
-     * withheld. It replaces a static address that only a reply has named, or that the same claimant has.
+     * Restores a reservation of a backup, even if the pool withholds the unit or its lease overrides a reservation. The
+     * reservation takes effect when neither is the case any more.
      */
-    public Outcome reserveEvenIfWithheld(Prefix prefix, PoolState pool, ReservationRow row) {
+    public Outcome restore(Prefix prefix, PoolState pool, ReservationRow row) {
+        return add(prefix, pool, row, true);
+    }
+
+    /** The reservation replaces a static address that only a reply has named, or that the same claimant has. */
+    private Outcome add(Prefix prefix, PoolState pool, ReservationRow row, boolean isRestored) {
         long unit = pool.plan().unit(prefix).orElseThrow();
         Claimant claimant = row.claimant();
         Claimant existing = pool.reservations().claimantOf(unit);
@@ -85,8 +89,8 @@ public final class ReserveHandler {
                             + " reservations");
         }
         UnitState unitState = transaction.unit(pool, unit);
-        if (unitState.isAllocated()
-                && !claimant.is(unitState.row().holder(), unitState.row().mac())) {
+        if (unitState.currentRow() instanceof AllocationRow lease
+                && !(isRestored ? lease.mayHaveAddressOf(claimant) : claimant.is(lease.holder(), lease.mac()))) {
             return Rejections.taken(pool, unit);
         }
         clearHold(unitState, claimant);

@@ -23,4 +23,9 @@ class Level4SegmentRules extends SegmentRules {
     public boolean returnsLeasesFromStandby() {
         return false;
     }
+
+    @Override
+    public boolean leasesReservedAddressesInUse() {
+        return false;
+    }
 }

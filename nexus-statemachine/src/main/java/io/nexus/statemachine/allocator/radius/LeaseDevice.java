@@ -6,7 +6,6 @@ import static io.nexus.statemachine.allocator.session.Loops.any;
 import io.nexus.statemachine.allocator.state.UnitState;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
-import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.rows.AllocationRow;
@@ -31,8 +30,7 @@ final class LeaseDevice {
         if (!followsLine || hasSecondLineOnline(next)) {
             return row.mac();
         }
-        Claimant claimant = lease.pool().reservations().claimantOf(lease.unit());
-        return claimant != null && claimant.kind() == Claimant.Kind.MAC ? row.mac() : line.macOctets();
+        return lease.isReservedForItsMac() ? row.mac() : line.macOctets();
     }
 
     /** True if the lease shows another MAC address than its line has. */

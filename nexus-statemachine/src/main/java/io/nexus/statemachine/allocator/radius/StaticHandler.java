@@ -75,7 +75,7 @@ public record StaticHandler(BatchTransaction transaction, ReserveHandler reserve
             return Accepted.UNCHANGED;
         }
         if (unit.isAllocated()) {
-            if (isOfApi(unit.row(), row) || isDisputed(unit)) {
+            if (unit.isLeasedDespiteReservation() || isOfApi(unit.row(), row) || isDisputed(unit)) {
                 return Accepted.UNCHANGED;
             } else if (isVariant && transaction.subscribers().find(pool, successor) == null) {
                 rename(commandId, unit, successor);
@@ -93,7 +93,8 @@ public record StaticHandler(BatchTransaction transaction, ReserveHandler reserve
         if (row.sinceMillis() != command.sinceMillis()) {
             return Accepted.UNCHANGED;
         }
-        if (command.cause() != StaticCommand.Cause.REPLY && unit.isAllocated()) {
+        boolean hasOwnLease = unit.isAllocated() && !unit.isLeasedDespiteReservation();
+        if (command.cause() != StaticCommand.Cause.REPLY && hasOwnLease) {
             transaction.statics().noteUse(unit);
             return Accepted.UNCHANGED;
         }
@@ -105,7 +106,7 @@ public record StaticHandler(BatchTransaction transaction, ReserveHandler reserve
             return Accepted.UNCHANGED; // only the reservation keeps newcomers from the address
         }
         reserveHandler.unreserve(new Command.Unreserve(command.instance(), command.prefix()), unit.pool());
-        if (unit.isAllocated() && unit.row().type() == AllocType.PERMANENT && !isOfApi(unit.row(), row)) {
+        if (hasOwnLease && unit.row().type() == AllocType.PERMANENT && !isOfApi(unit.row(), row)) {
             if (isInUse(unit) || isDisputed(unit)) {
                 turnIntoLease(unit);
             } else {

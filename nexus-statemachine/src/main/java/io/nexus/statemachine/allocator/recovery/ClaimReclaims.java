@@ -195,7 +195,7 @@ public record ClaimReclaims(
         Claim claim = claims.newest(this::isOfCallersSession);
         HistoryUpdates.Entry last = lastOwnEntry();
         return switch (announce(judgeResumption(claims, claim, last))) {
-            case RESUMED -> createLease(leaseId, claims, claim, last);
+            case RESERVED_ADDRESS, RESUMED -> createLease(leaseId, claims, claim, last);
             case CONFLICT -> conflict();
             case UNAVAILABLE -> Objects.requireNonNull(unavailable());
             default -> Rejections.noAllocation(target.pool(), inUse.holder(), inUse.requested());
@@ -236,7 +236,13 @@ public record ClaimReclaims(
         if (own != null && !own.mayContinue()) {
             return ReclaimRule.SESSION_HAS_TO_END;
         }
-        return unavailable() == null ? ReclaimRule.RESUMED : ReclaimRule.UNAVAILABLE;
+        return unavailable() == null ? unlessReserved(ReclaimRule.RESUMED) : ReclaimRule.UNAVAILABLE;
+    }
+
+    /** Returns this rule for a new lease, or {@link ReclaimRule#RESERVED_ADDRESS} if the lease overrides a reservation. */
+    ReclaimRule unlessReserved(ReclaimRule rule) {
+        Command.Allocate inUse = command.inUse();
+        return target.isReservedForAnother(inUse.holder(), inUse.mac()) ? ReclaimRule.RESERVED_ADDRESS : rule;
     }
 
     private Outcome createLease(
@@ -280,6 +286,7 @@ public record ClaimReclaims(
         transaction
                 .claims()
                 .write(resumed, transaction.claims().handedOver(others).plus(LeaseClaims.claimOf(lease, grant)));
+        transaction.claims().noteOverriddenReservation(resumed);
         return Accepted.of(true, resumed.allocation());
     }
 

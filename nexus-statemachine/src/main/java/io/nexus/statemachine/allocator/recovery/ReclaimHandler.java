@@ -24,7 +24,6 @@ import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Claim;
-import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Claims;
 import io.nexus.statemachine.model.EndReason;
 import io.nexus.statemachine.model.Identity;
@@ -51,6 +50,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>If another holder has the address, or the holder has another address, that lease must be outdated, and ends.
  *       A BNG may also replace the lease of the subscriber's earlier RADIUS sessions, which the new lease then keeps.
  *   <li>The holder gets the address as of the end of the loss. No hold, drain or limit refuses an address that is in use.
+ *       Another client's reservation refuses only a caller that is no BNG.
  * </ol>
  *
  * <p>A command without a renewal time comes from an accounting table, whose row may be stale. Its lease stays unverified, so a
@@ -76,8 +76,12 @@ public record ReclaimHandler(
         if (incomplete != null) {
             return incomplete;
         }
-        if (allocateHandler.dryRun(inUse, pool) instanceof Rejected rejected && !DOUBTFUL.contains(rejected.reason())) {
-            return rejected;
+        Rejected refusal = allocateHandler.dryRun(inUse, pool) instanceof Rejected rejected ? rejected : null;
+        boolean isReserved = refusal != null
+                && refusal.reason() == Reason.ADDRESS_RESERVED
+                && transaction.rules().leasesReservedAddressesInUse();
+        if (refusal != null && !isReserved && !DOUBTFUL.contains(refusal.reason())) {
+            return refusal;
         }
         UnitState target = transaction.unit(
                 pool,
@@ -87,6 +91,9 @@ public record ReclaimHandler(
         boolean isOwn = target.isAllocated() && target.row().holder().equals(inUse.holder());
         boolean isFromBng = !(mayBeLost && command.renewedAtSeconds() == 0)
                 && transaction.call().heardFrom(pool, inUse.attachment().gateway());
+        if (isReserved && !isFromBng) {
+            return Rejections.reserved(pool, target.unit());
+        }
         ClaimReclaims claims = new ClaimReclaims(transaction, deduplicator, renewHandler, command, target);
         if (isOwn && isFromBng) {
             Outcome renewed = claims.renew(mayBeLost);
@@ -113,7 +120,7 @@ public record ReclaimHandler(
                 && !isOutdated(target, command)
                 && isSecondLineOf(inUse.holder(), target)
                 && claims.mayFollowRadiusSessions();
-        Rejected conflict = conflict(command, target, own, joinsRadius);
+        Rejected conflict = conflict(command, target, own, isFromBng, joinsRadius);
         if (conflict != null) {
             if (!isFromBng) {
                 return conflict;
@@ -123,7 +130,7 @@ public record ReclaimHandler(
             return isTaken ? claims.conflict() : conflict;
         }
         if (isFromBng) {
-            claims.announce(ReclaimRule.LOST_LEASE);
+            claims.announce(claims.unlessReserved(ReclaimRule.LOST_LEASE));
         }
         if (own != null && own.unit() != target.unit()) {
             leave(own);
@@ -213,12 +220,12 @@ public record ReclaimHandler(
     }
 
     private @Nullable Rejected conflict(
-            Reclaim command, UnitState target, @Nullable UnitState own, boolean joinsRadius) {
+            Reclaim command, UnitState target, @Nullable UnitState own, boolean isFromBng, boolean joinsRadius) {
         PoolState pool = target.pool();
-        Claimant claimant = pool.reservations().claimantOf(target.unit());
         FormerRow former = target.former();
-        if (claimant != null
-                && !claimant.is(command.inUse().holder(), command.inUse().mac())) {
+        Command.Allocate inUse = command.inUse();
+        boolean overridesReservation = isFromBng && transaction.rules().leasesReservedAddressesInUse();
+        if (!overridesReservation && target.isReservedForAnother(inUse.holder(), inUse.mac())) {
             return Rejections.reserved(pool, target.unit());
         } else if (target.isAllocated() && !isOutdated(target, command) && !joinsRadius) {
             return Rejections.taken(pool, target.unit());
@@ -281,6 +288,7 @@ public record ReclaimHandler(
         if (isFromBng && superseded != null) {
             transaction.claims().inheritSuperseded(created, superseded);
         }
+        transaction.claims().noteOverriddenReservation(created);
         return Accepted.of(true, created.allocation());
     }
 

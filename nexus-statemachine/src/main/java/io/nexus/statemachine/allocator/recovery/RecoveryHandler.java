@@ -47,8 +47,8 @@ public record RecoveryHandler(RecoveryProgress progress) {
     /**
      * Adopts the orphans of a command. For each orphan the outcome lists the current allocation of its unit or, if the
      * unit is quarantined, the allocation that its holder has instead. The outcome omits an orphan that fits no pool of
-     * this segment, whose unit is reserved for another subscriber, that has expired, or that its holder has released
-     * since.
+     * this segment, that has expired, or that its holder has released since. It also omits one whose unit is reserved
+     * for another subscriber, unless the orphan overrides that reservation.
      */
     public Outcome adopt(
             AdoptOrphans command,
@@ -119,6 +119,9 @@ public record RecoveryHandler(RecoveryProgress progress) {
                     transaction.history().add(unitState, EndReason.MOVED, transaction.clockMillis());
                 }
                 transaction.replace(unitState, extended(local, imported, transaction));
+                if (local.claims().overridesReservation()) { // the lost log may not have had the reservation
+                    transaction.claims().noteOverriddenReservation(unitState);
+                }
             }
             return unitState;
         }
@@ -135,7 +138,7 @@ public record RecoveryHandler(RecoveryProgress progress) {
             return otherAllocation; // another replica reported the same orphan
         }
         Claimant claimant = pool.reservations().claimantOf(orphan.unit());
-        boolean isReserved = claimant != null && !claimant.is(imported.holder(), imported.mac());
+        boolean isReserved = claimant != null && !imported.mayHaveAddressOf(claimant);
         if (ofHolder != null && otherAllocation == null && !isReserved && ofHolder.unit() != orphan.unit()) {
             transaction.dropRightToReturn(ofHolder); // one allocation or right to return per subscriber and pool
         }

@@ -238,7 +238,7 @@ public final class RestoreHandler {
         ReservationRow restored =
                 new ReservationRow(row.claimant(), Math.min(since, now), row.origin(), Math.min(row.usedMillis(), now));
         boolean isRefused = !write
-                || reserveHandler.reserveEvenIfWithheld(pool.plan().prefix(unit), pool, restored) instanceof Rejected;
+                || reserveHandler.restore(pool.plan().prefix(unit), pool, restored) instanceof Rejected;
         return isRefused ? new Conflict(Why.RESERVED, existing == null ? "" : existing.toString()) : null;
     }
 

@@ -104,7 +104,7 @@ final class UnitRestorer {
             return new Conflict(Why.ENDED, ""); // the holder had another address later
         }
         Claimant claimant = pool.reservations().claimantOf(unit);
-        if (claimant != null && !claimant.is(imported.holder(), imported.mac())) {
+        if (claimant != null && !imported.mayHaveAddressOf(claimant)) {
             return new Conflict(Why.RESERVED, claimant.toString());
         }
         int limit = exact ? 0 : pool.terms().subscriberLimit();

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A subscriber that holds a unit keeps it, so a repeated request never takes a second one.
  *   <li>A draining pool, or the pool's limits for one subscriber's allocations and declines, refuses the request.
  *   <li>A requested unit is granted or refused, and no other is offered in its place.
- *   <li>The subscriber's reserved unit, unless it is quarantined or another of the subscriber's clients uses it.
+ *   <li>The subscriber's reserved unit, unless it is quarantined or another client uses it.
  *   <li>The suspect unit of a login's line, or the unit that the subscriber had before, so that a redial keeps its address.
  *   <li>The next free unit by the pool's policy.
  *   <li>The unit whose soft hold is oldest, once its quarantine is over; then one whose strict hold has ended.
@@ -211,15 +211,16 @@ public final class AddressSelector {
     }
 
     /**
-     * Returns true if the unit is reserved for the subscriber and another of its DHCPv6 clients uses it. The requesting
-     * client then gets an ordinary unit.
+     * Returns true if the unit is reserved for the subscriber, and another of its DHCPv6 clients or a session that has
+     * overridden the reservation uses it. The requesting client then gets an ordinary unit.
      */
     private boolean hasOtherClient(PoolState pool, long reserved, Identity holder) {
         UnitState unitState = reserved == UnitBitmap.NONE ? null : transaction.unit(pool, reserved);
         return unitState != null
                 && unitState.isAllocated()
                 && !isExpired(unitState)
-                && unitState.row().holder().subscriber().equals(holder.subscriber());
+                && (unitState.row().holder().subscriber().equals(holder.subscriber())
+                        || unitState.isLeasedDespiteReservation());
     }
 
     private static NotSelected notSelected(Rejected rejection) {

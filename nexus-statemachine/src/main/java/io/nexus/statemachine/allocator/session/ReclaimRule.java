@@ -4,8 +4,8 @@ import io.nexus.crdt.Internal;
 
 /**
  * What a BNG's renewal with {@code in_use} gets. {@code ClaimReclaims} tries the first four rules in this order if the subscriber has
- * the lease, and otherwise the next five. If lost writes may have had the lease, no evidence is needed: {@code ReclaimHandler}
- * then refuses by one of the same rules, or applies the last.
+ * the lease, and otherwise the next six. If lost writes may have had the lease, no evidence is needed: {@code ReclaimHandler}
+ * then decides by one of the same rules, or applies the last.
  */
 @Internal
 public enum ReclaimRule {
@@ -31,9 +31,14 @@ public enum ReclaimRule {
     SESSION_HAS_TO_END,
     /**
      * Refused: the subscriber has another address in the pool, this one is in a strict quarantine or a wider prefix,
-     * or the pool has used up its generations. After lost writes, a reservation for somebody else counts too.
+     * or the pool has used up its generations.
      */
     UNAVAILABLE,
+    /**
+     * The address is reserved for somebody else. The session gets its lease as under one of the next two rules, because it
+     * already uses the address. The reservation stays, and its client gets another address until that lease has ended.
+     */
+    RESERVED_ADDRESS,
     /** The session gets its lease back, with a new generation. */
     RESUMED,
     /**

@@ -32,6 +32,14 @@ public class SegmentRules {
         return true;
     }
 
+    /**
+     * A session that a BNG lists or reclaims gets its lease even if the address is reserved for somebody else, because the
+     * session already uses the address. The reservation stays, and applies again when that lease has ended.
+     */
+    public boolean leasesReservedAddressesInUse() {
+        return true;
+    }
+
     /** A lease records which BNGs on the API may use it, and a pool counts each subscriber's declines. */
     public boolean tracksClaims() {
         return true;

@@ -56,10 +56,15 @@ public enum TableRule {
      */
     LEASE_ELSEWHERE,
     /**
-     * The address is reserved for somebody else, and only a contested claim protects it. Or the pool has used up its
-     * generations, so that a free address cannot even get that claim.
+     * The pool has used up its generations, so that a free address cannot even get a claim. At feature level 4, the rule also
+     * applies to an address that is reserved for somebody else, which only a contested claim then protects.
      */
     UNAVAILABLE,
+    /**
+     * The address is reserved for somebody else. The session gets its lease as under {@code NEW_LEASE}, because it already uses the
+     * address. The reservation stays, and its client gets another address until that lease has ended.
+     */
+    RESERVED_ADDRESS,
     /**
      * The address becomes the subscriber's lease. That ends an offer of the address, and any restored lease in the way
      * that nobody has verified. Another subscriber's claims stay, so a later table with that subscriber's session

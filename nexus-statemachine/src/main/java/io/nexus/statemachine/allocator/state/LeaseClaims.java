@@ -211,6 +211,13 @@ public record LeaseClaims(BatchTransaction transaction) {
         }
     }
 
+    /** If the lease contradicts the reservation of its address, records in its row that this is intended. */
+    public void noteOverriddenReservation(UnitState lease) {
+        if (lease.isLeasedDespiteReservation()) {
+            write(lease, of(lease).overridingReservation());
+        }
+    }
+
     /** Takes the deadline from the claim of a caller that synchronizes. A lease has none for as long as its owner's claim has none. */
     public AllocationRow synchronize(AllocationRow lease) {
         ApiCall.Sender sender = transaction.call().sender();

@@ -87,7 +87,8 @@ public record StaticReservations(BatchTransaction transaction) {
     }
 
     public void noteUse(UnitState lease) {
-        ReservationRow row = originOf(lease) == StaticOrigin.REPLY ? of(lease) : null;
+        ReservationRow row =
+                originOf(lease) == StaticOrigin.REPLY && !lease.isLeasedDespiteReservation() ? of(lease) : null;
         long now = transaction.clockMillis();
         if (row != null && now - row.usedMillis() >= USE_PRECISION_MILLIS) {
             transaction
@@ -117,9 +118,9 @@ public record StaticReservations(BatchTransaction transaction) {
         return isVariant;
     }
 
-    /** A release ends the static address too, unless a file has reserved it independently of this allocation. */
+    /** A release ends the static address too, unless a file has reserved it independently of this allocation, or it is another user's. */
     public void onRelease(UnitState lease) {
-        if (originOf(lease) != null && originOf(lease) != StaticOrigin.FILE) {
+        if (originOf(lease) != null && originOf(lease) != StaticOrigin.FILE && !lease.isLeasedDespiteReservation()) {
             transaction.unreserve(lease.pool(), lease.unit());
         }
     }

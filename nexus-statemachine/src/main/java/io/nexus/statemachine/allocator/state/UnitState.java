@@ -2,7 +2,9 @@ package io.nexus.statemachine.allocator.state;
 
 import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Claims;
+import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Invariant;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
@@ -61,6 +63,23 @@ public final class UnitState {
         return currentRow instanceof AllocationRow lease
                 && lease.stage().isOffer()
                 && lease.usage().sessions().isEmpty();
+    }
+
+    /** True if the unit is reserved for a client other than this one. */
+    public boolean isReservedForAnother(Identity holder, byte[] mac) {
+        Claimant claimant = pool.reservations().claimantOf(unit);
+        return claimant != null && !claimant.is(holder, mac);
+    }
+
+    /** True if the unit is reserved for one client, and {@linkplain Claims#overridesReservation another has its lease}. */
+    public boolean isLeasedDespiteReservation() {
+        return currentRow instanceof AllocationRow lease && isReservedForAnother(lease.holder(), lease.mac());
+    }
+
+    /** True if the unit is reserved for the MAC address that its lease shows, so that the lease has to keep that MAC address. */
+    public boolean isReservedForItsMac() {
+        Claimant claimant = pool.reservations().claimantOf(unit);
+        return claimant != null && claimant.kind() == Claimant.Kind.MAC && !isLeasedDespiteReservation();
     }
 
     /** Returns the row that keeps the unit on hold or in quarantine, or null if the unit is free or allocated. */

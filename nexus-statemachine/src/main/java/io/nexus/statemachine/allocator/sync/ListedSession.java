@@ -11,7 +11,6 @@ import io.nexus.statemachine.command.Reclaim;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.Claim.State;
-import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Claims;
 import io.nexus.statemachine.model.EndReason;
 import io.nexus.statemachine.model.Identity;
@@ -123,13 +122,19 @@ final class ListedSession {
      *
      * @param other the subscriber's lease or hold in this pool; the caller has ended it if it was {@linkplain #isOutdated outdated}
      */
-    TableRule judgeNewLease(@Nullable UnitState other, @Nullable Claimant reservedFor) {
+    TableRule judgeNewLease(@Nullable UnitState other) {
         if (other != null && other.isAllocated()) {
             return TableRule.LEASE_ELSEWHERE;
         }
-        boolean isReservedForAnother =
-                reservedFor != null && !reservedFor.is(holder, listed.inUse().mac());
-        return isReservedForAnother || !pool.hasCausalLengthLeft() ? TableRule.UNAVAILABLE : TableRule.NEW_LEASE;
+        if (!pool.hasCausalLengthLeft()) {
+            return TableRule.UNAVAILABLE;
+        }
+        if (target.isReservedForAnother(holder, listed.inUse().mac())) {
+            return transaction.rules().leasesReservedAddressesInUse()
+                    ? TableRule.RESERVED_ADDRESS
+                    : TableRule.UNAVAILABLE;
+        }
+        return TableRule.NEW_LEASE;
     }
 
     boolean isOwn(Claim claim) {

@@ -16,7 +16,6 @@ import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.Claim.State;
-import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Claims;
 import io.nexus.statemachine.model.EndReason;
 import io.nexus.statemachine.model.Stage;
@@ -60,11 +59,10 @@ final class ListedSessionWriter {
         UnitState other = null;
         if (rule == TableRule.NEW_LEASE) {
             other = transaction.subscribers().findIncludingHold(pool, session.holder);
-            Claimant reservedFor = pool.reservations().claimantOf(target.unit());
             if (other != null && other.isAllocated() && session.isOutdated(other)) {
                 end(other, EndReason.SUPERSEDED, transaction.suspects().outlasting(other));
             }
-            rule = session.judgeNewLease(other, reservedFor);
+            rule = session.judgeNewLease(other);
         }
         switch (rule) {
             case ANSWER_WITHOUT_CLAIM,
@@ -83,7 +81,7 @@ final class ListedSessionWriter {
                 protect(claim(State.CONTESTED));
             case TAKES_LEASE -> takeLease();
             case CONFLICT -> conflict();
-            case NEW_LEASE -> createLease(other);
+            case RESERVED_ADDRESS, NEW_LEASE -> createLease(other);
         }
         return rule;
     }
@@ -227,7 +225,9 @@ final class ListedSessionWriter {
         boolean isProvisioned = lease.type() == AllocType.PERMANENT && pool.ttlSeconds() > 0;
         Claims inherited = new Claims(session.claims.all(), lease.generation(), isProvisioned)
                 .without(claim -> claim.state() == State.OFFERED);
-        leaseClaims.write(transaction.allocate(pool, target.unit(), lease, false), asOwner(inherited));
+        UnitState created = transaction.allocate(pool, target.unit(), lease, false);
+        leaseClaims.write(created, asOwner(inherited));
+        leaseClaims.noteOverriddenReservation(created);
     }
 
     private void end(UnitState lease, EndReason reason, @Nullable Suspicion suspicion) {

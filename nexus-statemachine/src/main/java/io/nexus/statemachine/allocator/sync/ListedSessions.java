@@ -130,7 +130,7 @@ final class ListedSessions {
         TableRule rule = new ListedSessionWriter(context, session, () -> nextLeaseId++).apply(isAnswer);
         Prefix address = Objects.requireNonNull(session.listed.inUse().requested());
         boolean isUnchanged = Objects.equals(before, transaction.unit(target.pool(), target.unit()).currentRow());
-        if (rule == TableRule.TAKES_LEASE || rule == TableRule.NEW_LEASE) {
+        if (rule == TableRule.TAKES_LEASE || rule == TableRule.RESERVED_ADDRESS || rule == TableRule.NEW_LEASE) {
             added++;
         } else if (rule == TableRule.EXCLUDED_ADDRESS) {
             exclude(position, target.pool(), session.listed.inUse());
