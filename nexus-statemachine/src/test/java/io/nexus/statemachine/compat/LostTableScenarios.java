@@ -8,6 +8,7 @@ import static io.nexus.statemachine.compat.ScenarioPool.TTL_SECONDS;
 
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.StaticCommand;
+import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Identity;
@@ -30,6 +31,7 @@ final class LostTableScenarios {
                         Scenario.logs("listed-with-recurring-generation", LostTableScenarios::recurringGeneration),
                         Scenario.logs("listed-with-higher-rival", LostTableScenarios::contestedByHigherGeneration),
                         Scenario.logs("in-use-on-reserved-address", LostTableScenarios::onReservedAddress),
+                        Scenario.logs("in-use-beside-radius-device", LostTableScenarios::besideRadiusDevice),
                         Scenario.logs("listed-beside-second-line", LostTableScenarios::besideSecondLine))
                 .flatMap(Function.identity());
     }
@@ -162,6 +164,30 @@ final class LostTableScenarios {
         john.allocate();
         s.maybe(() -> session.mac = Claim.octetsOf(3));
         s.oneStepOf(session::release, session::allocate, session::releaseByOperator);
+    }
+
+    /** A RADIUS session of jane's user name reports her address too. The MAC addresses show whether it is on her line. */
+    private static void besideRadiusDevice(Scenario s) {
+        ScenarioPool pool = ScenarioPool.open(s);
+        ApiSession session = pool.syncingSession();
+        s.maybeOneOf(() -> session.on(OTHER_ADDRESS).allocate(), () -> session.at("bng-3").allocate());
+        RadiusSession radius = pool.radiusSession();
+        radius.bng = BNG_2;
+        s.maybe(() -> radius.line = AccessLine.UNKNOWN);
+        s.pause(10);
+        session.assumeLostGrant(50);
+        session.mac = s.oneOf(List.of(Claim.octetsOf(2), session.mac, new byte[0]));
+        s.maybe(() -> session.gateway = "bng-2");
+        pool.loseWrites();
+        s.usually(radius::update);
+        s.maybe(() -> {
+            s.pause(1);
+            radius.logIn();
+            radius.update();
+        });
+        s.oneStepOf(() -> new SyncingBng(pool, session.gateway).sendTable(session), session::reclaim);
+        s.pause(1);
+        radius.update();
     }
 
     /**

@@ -1,9 +1,12 @@
 package io.nexus.statemachine.allocator.legacy;
 
+import io.nexus.statemachine.allocator.session.LostMoveMatcher;
 import io.nexus.statemachine.allocator.session.SegmentRules;
 
 /** What a segment at feature level 4 does differently. */
 class Level4SegmentRules extends SegmentRules {
+    private static final LostMoveMatcher LOST_MOVES = new Level4LostMoveMatcher();
+
     @Override
     public boolean checksTables() {
         return false;
@@ -27,5 +30,10 @@ class Level4SegmentRules extends SegmentRules {
     @Override
     public boolean leasesReservedAddressesInUse() {
         return false;
+    }
+
+    @Override
+    public LostMoveMatcher lostMoves() {
+        return LOST_MOVES;
     }
 }

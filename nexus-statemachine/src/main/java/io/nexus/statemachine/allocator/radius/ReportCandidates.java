@@ -5,6 +5,7 @@ import static io.nexus.statemachine.allocator.session.Loops.filter;
 
 import io.nexus.statemachine.allocator.lease.BngReleaseHandler;
 import io.nexus.statemachine.allocator.session.DisplacedSessions;
+import io.nexus.statemachine.allocator.session.LostMoveMatcher;
 import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.allocator.session.ReportMatcher.Reference;
 import io.nexus.statemachine.allocator.session.ReportRule;
@@ -134,10 +135,23 @@ final class ReportCandidates {
     }
 
     ReportRule match(UnitState lease, Reference reference) {
+        if (isOtherLineAfterLoss(lease, reference)) {
+            return ReportRule.OTHER_LINE_AFTER_LOSS;
+        }
         AllocationRow row = rowForReport(lease, reference);
         return mayBeOfForgottenUser(lease.row(), row, reference) || isOfForgottenLogin(lease, lease.row(), reference)
                 ? ReportRule.NO_PROOF
                 : matcher.match(row, reference);
+    }
+
+    /** True if a table or a reclaim has verified the lease since lost writes, and the report shows its address on another device. */
+    private boolean isOtherLineAfterLoss(UnitState lease, Reference reference) {
+        AllocationRow row = lease.row();
+        return pool.lostWrites().isAvoiding()
+                && (reference == Reference.NAMED || reference == Reference.TAGGED)
+                && row.usage().binding() == null
+                && !pool.lostWrites().isUnverified(row)
+                && transaction.rules().lostMoves().ofReported(row, report) == LostMoveMatcher.Match.OTHER_LINE;
     }
 
     /**

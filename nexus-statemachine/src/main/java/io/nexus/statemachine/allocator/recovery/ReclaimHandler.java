@@ -4,6 +4,8 @@ import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.lease.AllocateHandler;
 import io.nexus.statemachine.allocator.lease.RenewHandler;
 import io.nexus.statemachine.allocator.lease.RequestedLease;
+import io.nexus.statemachine.allocator.session.LostMoveMatcher;
+import io.nexus.statemachine.allocator.session.LostMoveMatcher.Match;
 import io.nexus.statemachine.allocator.session.ReclaimRule;
 import io.nexus.statemachine.allocator.session.UnboundLeases;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
@@ -26,7 +28,6 @@ import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.Claims;
 import io.nexus.statemachine.model.EndReason;
-import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.Stage;
@@ -46,6 +47,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>If the pool cannot have lost the allocation, or its history shows a release, the command is an ordinary renewal.
  *       For a BNG, {@link ClaimReclaims} then decides.
+ *   <li>If a BNG's session and the lease's RADIUS session are on {@linkplain LostMoveMatcher different lines}, they are in conflict.
  *   <li>If the holder has the address, its lease is renewed, although it may have an earlier generation.
  *   <li>If another holder has the address, or the holder has another address, that lease must be outdated, and ends.
  *       A BNG may also replace the lease of the subscriber's earlier RADIUS sessions, which the new lease then keeps.
@@ -95,6 +97,11 @@ public record ReclaimHandler(
             return Rejections.reserved(pool, target.unit());
         }
         ClaimReclaims claims = new ClaimReclaims(transaction, deduplicator, renewHandler, command, target);
+        Match radius = mayBeLost && isFromBng ? matchRadiusSession(command, target) : Match.UNKNOWN;
+        if (radius == Match.OTHER_LINE) {
+            claims.announce(ReclaimRule.OTHER_LINE_AFTER_LOSS);
+            return claims.conflict();
+        }
         if (isOwn && isFromBng) {
             Outcome renewed = claims.renew(mayBeLost);
             if (renewed instanceof Accepted && pool.lostWrites().isUnverified(target.row())) {
@@ -115,11 +122,7 @@ public record ReclaimHandler(
             return Rejections.noAllocation(pool, inUse.holder(), inUse.requested());
         }
         UnitState own = transaction.subscribers().findIncludingHold(pool, inUse.holder());
-        boolean joinsRadius = isFromBng
-                && target.isAllocated()
-                && !isOutdated(target, command)
-                && isSecondLineOf(inUse.holder(), target)
-                && claims.mayFollowRadiusSessions();
+        boolean joinsRadius = radius == Match.SAME_LINE && isReplaceable(target) && claims.mayFollowRadiusSessions();
         Rejected conflict = conflict(command, target, own, isFromBng, joinsRadius);
         if (conflict != null) {
             if (!isFromBng) {
@@ -143,13 +146,19 @@ public record ReclaimHandler(
                 joinsRadius ? target.row().usage().withClaims(Claims.NONE) : LeaseUsage.NONE);
     }
 
-    /** RADIUS adds an IAID to the identity of a dynamic lease if the user name already has a lease, even an outdated one. */
-    private boolean isSecondLineOf(Identity holder, UnitState lease) {
-        AllocationRow row = lease.row();
-        return holder.equals(
-                        new Identity(row.holder().subscriber(), row.holder().duid(), 0))
-                && holder.duid().length == 0
-                && row.type() != AllocType.PERMANENT
+    /** Compares the caller's session with the RADIUS session that has been given the address since lost writes, if there is one. */
+    private Match matchRadiusSession(Reclaim command, UnitState target) {
+        if (!target.isAllocated() || isOutdated(target, command)) {
+            return Match.UNKNOWN;
+        }
+        LostMoveMatcher.Sessions sessions = new LostMoveMatcher.Sessions(
+                target.row(), command.inUse(), target.pool().lostWrites().endedMillis());
+        return transaction.rules().lostMoves().ofReclaimed(sessions);
+    }
+
+    /** A reclaim that joins RADIUS sessions replaces their lease, which must not happen to an allocation that billing has made. */
+    private boolean isReplaceable(UnitState lease) {
+        return lease.row().type() != AllocType.PERMANENT
                 && !transaction.claims().of(lease).isProvisioned();
     }
 

@@ -5,7 +5,7 @@ import io.nexus.crdt.Internal;
 /**
  * What a BNG's renewal with {@code in_use} gets. {@code ClaimReclaims} tries the first four rules in this order if the subscriber has
  * the lease, and otherwise the next six. If lost writes may have had the lease, no evidence is needed: {@code ReclaimHandler}
- * then decides by one of the same rules, or applies the last.
+ * then decides by one of the same rules, or by one of the last two.
  */
 @Internal
 public enum ReclaimRule {
@@ -45,5 +45,10 @@ public enum ReclaimRule {
      * Lost writes may have had the session's lease, so it gets one without further evidence. That ends a restored
      * lease in the way that nobody has verified.
      */
-    LOST_LEASE
+    LOST_LEASE,
+    /**
+     * Refused: after lost writes, a RADIUS session of the same user name has the lease, but another MAC address. Two lines thus
+     * use the address, which is a conflict. This rule precedes all others.
+     */
+    OTHER_LINE_AFTER_LOSS
 }

@@ -117,7 +117,8 @@ public class ReportMatcher {
                 case ANONYMOUS_LOGIN -> isNamed && isAtBng && line.isUnknown() && startsAnonymousLogin(own);
                 case STANDBY_TAKEOVER ->
                     isNamed && isSameName && (own.isEmpty() || line.hasSameDevice(other) || any(own, this::hasSameId));
-                case IMPORTED_SAME_LINE, IMPORTED_OTHER_LINE, NO_PROOF -> false; // decided above and below
+                // The caller decides the first of these, and this method decides the others above and below.
+                case OTHER_LINE_AFTER_LOSS, IMPORTED_SAME_LINE, IMPORTED_OTHER_LINE, NO_PROOF -> false;
             };
             if (applies) {
                 return rule;

@@ -2,9 +2,11 @@ package io.nexus.statemachine.allocator.session;
 
 import io.nexus.crdt.Internal;
 
-/** Why the session of a report is, or is not, on the line of a lease. {@link ReportMatcher} tries the rules in this order. */
+/** Why the session of a report is, or is not, on the line of a lease. The rules are tried in this order. */
 @Internal
 public enum ReportRule {
+    /** After lost writes, a session at a BNG on the API has the lease, and its MAC address differs from the report's. */
+    OTHER_LINE_AFTER_LOSS(false),
     /** An imported lease fits the report's user name, device or BNG. */
     IMPORTED_SAME_LINE(true),
     /** An imported lease does not fit. */

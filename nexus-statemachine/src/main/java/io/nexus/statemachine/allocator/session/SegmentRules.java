@@ -9,6 +9,8 @@ import io.nexus.statemachine.rows.AllocationRow;
  */
 @Internal
 public class SegmentRules {
+    private static final LostMoveMatcher LOST_MOVES = new LostMoveMatcher();
+
     /**
      * The segment does not believe a single session table. It asks twice before it frees an address, tells apart the scopes
      * that call under one gateway id, records the sessions that it cannot place, and asks only a few BNGs at a time.
@@ -38,6 +40,11 @@ public class SegmentRules {
      */
     public boolean leasesReservedAddressesInUse() {
         return true;
+    }
+
+    /** Returns the test that tells a lost move from RADIUS to the API from two lines that share a user name. */
+    public LostMoveMatcher lostMoves() {
+        return LOST_MOVES;
     }
 
     /** A lease records which BNGs on the API may use it, and a pool counts each subscriber's declines. */

@@ -32,6 +32,11 @@ public enum TableRule {
      */
     CHANGED_AFTER_TOKEN,
     /**
+     * After lost writes, a RADIUS session of the same user name has the lease, but another MAC address. Two lines thus use the
+     * address, which is a conflict. The BNG has to end the listed session.
+     */
+    OTHER_LINE_AFTER_LOSS,
+    /**
      * The subscriber has, or may have, a newer session at another BNG. The listed session gets a contested claim, and
      * no lease.
      */
@@ -41,8 +46,9 @@ public enum TableRule {
     /** The pool cannot give this address to anybody, so nothing changes. */
     EXCLUDED_ADDRESS,
     /**
-     * After lost writes, the subscriber's own RADIUS session has the lease as if it were a second line. The listed
-     * session gets a contested claim, and may go on.
+     * After lost writes, the subscriber's own RADIUS session has the lease as if it were a second line. It has
+     * the same MAC address or, if one side has none, it logged in before the restore or recovery. The listed session gets a
+     * contested claim, and may go on.
      */
     SECOND_LINE_AFTER_LOSS,
     /**

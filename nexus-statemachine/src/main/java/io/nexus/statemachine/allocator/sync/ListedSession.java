@@ -2,13 +2,14 @@ package io.nexus.statemachine.allocator.sync;
 
 import io.nexus.statemachine.allocator.recovery.RecoveryHandler;
 import io.nexus.statemachine.allocator.session.ClaimLiveness;
+import io.nexus.statemachine.allocator.session.LostMoveMatcher;
+import io.nexus.statemachine.allocator.session.LostMoveMatcher.Match;
 import io.nexus.statemachine.allocator.session.TableRule;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.LostWrites;
 import io.nexus.statemachine.allocator.state.PoolState;
 import io.nexus.statemachine.allocator.state.UnitState;
 import io.nexus.statemachine.command.Reclaim;
-import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.Claim.State;
 import io.nexus.statemachine.model.Claims;
@@ -102,6 +103,10 @@ final class ListedSession {
                     ? TableRule.CHANGED_WITH_CLAIM
                     : TableRule.CHANGED_AFTER_TOKEN;
         }
+        Match radius = matchRadiusSession();
+        if (radius == Match.OTHER_LINE) {
+            return TableRule.OTHER_LINE_AFTER_LOSS;
+        }
         if (isEarlierSession(isInUse, owner)) {
             return TableRule.EARLIER_SESSION;
         }
@@ -112,7 +117,7 @@ final class ListedSession {
             return TableRule.EXCLUDED_ADDRESS;
         }
         if (isTaken()) {
-            return isLearnedAsSecondLine() ? TableRule.SECOND_LINE_AFTER_LOSS : TableRule.CONFLICT;
+            return radius == Match.SAME_LINE ? TableRule.SECOND_LINE_AFTER_LOSS : TableRule.CONFLICT;
         }
         return TableRule.NEW_LEASE;
     }
@@ -254,22 +259,15 @@ final class ListedSession {
         return former.isDecline() || !former.holder().equals(holder);
     }
 
-    /**
-     * True if the subscriber's own RADIUS session has the lease, under the identity of a second line. For example, lost writes
-     * gave ann a new address and moved her to this BNG. Her earlier session reports that address first, while a restored
-     * lease still has her plain identity. The claim keeps the verdict, because a later login may be a re-authentication.
-     */
-    private boolean isLearnedAsSecondLine() {
-        if (!target.isAllocated() || !lost.hasOccurred()) {
-            return false;
-        }
-        Identity stored = target.row().holder();
-        if (stored.duid().length > 0 || !isSpellingOf(Identity.of(stored.subscriber()))) {
-            return false;
-        }
+    /** Compares the listed session with the RADIUS session that has been given the address since lost writes, if there is one. */
+    private Match matchRadiusSession() {
         boolean wasSpared = own != null && own.isHolders(State.CONTESTED) && own.end() == Claim.End.NONE;
-        return target.row().usage().sessions().stream()
-                .filter(AccountingSession::isUser)
-                .anyMatch(session -> wasSpared || (lost.isAvoiding() && lost.precedesRepair(session.loginAtMillis())));
+        boolean mayBeLost = lost.hasOccurred() && (lost.isAvoiding() || wasSpared);
+        if (!mayBeLost || !target.isAllocated() || isOutdated(target)) {
+            return Match.UNKNOWN;
+        }
+        LostMoveMatcher.Sessions sessions =
+                new LostMoveMatcher.Sessions(target.row(), listed.inUse(), lost.endedMillis());
+        return transaction.rules().lostMoves().ofListed(sessions, wasSpared);
     }
 }

@@ -80,7 +80,7 @@ final class ListedSessionWriter {
             case EARLIER_SESSION, SECOND_LINE_AFTER_LOSS, LEASE_ELSEWHERE, UNAVAILABLE ->
                 protect(claim(State.CONTESTED));
             case TAKES_LEASE -> takeLease();
-            case CONFLICT -> conflict();
+            case OTHER_LINE_AFTER_LOSS, CONFLICT -> conflict();
             case RESERVED_ADDRESS, NEW_LEASE -> createLease(other);
         }
         return rule;

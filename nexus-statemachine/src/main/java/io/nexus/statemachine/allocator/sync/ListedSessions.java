@@ -134,7 +134,7 @@ final class ListedSessions {
             added++;
         } else if (rule == TableRule.EXCLUDED_ADDRESS) {
             exclude(position, target.pool(), session.listed.inUse());
-        } else if (rule == TableRule.CONFLICT) {
+        } else if (rule == TableRule.OTHER_LINE_AFTER_LOSS || rule == TableRule.CONFLICT) {
             conflicts.add(new SyncCommand.Ending(
                     target.pool().instance(),
                     target.pool().plan().prefix(target.unit()),

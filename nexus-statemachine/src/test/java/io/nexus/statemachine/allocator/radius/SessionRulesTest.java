@@ -72,6 +72,7 @@ final class SessionRulesTest {
             FIRST_LEASE     | login
             """;
 
+    /** OTHER_LINE_AFTER_LOSS needs a BNG on the API, so {@code LostMoveFromRadiusTest} has its examples. */
     private static final String REPORT_RULES = """
             IMPORTED_SAME_LINE  | import; update
             IMPORTED_OTHER_LINE | import; update name=bob
@@ -99,7 +100,7 @@ final class SessionRulesTest {
     static Stream<Enum<?>> rules() {
         return Stream.<Enum<?>[]>of(LineRule.values(), LoginRule.values(), ReportRule.values())
                 .flatMap(Arrays::stream)
-                .filter(rule -> rule != LoginRule.TOO_MANY_LINES);
+                .filter(rule -> rule != LoginRule.TOO_MANY_LINES && rule != ReportRule.OTHER_LINE_AFTER_LOSS);
     }
 
     @ParameterizedTest
