@@ -545,8 +545,66 @@ tests:
         exp_alerts:
           - exp_labels: {job: nexus, bng: edge, severity: warning}
             exp_annotations:
-              summary: Two processes call as BNG edge.
+              summary: Two processes or scopes use the id of BNG edge.
               runbook_url: docs/operations/runbook.md#nexusbngduplicateid
+
+  - name: NexusBngSessionsUnprotected
+    interval: 1m
+    input_series:
+      - series: nexus_bng_unplaced_served_sessions{job="nexus", instance="n1", bng="edge", source="API"}
+        values: 0x4 1x6 0x10
+      - series: nexus_bng_pools_without_calls{job="nexus", instance="n1", bng="edge", source="API"}
+        values: 0x22
+      - series: nexus_bng_unplaced_served_sessions{job="nexus", instance="n1", bng="core", source="API"}
+        values: 0x22
+      - series: nexus_bng_pools_without_calls{job="nexus", instance="n1", bng="core", source="API"}
+        values: 0x4 1x6 0x10
+    alert_rule_test:
+      - {alertname: NexusBngSessionsUnprotected, eval_time: 4m, exp_alerts: []}
+      - {alertname: NexusBngSessionsUnprotected, eval_time: 13m, exp_alerts: []}
+      - alertname: NexusBngSessionsUnprotected
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {job: nexus, bng: core, severity: warning}
+            exp_annotations:
+              summary: BNG core has sessions whose addresses Nexus does not protect.
+              runbook_url: docs/operations/runbook.md#nexusbngsessionsunprotected
+          - exp_labels: {job: nexus, bng: edge, severity: warning}
+            exp_annotations:
+              summary: BNG edge has sessions whose addresses Nexus does not protect.
+              runbook_url: docs/operations/runbook.md#nexusbngsessionsunprotected
+
+  - name: NexusBngTableOverdue
+    interval: 1m
+    input_series:
+      - series: nexus_bng_table_overdue{job="nexus", instance="n1", bng="edge", source="API"}
+        values: 0x4 1x6 0x10
+    alert_rule_test:
+      - {alertname: NexusBngTableOverdue, eval_time: 4m, exp_alerts: []}
+      - {alertname: NexusBngTableOverdue, eval_time: 13m, exp_alerts: []}
+      - alertname: NexusBngTableOverdue
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {job: nexus, bng: edge, severity: warning}
+            exp_annotations:
+              summary: BNG edge calls, but completes no session table.
+              runbook_url: docs/operations/runbook.md#nexusbngtableoverdue
+
+  - name: NexusPoolAwaitsTable
+    interval: 1m
+    input_series:
+      - series: nexus_pool_table_wait_seconds{job="nexus", instance="n1", pool="homes"}
+        values: _x4 30+60x6 stale
+    alert_rule_test:
+      - {alertname: NexusPoolAwaitsTable, eval_time: 4m, exp_alerts: []}
+      - {alertname: NexusPoolAwaitsTable, eval_time: 13m, exp_alerts: []}
+      - alertname: NexusPoolAwaitsTable
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {job: nexus, pool: homes, severity: warning}
+            exp_annotations:
+              summary: The new addresses of pool homes wait for the session table of a BNG.
+              runbook_url: docs/operations/runbook.md#nexuspoolawaitstable
 
   - name: NexusSessionExpirySuspended
     interval: 1m

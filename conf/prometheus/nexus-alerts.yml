@@ -135,6 +135,14 @@ groups:
           summary: Pool {{ $labels.pool }} may have lost writes, and refuses new sessions until about {{ $value | humanizeTimestamp }}.
           runbook_url: docs/operations/runbook.md#nexuspoollearning
 
+      - alert: NexusPoolAwaitsTable
+        expr: max by (job, pool) (nexus_pool_table_wait_seconds) > 60
+        labels:
+          severity: warning
+        annotations:
+          summary: The new addresses of pool {{ $labels.pool }} wait for the session table of a BNG.
+          runbook_url: docs/operations/runbook.md#nexuspoolawaitstable
+
       # NexusNoLeader covers a segment that is stale on every node.
       - alert: NexusReplicaStale
         expr: |
@@ -269,8 +277,26 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Two processes call as BNG {{ $labels.bng }}.
+          summary: Two processes or scopes use the id of BNG {{ $labels.bng }}.
           runbook_url: docs/operations/runbook.md#nexusbngduplicateid
+
+      - alert: NexusBngSessionsUnprotected
+        expr: max by (job, bng) (nexus_bng_unplaced_served_sessions + nexus_bng_pools_without_calls) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: BNG {{ $labels.bng }} has sessions whose addresses Nexus does not protect.
+          runbook_url: docs/operations/runbook.md#nexusbngsessionsunprotected
+
+      - alert: NexusBngTableOverdue
+        expr: max by (job, bng) (nexus_bng_table_overdue) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: BNG {{ $labels.bng }} calls, but completes no session table.
+          runbook_url: docs/operations/runbook.md#nexusbngtableoverdue
 
       - alert: NexusSessionExpirySuspended
         expr: max by (job) (nexus_session_expiry_suspended) > 0

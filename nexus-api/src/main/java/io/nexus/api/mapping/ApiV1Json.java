@@ -147,6 +147,9 @@ public final class ApiV1Json {
         if (view.learning() != null) {
             json.set("learning", learning(view.learning()));
         }
+        if (view.tableWait() != null) {
+            json.set("table_wait", ProtoJson.of(view.tableWait()));
+        }
         BlockSummaryRow blocks = view.usage().blocks();
         if (view.entry().spec().options().blockLength() != 0) {
             json.put("bound_blocks", blocks.boundBlocks()).put("outside_blocks", blocks.outsideLeases());

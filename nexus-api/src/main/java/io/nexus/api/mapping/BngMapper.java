@@ -3,11 +3,13 @@ package io.nexus.api.mapping;
 import io.nexus.api.service.bng.BngQueryService.Listing;
 import io.nexus.api.service.bng.BngStatus;
 import io.nexus.api.service.bng.SyncStatus;
+import io.nexus.api.service.bng.TableSummary;
 import io.nexus.api.v1.BngIdentity;
 import io.nexus.api.v1.BngPath;
 import io.nexus.api.v1.BngPool;
 import io.nexus.api.v1.ListBngsResponse;
 import io.nexus.statemachine.model.Bng;
+import java.util.List;
 
 /** Converts a list of BNGs to {@code nexus.v1} messages. Stateless. */
 public final class BngMapper {
@@ -15,6 +17,7 @@ public final class BngMapper {
     private static final int IDENTITIES_MAX = 8;
 
     private static final int POOLS_MAX = 1_000;
+    private static final int NAMED_POOLS_MAX = 8;
     private static final int LISTED_PATHS_MAX = 4;
     private static final int PATHS_MAX = 32;
 
@@ -44,7 +47,11 @@ public final class BngMapper {
                 .setIntervalTooLong(bng.isIntervalTooLong())
                 .setSessions(bng.sessions())
                 .setLeases(bng.leases())
+                .setKept(bng.kept())
                 .setConflicts(bng.conflicts())
+                .setSynchronizes(bng.synchronizes())
+                .addAllDuplicateIdPools(first(bng.api().duplicateIdPools()))
+                .addAllPoolsWithoutCalls(first(bng.api().poolsWithoutCalls()))
                 .setUnmeasuredSessions(bng.evidence().unmeasured())
                 .setDisprovedMs(bng.evidence().disprovedAtMillis());
         if (!bng.pools().isEmpty()) {
@@ -52,13 +59,19 @@ public final class BngMapper {
             status.setRequestedIntervalSeconds(seconds(slowest.requestedMillis()))
                     .setObservedIntervalSeconds(seconds(slowest.observedMillis()));
         }
-        if (bng.synchronizes()) {
+        if (sync.calledAtMillis() != 0) {
+            TableSummary table = sync.table();
             status.getSyncBuilder()
                     .setLastCallMs(sync.calledAtMillis())
-                    .setLastTableMs(sync.tableAtMillis())
-                    .setAdded(sync.differences().added())
-                    .setRemoved(sync.differences().removed())
-                    .setConflicts(sync.differences().conflicts())
+                    .setLastTableMs(table.atMillis())
+                    .setAgreed(table.agreed())
+                    .setAdded(table.differences().added())
+                    .setRemoved(table.differences().removed())
+                    .setConflicts(table.differences().conflicts())
+                    .setUnplaced(table.unplaced())
+                    .setUnplacedServed(table.unplacedServed())
+                    .addAllUnplacedRanges(withPools ? table.unplacedRanges() : List.of())
+                    .setOverdueSinceMs(sync.overdueSinceMillis())
                     .setDuplicateId(sync.hasRival());
         }
         bng.evidence().paths().stream()
@@ -80,11 +93,16 @@ public final class BngMapper {
                 .forEach(part -> status.addPools(BngPool.newBuilder()
                         .setPoolId(part.pool().spec().id())
                         .setLeases(part.leases())
+                        .setKept(part.kept())
                         .setConflicts(part.conflicts())
                         .setLastReportMs(part.reportedAtMillis())
                         .setRequestedIntervalSeconds(seconds(part.requestedMillis()))
                         .setObservedIntervalSeconds(seconds(part.observedMillis()))));
         return status;
+    }
+
+    private static List<String> first(List<String> poolIds) {
+        return poolIds.stream().limit(NAMED_POOLS_MAX).toList();
     }
 
     private static long seconds(long millis) {

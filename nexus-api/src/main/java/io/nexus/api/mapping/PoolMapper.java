@@ -99,6 +99,9 @@ public final class PoolMapper {
         if (view.learning() != null) {
             pool.setLearning(view.learning());
         }
+        if (view.tableWait() != null) {
+            pool.setTableWait(view.tableWait());
+        }
         String leader = view.leader();
         return (leader == null ? pool : pool.setOwner(leader)).build();
     }

@@ -43,11 +43,12 @@ public final class QueryMapper {
 
     public static ReleaseGatewayResponse response(Released released) {
         ReleaseGatewayResponse.Builder response =
-                ReleaseGatewayResponse.newBuilder().setReleased(released.total());
+                ReleaseGatewayResponse.newBuilder().setReleased(released.total()).setKeptReleased(released.kept());
         released.pools()
                 .forEach(pool -> response.addPools(PoolRelease.newBuilder()
                         .setPoolId(pool.poolId())
                         .setReleased(pool.released())
+                        .setKeptReleased(pool.kept())
                         .setToken(pool.token().encode())));
         return response.build();
     }

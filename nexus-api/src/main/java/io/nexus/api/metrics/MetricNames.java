@@ -43,6 +43,7 @@ public final class MetricNames {
     public static final String POOL_CROSSINGS = "nexus_pool_threshold_crossings_total";
     public static final String POOL_BOUND_BLOCKS = "nexus_pool_bound_blocks";
     public static final String POOL_LEARNING_END = "nexus_pool_learning_end_timestamp_seconds";
+    public static final String POOL_TABLE_WAIT = "nexus_pool_table_wait_seconds";
     public static final String POOL_OUTSIDE_BLOCKS = "nexus_pool_leases_outside_blocks";
     public static final String POOL_FULL = "nexus_pool_full_seconds";
     public static final String BNGS = "nexus_bngs";
@@ -51,6 +52,10 @@ public final class MetricNames {
     public static final String BNG_UNMEASURED = "nexus_bng_unmeasured_sessions";
     public static final String BNG_DISPROVED = "nexus_bng_inference_disproved";
     public static final String BNG_DUPLICATE_ID = "nexus_bng_duplicate_id";
+    public static final String BNG_TABLE_OVERDUE = "nexus_bng_table_overdue";
+    public static final String BNG_UNPLACED = "nexus_bng_unplaced_served_sessions";
+    public static final String BNG_POOLS_WITHOUT_CALLS = "nexus_bng_pools_without_calls";
+    public static final String BNG_KEPT = "nexus_bng_kept_addresses";
     public static final String EXPIRY_SUSPENDED = "nexus_session_expiry_suspended";
     public static final String BNG_LEASES = "nexus_bng_leases";
     public static final String BNG_LAST_REPORT = "nexus_bng_last_report_timestamp_seconds";
@@ -177,6 +182,10 @@ public final class MetricNames {
                     POOL_LEARNING_END,
                     "When a pool that is learning after lost writes expects to resume; absent for other pools",
                     "pool"),
+            gauge(
+                    POOL_TABLE_WAIT,
+                    "How long the new addresses of a pool have waited for a BNG's session table; absent for other pools",
+                    "pool"),
             gauge(POOL_OUTSIDE_BLOCKS, "Leases outside their BNG's blocks, which need host routes", "pool"),
             gauge(POOL_FULL, "Projected time to exhaustion, for the 100 pools that fill first", "pool"),
             counter(
@@ -205,7 +214,31 @@ public final class MetricNames {
                     "source"),
             gauge(
                     BNG_DUPLICATE_ID,
-                    "1 while two processes keep calling SyncGateway under the id of the BNG",
+                    "1 while two processes, or two scopes that reach one pool, use the gateway id of the BNG",
+                    "bng",
+                    "address",
+                    "source"),
+            gauge(
+                    BNG_TABLE_OVERDUE,
+                    "1 while the BNG calls, but has completed no table in the two minutes since Nexus asked for one",
+                    "bng",
+                    "address",
+                    "source"),
+            gauge(
+                    BNG_UNPLACED,
+                    "Sessions in the BNG's last table that no pool has taken, although Nexus has served their addresses",
+                    "bng",
+                    "address",
+                    "source"),
+            gauge(
+                    BNG_POOLS_WITHOUT_CALLS,
+                    "Pools in which a calling BNG has addresses, but which its SyncGateway calls no longer reach",
+                    "bng",
+                    "address",
+                    "source"),
+            gauge(
+                    BNG_KEPT,
+                    "Addresses that the BNG keeps from other subscribers without a lease",
                     "bng",
                     "address",
                     "source"),

@@ -63,6 +63,7 @@ import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.service.pool.PoolShrinking;
 import io.nexus.api.service.pool.ShrinkMonitor;
 import io.nexus.api.service.pool.SingleReplicaPools;
+import io.nexus.api.service.pool.TableWaitStatus;
 import io.nexus.api.service.pool.UtilizationAlerts;
 import io.nexus.api.service.query.AllocationQueryService;
 import io.nexus.api.service.radius.RadiusServices;
@@ -420,6 +421,7 @@ final class Services implements AutoCloseable {
         ClusterGauges.register(base.meters(), cluster, base.pools(), base.store());
         CapacityGauge.register(base.meters(), base.pools(), catalogueDirectory);
         LearningStatus.register(base.meters(), base.pools(), clock);
+        TableWaitStatus.register(base.meters(), base.pools(), clock);
         backups.registerGauges(base.meters());
         BlockMetrics.register(base.meters(), base.pools());
         UtilizationAlerts utilizationAlerts = new UtilizationAlerts(base.meters(), gate.groups(), self);

@@ -2640,7 +2640,7 @@ components:
 
     BngPool:
       type: object
-      required: [pool_id, leases, conflicts, last_report_ms, requested_interval_seconds, observed_interval_seconds]
+      required: [pool_id, leases, conflicts, last_report_ms, requested_interval_seconds, observed_interval_seconds, kept]
       properties:
         pool_id: {type: string}
         leases: {type: integer, description: 'As in BngStatus, for this pool.'}
@@ -2648,12 +2648,14 @@ components:
         last_report_ms: {type: integer, description: 'As in BngStatus, for this pool.'}
         requested_interval_seconds: {type: integer, description: 'As in BngStatus, for this pool.'}
         observed_interval_seconds: {type: integer, description: 'As in BngStatus, for this pool.'}
+        kept: {type: integer, description: 'As in BngStatus, for this pool.'}
 
     BngStatus:
       type: object
       required:
         [identities, state, last_report_ms, requested_interval_seconds, observed_interval_seconds, interval_too_long,
-         sessions, leases, conflicts, pools, paths, unmeasured_sessions, disproved_ms, sync]
+         sessions, leases, conflicts, pools, paths, unmeasured_sessions, disproved_ms, sync, synchronizes, kept,
+         duplicate_id_pools, pools_without_calls]
       properties:
         identities: {type: array, items: {$ref: '#/components/schemas/BngIdentity'}, description: At most 8.}
         state: {type: string, description: 'REPORTING, SILENT or NO_INTERIM_UPDATES.'}
@@ -2675,13 +2677,24 @@ components:
         unmeasured_sessions: {type: integer, description: An estimate of those of which no Interim-Update has come on time yet.}
         disproved_ms: {type: integer, description: When a session last reported after Nexus had taken it for ended. 0 if none has.}
         sync: {$ref: '#/components/schemas/BngSync'}
+        synchronizes: {type: boolean, description: The BNG calls SyncGateway. Also set if the caller gets zeros in `sync`.}
+        kept: {type: integer, description: The addresses that the BNG keeps from other subscribers without a lease.}
+        duplicate_id_pools:
+          type: array
+          items: {type: string}
+          description: 'Pools in which another scope uses this gateway id, so a table frees nothing. At most 8.'
+        pools_without_calls:
+          type: array
+          items: {type: string}
+          description: Pools with addresses of the BNG that its calls no longer reach. At most 8.
 
     BngSync:
       type: object
       description: >-
-        The SyncGateway calls of a BNG, and the differences that its last complete table showed. A limited caller gets zeros
+        The SyncGateway calls of a BNG, and what became of the sessions in its last complete table. A limited caller gets zeros
         unless the BNG's credential has the same limits.
-      required: [last_call_ms, last_table_ms, added, removed, conflicts, duplicate_id]
+      required: [last_call_ms, last_table_ms, added, removed, conflicts, duplicate_id, agreed, unplaced, unplaced_served,
+        unplaced_ranges, overdue_since_ms]
       properties:
         last_call_ms: {type: integer, description: Unix milliseconds. 0 if the BNG does not synchronize.}
         last_table_ms: {type: integer, description: When the BNG got the token of that table. 0 if no table is complete.}
@@ -2689,6 +2702,14 @@ components:
         removed: {type: integer, description: The sessions that only Nexus had.}
         conflicts: {type: integer, description: The sessions on the address of another subscriber.}
         duplicate_id: {type: boolean, description: 'Two processes keep calling under this id, so no table frees an address.'}
+        agreed: {type: integer, description: The sessions that both sides had.}
+        unplaced: {type: integer, description: The sessions that no pool has taken.}
+        unplaced_served: {type: integer, description: Those of them on an address that Nexus has given out or has had in a pool.}
+        unplaced_ranges:
+          type: array
+          items: {type: string}
+          description: Only with `name_or_address`. At most 32 prefixes that contain the unplaced addresses.
+        overdue_since_ms: {type: integer, description: When Nexus asked for a table that is two minutes overdue at a calling BNG. 0 if none is.}
 
     BngPath:
       type: object
@@ -3119,7 +3140,7 @@ components:
       type: object
       required: [kind, severity, subject, summary, advice, commands]
       properties:
-        kind: {type: string, description: 'SEGMENT_NO_QUORUM, ADDRESS_COLLISION, POOL_COLLISIONS, ADDRESS_CONFLICT, POOL_CONFLICTS, POOL_TWO_ALLOCATORS, DISK_STALLED, NODE_DOWN, RADIUS_UPSTREAM_SILENT, POOL_LEARNING, GROUP_FULL, POOL_FULL, OLD_SHARE_FULL, BNG_SILENT, BNG_PATH_SILENT, BNG_INFERENCE_DISPROVED, BNG_DUPLICATE_ID, GROUP_NEARLY_FULL, POOL_NEARLY_FULL, CLOCK_UNCONFIRMED, LOG_AHEAD, CREDENTIAL_EXPIRY, CERTIFICATE_EXPIRY, BACKUP_OVERDUE, BNG_NO_INTERIM_UPDATES or BNG_SLOW_REPORTS. Releases may add kinds.'}
+        kind: {type: string, description: 'SEGMENT_NO_QUORUM, ADDRESS_COLLISION, POOL_COLLISIONS, ADDRESS_CONFLICT, POOL_CONFLICTS, POOL_TWO_ALLOCATORS, DISK_STALLED, NODE_DOWN, RADIUS_UPSTREAM_SILENT, POOL_LEARNING, POOL_AWAITS_TABLE, GROUP_FULL, POOL_FULL, OLD_SHARE_FULL, BNG_SILENT, BNG_PATH_SILENT, BNG_INFERENCE_DISPROVED, BNG_DUPLICATE_ID, BNG_SESSIONS_UNPROTECTED, BNG_TABLE_OVERDUE, GROUP_NEARLY_FULL, POOL_NEARLY_FULL, CLOCK_UNCONFIRMED, LOG_AHEAD, CREDENTIAL_EXPIRY, CERTIFICATE_EXPIRY, BACKUP_OVERDUE, BNG_NO_INTERIM_UPDATES or BNG_SLOW_REPORTS. Releases may add kinds.'}
         severity: {type: string, description: 'CRITICAL if subscribers are affected or about to be, else WARNING.'}
         subject: {type: string, description: 'The address, the segment number, or the name of the pool, group, BNG, node or credential.'}
         summary: {type: string, description: A headline. The wording may change.}
@@ -3235,7 +3256,7 @@ components:
       required: [at_ms, kind, message, node, pool_id, bng, address, segments, seen_by]
       properties:
         at_ms: {type: integer, description: 'Unix milliseconds, by the clock of the first node that saw it.'}
-        kind: {type: string, description: 'LEADER_CHANGED, NODE_DOWN, NODE_UP, NODE_STARTED, NODE_STOPPED, NODE_JOINED, NODE_REMOVED, WARNING_RAISED, WARNING_CLEARED, THRESHOLD_EXCEEDED, THRESHOLD_CLEARED, ADDRESS_CONFLICT, STATIC_ADDRESS_MOVED, BNG_SILENT, BNG_REPORTING or BNG_RESTARTED.'}
+        kind: {type: string, description: 'LEADER_CHANGED, NODE_DOWN, NODE_UP, NODE_STARTED, NODE_STOPPED, NODE_JOINED, NODE_REMOVED, WARNING_RAISED, WARNING_CLEARED, THRESHOLD_EXCEEDED, THRESHOLD_CLEARED, ADDRESS_CONFLICT, STATIC_ADDRESS_MOVED, BNG_SILENT, BNG_REPORTING, BNG_RESTARTED or BNG_TABLE_SHRANK.'}
         message: {type: string}
         node: {type: string, description: The name of the node that the event is about.}
         pool_id: {type: string}
@@ -3743,10 +3764,11 @@ components:
 
     PoolRelease:
       type: object
-      required: [pool_id, released, token]
+      required: [pool_id, released, token, kept_released]
       properties:
         pool_id: {type: string, description: A pool in which the BNG had allocations.}
         released: {type: integer, description: Number of allocations and offers released in this pool.}
+        kept_released: {type: integer, description: The addresses that the BNG kept without a lease just before. A retry does not count them again.}
         token: {type: string, description: 'Consistency token: a read that passes it reflects this release.'}
 
     PoolV1:
@@ -3873,6 +3895,18 @@ components:
                   percent: {type: integer, description: The part of the required period for which it has reported.}
                   awaits_table: {type: boolean, description: 'The BNG synchronizes, so the pool waits for its table.'}
             summary: {type: string, description: 'The progress in words, which may change.'}
+        table_wait:
+          type: object
+          description: Present while new addresses of the pool wait for the session table of a BNG that may use some of them.
+          required: [addresses, since_ms, bngs, summary]
+          properties:
+            addresses: {type: integer, description: The addresses or prefixes that wait.}
+            since_ms: {type: integer, description: Unix milliseconds when the longest wait began.}
+            bngs:
+              type: array
+              items: {type: string}
+              description: 'Gateway ids, at most 100. A limited credential gets only BNGs whose credential has the same limits.'
+            summary: {type: string, description: 'The same in words, which may change.'}
         shrinking:
           type: object
           description: Present while the pool is shrinking.
@@ -3940,8 +3974,9 @@ components:
 
     ReleaseGatewayResponse:
       type: object
-      required: [released, pools]
+      required: [released, pools, kept_released]
       properties:
+        kept_released: {type: integer, description: Total over all pools.}
         released: {type: integer, description: Total over all pools.}
         pools:
           type: array

@@ -11,6 +11,7 @@ import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.rows.AwaitedTablesRow;
 import io.nexus.statemachine.rows.BlockSummaryRow;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.CountersRow;
@@ -187,6 +188,13 @@ public final class LocalDirectory implements PoolDirectory {
         PoolEntry pool = byInstance(instance);
         byte[] row = pool == null ? null : store.segment(pool.segment()).get(RowKeys.learning(instance));
         return row == null ? null : LearningRow.decode(row);
+    }
+
+    @Override
+    public AwaitedTablesRow awaitedTables(int instance) {
+        PoolEntry pool = byInstance(instance);
+        byte[] row = pool == null ? null : store.segment(pool.segment()).get(RowKeys.awaitedTables(instance));
+        return row == null ? AwaitedTablesRow.NONE : AwaitedTablesRow.decode(row);
     }
 
     private PoolRow poolRow(int instance) {

@@ -98,7 +98,7 @@ public final class AlertService {
         List<BngStatus> bngs = isUnlimited || caller.mayRead ? sources.bngs.recent(context.scope()) : List.of();
 
         List<Alert> alerts = new ArrayList<>(CapacityAlerts.of(
-                context.directory(), groups, sources.reservedRoom, sources.overdueLeases, bngs, response));
+                context, groups, sources.reservedRoom, sources.overdueLeases, bngs, response));
         FullOldShares.find(
                         Capacity.all(context.directory(), groups),
                         sources.reservedRoom.oldShares(),
@@ -112,7 +112,7 @@ public final class AlertService {
                         ? ConflictAlerts.byAddress(conflicts, context.scope())
                         : ConflictAlerts.byPool(conflicts));
         alerts.addAll(TwoAllocatorAlerts.of(survey.overlaps(), context.directory(), isUnlimited && caller.mayRead));
-        alerts.addAll(LearningAlerts.of(context, clock.millis()));
+        alerts.addAll(LearningAlerts.of(context, bngs, clock.millis()));
         alerts.addAll(CredentialAlerts.of(
                 sources.credentials, credential -> isUnlimited || caller.owns(credential), clock.instant()));
         alerts.addAll(BngAlerts.of(bngs, sources.nodes.running()));

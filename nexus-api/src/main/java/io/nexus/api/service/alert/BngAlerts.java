@@ -13,6 +13,8 @@ import java.util.Set;
 
 /** Finds the BNGs whose calls are missing, or whose accounting is missing, late or misleading. */
 final class BngAlerts {
+    private static final int COMMANDS_MAX = 8;
+
     private BngAlerts() {}
 
     /** Returns the alerts, given the names of the nodes that are up. */
@@ -43,17 +45,12 @@ final class BngAlerts {
                                 .toList())
                         .build());
             }
-            if (bng.sync().hasRival()) {
-                alerts.add(warning(AlertKind.BNG_DUPLICATE_ID, label, "Two processes call as " + name)
-                        .setAdvice(
-                                "Neither one's table frees an address. Let only the active BNG of a pair call, or give each BNG its own gateway id.")
-                        .build());
-            }
+            alerts.addAll(SyncAlerts.of(bng, name, label));
             if (bng.evidence().isRecentlyDisproved()) {
                 alerts.add(disproved(bng, name, label));
             }
         }
-        return alerts;
+        return alerts.stream().distinct().toList(); // both users of a duplicate id raise the same alert
     }
 
     /**
@@ -94,31 +91,63 @@ final class BngAlerts {
 
     private static Alert silent(BngStatus bng, String name, String label, boolean isLabelUnique) {
         Alert.Builder alert = warning(AlertKind.BNG_SILENT, label, name + " is silent");
+        String verb = bng.isOnApi() ? "called" : "reported";
         String advice = (bng.reportedAtMillis() == 0
-                        ? "It has never reported"
-                        : "It last reported at " + Instant.ofEpochSecond(bng.reportedAtMillis() / 1_000))
-                + (bng.isOnApi() && !bng.synchronizes()
-                        ? ". Unless it synchronizes, its leases expire, and a full pool may reuse their addresses. If it is running, repair its connection to the API."
-                        : ", and keeps " + bng.leases() + (bng.leases() == 1 ? " lease." : " leases.")
-                                + (bng.isOnApi()
-                                        ? " Even a full pool spares its addresses for silent_bng_max. If it is running, repair its connection to the API."
-                                        : " If it is running, repair its accounting."));
-        if (!isLabelUnique) {
-            return alert.setAdvice(advice
-                            + " It has no name or NAS address of its own, so only its subscribers can be released.")
+                        ? "It has never " + verb
+                        : "It last " + verb + " at " + Instant.ofEpochSecond(bng.reportedAtMillis() / 1_000))
+                + effectOfSilence(bng);
+        String caution = " Release its leases only if its own session table shows that the sessions have ended:"
+                + " the release also frees addresses that are in use.";
+        if (isLabelUnique) {
+            return alert.setAdvice(advice + caution)
+                    .addCommands(Remedy.nexus("release")
+                            .option("--all-of-gateway", label)
+                            .option("--if-silent")
+                            .text())
+                    .build();
+        }
+        if (bng.isOnApi()) {
+            return alert.setAdvice(
+                            advice + " Another BNG has the same id, so release this one pool by pool." + caution)
+                    .addAllCommands(bng.pools().stream()
+                            .limit(COMMANDS_MAX)
+                            .map(part -> releaseIfSilent(label, part.pool().spec().id()))
+                            .toList())
                     .build();
         }
         return alert.setAdvice(
-                        advice + " Release its leases only if its own session table shows that the sessions have ended:"
-                                + " the release also frees addresses that are in use.")
-                .addCommands(Remedy.nexus("release")
-                        .option("--all-of-gateway", label)
-                        .option("--if-silent")
-                        .text())
+                        advice + " It has no name or NAS address of its own, so only its subscribers can be released.")
                 .build();
     }
 
-    private static Alert.Builder warning(AlertKind kind, String label, String summary) {
+    private static String effectOfSilence(BngStatus bng) {
+        if (bng.isOnApi() && !bng.synchronizes()) {
+            return ". Unless it synchronizes, its leases expire, and a full pool may reuse their addresses."
+                    + " If it is running, repair its connection to the API.";
+        }
+        return ", and keeps " + holdings(bng.leases(), bng.kept()) + "."
+                + (bng.isOnApi()
+                        ? " Even a full pool spares its addresses for silent_bng_max. If it is running, repair its"
+                                + " connection to the API, and check that the scope of its key still has its pools."
+                        : " If it is running, repair its accounting.");
+    }
+
+    /** Returns a text such as "2 leases and 1 address without a lease". */
+    static String holdings(long leases, long kept) {
+        String leased = leases + (leases == 1 ? " lease" : " leases");
+        String unleased = kept + (kept == 1 ? " address" : " addresses") + " without a lease";
+        return kept == 0 ? leased : leases == 0 ? unleased : leased + " and " + unleased;
+    }
+
+    static String releaseIfSilent(String label, String poolId) {
+        return Remedy.nexus("release")
+                .option("--gateway", label)
+                .option("--pool", poolId)
+                .option("--if-silent")
+                .text();
+    }
+
+    static Alert.Builder warning(AlertKind kind, String label, String summary) {
         Remedy show = label.isEmpty()
                 ? Remedy.nexus("bng list")
                 : Remedy.nexus("bng show").operand(label);

@@ -1,6 +1,7 @@
 package io.nexus.api.service.alert;
 
 import io.nexus.api.common.Remedy;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.alert.AlertKind.Severity;
 import io.nexus.api.service.alert.ReservedRoom.Reserved;
 import io.nexus.api.service.bng.BngStatus;
@@ -38,12 +39,13 @@ final class CapacityAlerts {
 
     /** Returns the alerts, fullest first, and lists their pools in the response. */
     static List<Alert> of(
-            PoolDirectory directory,
+            CallContext context,
             List<GroupEntry> groups,
             ReservedRoom reservedRoom,
             OverdueLeases overdue,
             List<BngStatus> bngs,
             ListAlertsResponse.Builder response) {
+        PoolDirectory directory = context.directory();
         List<Capacity> capacities = new ArrayList<>(Capacity.all(directory, groups));
         capacities.sort(Comparator.comparingDouble(Capacity::utilization).reversed());
         List<Alert> alerts = new ArrayList<>();
@@ -62,7 +64,8 @@ final class CapacityAlerts {
                 capacity.pools().forEach(pool -> ids.add(pool.spec().id()));
             } else if (reserved != null || capacity.mayBeFull() || isFullSoon || isHigh(capacity)) {
                 Alert alert = alert(capacity, reserved, isFullSoon ? forecast(secondsToFull) : "");
-                alerts.add(overdue.addRemedy(alert, capacity.pools(), bngs));
+                alerts.add(WithheldAddresses.addRemedy(
+                        overdue.addRemedy(alert, capacity.pools(), bngs), capacity.pools(), bngs, context));
                 Set<String> ids = capacity.isFull() || reserved != null ? full : nearlyFull;
                 capacity.pools().forEach(pool -> ids.add(pool.spec().id()));
             }

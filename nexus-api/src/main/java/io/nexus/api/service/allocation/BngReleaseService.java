@@ -62,21 +62,34 @@ public final class BngReleaseService {
         this.commands = new PoolCommands(router);
     }
 
-    /** The number of allocations released in one pool. */
-    public record PoolRelease(String poolId, long released, Token token) {
+    /**
+     * The number of allocations released in one pool.
+     *
+     * @param kept the addresses that the BNG kept without a lease. The command's outcome does not count them, so this is the
+     *     count in the local replica just before the release.
+     */
+    public record PoolRelease(String poolId, long released, long kept, Token token) {
+        private PoolRelease(String poolId, long released, Token token) {
+            this(poolId, released, 0, token);
+        }
+
         private PoolRelease plus(PoolRelease earlier) {
-            return new PoolRelease(poolId, earlier.released + released, token);
+            return new PoolRelease(poolId, earlier.released + released, earlier.kept + kept, token);
         }
     }
 
     /**
      * The result of a call.
      *
-     * @param pools the pools in which at least one allocation was released
+     * @param pools the pools in which at least one allocation or kept address was released
      */
     public record Released(List<PoolRelease> pools) {
         public long total() {
             return pools.stream().mapToLong(PoolRelease::released).sum();
+        }
+
+        public long kept() {
+            return pools.stream().mapToLong(PoolRelease::kept).sum();
         }
     }
 
@@ -186,7 +199,8 @@ public final class BngReleaseService {
             throw Problem.field(
                             "gateway_id",
                             "also names a BNG that is reporting. If `nexus bng list` shows a name or NAS address that only"
-                                    + " the silent one has, use that. Otherwise release its subscribers one by one.")
+                                    + " the silent one has, use that. Otherwise name a pool that only the silent one uses,"
+                                    + " or release its subscribers one by one.")
                     .exception();
         }
         if (reporting.stream()
@@ -207,7 +221,7 @@ public final class BngReleaseService {
 
     private static Released released(List<PoolRelease> all) {
         return new Released(all.stream()
-                .filter(pool -> pool.released > 0)
+                .filter(pool -> pool.released + pool.kept > 0)
                 .sorted(Comparator.comparing(PoolRelease::poolId))
                 .toList());
     }
@@ -232,10 +246,17 @@ public final class BngReleaseService {
                 return releaseInParts(
                         poolId, 0, (pool, from) -> new ReleaseGateway(pool.instance(), bngId, idleSinceMillis, from));
             }
+            PoolEntry known = context.directory().byId(poolId);
+            BngRow row = known == null ? null : context.directory().bngIn(known.instance(), Bng.ofApi(bngId));
+            long kept = row == null ? 0 : row.onApi().kept();
+            return releaseEverything(poolId).thenApply(all -> new PoolRelease(poolId, all.released, kept, all.token));
+        }
+
+        private CompletableFuture<PoolRelease> releaseEverything(String poolId) {
             long commandId = context.ids().of("release gateway in " + poolId, bngId, idempotency.requestId());
             return commands.submit(poolId, commandId, idempotency, this::releaseOfAll, context)
                     .thenCompose(result -> result.rawOutcome() instanceof ReleasedPart part
-                            ? releaseInPool(poolId)
+                            ? releaseEverything(poolId)
                                     .thenApply(rest -> rest.plus(new PoolRelease(poolId, part.count(), result.token())))
                             : endSilentSessions(
                                     result.pool(),

@@ -8,19 +8,14 @@ import io.nexus.api.service.bng.BngStatus.State;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.statemachine.model.Bng;
 import java.time.Instant;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
-import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,9 +31,6 @@ public final class BngMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BngMonitor.class);
     private static final long INTERVAL_SECONDS = 5;
 
-    /** The number of BNGs that have series of their own. BNGs with an alert come first. */
-    private static final int SERIES_MAX = 200;
-
     private final BngQueryService queries;
     private final PoolDirectory directory;
     private final BooleanSupplier isRunning;
@@ -53,49 +45,8 @@ public final class BngMonitor implements AutoCloseable {
         this.isRunning = isRunning;
         this.queries = queries;
         this.directory = directory;
-        meters.family(MetricNames.BNGS, samples -> {
-            for (State state : State.values()) {
-                samples.add(
-                        count(bng -> bng.state() == state),
-                        "state",
-                        state.name().toLowerCase(Locale.ROOT));
-            }
-        });
-        register(meters, MetricNames.BNG_SILENT, bng -> bng.state() == State.SILENT ? 1 : 0);
-        register(meters, MetricNames.BNG_SILENT_PATHS, bng -> bng.silentPaths().size());
-        register(meters, MetricNames.BNG_UNMEASURED, bng ->
-                (double) bng.evidence().unmeasured());
-        register(meters, MetricNames.BNG_DISPROVED, bng -> bng.evidence().isRecentlyDisproved() ? 1 : 0);
-        register(meters, MetricNames.BNG_DUPLICATE_ID, bng -> bng.sync().hasRival() ? 1 : 0);
+        BngMetrics.register(meters, () -> bngs);
         meters.family(MetricNames.EXPIRY_SUSPENDED, samples -> samples.add(isExpirySuspended ? 1 : 0));
-        register(meters, MetricNames.BNG_LEASES, bng -> (double) bng.leases());
-        register(meters, MetricNames.BNG_LAST_REPORT, bng -> bng.reportedAtMillis() / 1e3);
-    }
-
-    private void register(Meters meters, String name, ToDoubleFunction<BngStatus> value) {
-        meters.family(
-                name,
-                samples -> bngs.stream()
-                        .sorted(Comparator.comparing(BngMonitor::isHealthy))
-                        .limit(SERIES_MAX)
-                        .forEach(bng -> {
-                            Bng identity = bng.identities().get(0);
-                            samples.add(
-                                    value.applyAsDouble(bng),
-                                    "bng",
-                                    escape(identity.name()),
-                                    "address",
-                                    addresses(identity),
-                                    "source",
-                                    escape(identity.source()));
-                        }));
-    }
-
-    private static boolean isHealthy(BngStatus bng) {
-        return bng.state() == State.REPORTING
-                && bng.silentPaths().isEmpty()
-                && !bng.sync().hasRival()
-                && !bng.evidence().isRecentlyDisproved();
     }
 
     public void start() {
@@ -114,22 +65,13 @@ public final class BngMonitor implements AutoCloseable {
 
     /** Runs one survey. */
     public synchronized void check() {
-        Map<Bng, BngStatus> before = new HashMap<>();
-        bngs.forEach(bng -> bng.identities().forEach(identity -> before.put(identity, bng)));
+        EarlierSurvey before = new EarlierSurvey(bngs);
         bngs = queries.survey(directory, Scope.ALL);
         silentLeasesByPool = bngs.stream()
                 .filter(bng -> bng.state() == State.SILENT)
                 .flatMap(bng -> bng.pools().stream())
                 .collect(Collectors.toMap(part -> part.pool().spec().id(), BngStatus.InPool::leases, Long::sum));
-        for (BngStatus bng : bngs) {
-            logChange(
-                    bng.identities().stream()
-                            .map(before::get)
-                            .filter(Objects::nonNull)
-                            .findFirst()
-                            .orElse(null),
-                    bng);
-        }
+        bngs.forEach(bng -> logChange(before.find(bng), bng));
         isExpirySuspended = queries.isExpirySuspended(bngs);
     }
 
@@ -158,9 +100,7 @@ public final class BngMonitor implements AutoCloseable {
                 && (before == null || !before.evidence().isRecentlyDisproved())) {
             about(bng, LOG.atWarn()).log("BNG reported a session that Nexus took for ended");
         }
-        if (bng.sync().hasRival() && (before == null || !before.sync().hasRival())) {
-            about(bng, LOG.atWarn()).log("Two processes call under the BNG's id, so its tables free nothing");
-        }
+        logTableChange(before, bng);
         if (bng.isIntervalTooLong() && (before == null || !before.isIntervalTooLong())) {
             BngStatus.InPool slowest = bng.slowestPool();
             about(bng, LOG.atWarn())
@@ -168,6 +108,21 @@ public final class BngMonitor implements AutoCloseable {
                     .addKeyValue("requested_seconds", slowest.requestedMillis() / 1_000)
                     .addKeyValue("observed_seconds", Math.round(slowest.observedMillis() / 1e3))
                     .log("BNG reports less often than Acct-Interim-Interval requests");
+        }
+    }
+
+    private static void logTableChange(@Nullable BngStatus before, BngStatus bng) {
+        Predicate<Predicate<BngStatus>> hasBegun = test -> test.test(bng) && (before == null || !test.test(before));
+        if (hasBegun.test(each -> each.sync().hasRival())) {
+            about(bng, LOG.atWarn()).log("Two processes call under the BNG's id, so its tables free nothing");
+        }
+        if (hasBegun.test(each -> each.sync().isTableOverdue())) {
+            about(bng, LOG.atWarn()).log("BNG calls, but its table is overdue");
+        }
+        if (before != null && bng.sync().hasShrunkSince(before.sync())) {
+            about(bng, LOG.atWarn())
+                    .addKeyValue("removed", bng.sync().shrinkage().removed())
+                    .log("A table lacks most of the BNG's sessions, although the BNG has not restarted");
         }
     }
 
@@ -181,12 +136,12 @@ public final class BngMonitor implements AutoCloseable {
                 .addKeyValue("last_report", reportedAt == 0 ? "never" : Instant.ofEpochMilli(reportedAt));
     }
 
-    private static String addresses(Bng identity) {
+    static String addresses(Bng identity) {
         return escape((identity.ipv4() + " " + identity.ipv6()).strip());
     }
 
     /** Escapes what could end a log field or control a terminal. Different names stay different. */
-    private static String escape(String text) {
+    static String escape(String text) {
         StringBuilder escaped = new StringBuilder();
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);

@@ -20,10 +20,11 @@ import io.nexus.statemachine.rows.ExpiryGuardRow;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.rows.SyncRow;
 import java.time.InstantSource;
-import java.util.HashMap;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.IntSupplier;
@@ -111,7 +112,8 @@ public final class BngQueryService {
                 pools,
                 context.directory(),
                 positions,
-                synchronizing(pools, positions, context.scope()),
+                callers(pools, positions),
+                context.scope(),
                 clock.millis());
         return new Listing(
                 matches.stream().limit(limit).toList(),
@@ -141,25 +143,21 @@ public final class BngQueryService {
                 })
                 .toList();
         return BngSurvey.matching(
-                bng -> true, pools, directory, positions, synchronizing(pools, positions, scope), clock.millis());
+                bng -> true, pools, directory, positions, callers(pools, positions), scope, clock.millis());
     }
 
-    /** A row sums up all pools of the BNG's credential, so a limited caller gets only the rows of credentials with its own limits. */
-    private Map<Bng, SyncStatus> synchronizing(
-            List<PoolEntry> pools, Map<Integer, ReadPosition> positions, Scope scope) {
-        Map<Bng, SyncStatus> found = new HashMap<>();
-        long tenant = scope.tenant();
+    /** Returns the callers of all scopes in the segments of these pools. */
+    private Collection<SyncCaller> callers(List<PoolEntry> pools, Map<Integer, ReadPosition> positions) {
+        Map<SyncRow.Key, SyncCaller> found = new TreeMap<>(SyncRow.Key.ORDER);
         for (int segment :
                 pools.stream().mapToInt(PoolEntry::segment).distinct().toArray()) {
             long asOfMillis = BngSurvey.asOfMillis(positions.get(segment), clock.millis());
             replicas.store().segment(segment).scan(RowKeys.allOf(RowKeys.SYNC), (key, value) -> {
                 SyncRow row = SyncRow.decode(value);
-                if (scope.isUnlimited() || row.key().tenant() == tenant) {
-                    found.merge(Bng.ofApi(row.key().gateway()), SyncStatus.of(row, asOfMillis), SyncStatus::plus);
-                }
+                found.merge(row.key(), SyncCaller.of(row, asOfMillis), SyncCaller::plus);
             });
         }
-        return found;
+        return found.values();
     }
 
     /** True if silence ends no session in a pool of these BNGs, because its leader may miss reports. Reads the store. */

@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One BNG, summed over its pools and identities. An identity is the exact set of attributes by which RADIUS packets name
@@ -15,7 +16,8 @@ import java.util.stream.Collectors;
  * @param identities not empty; the first one names the BNG
  * @param pools ordered by id; empty for a BNG that synchronizes and has no lease
  */
-public record BngStatus(List<Bng> identities, State state, List<InPool> pools, BngEvidence evidence, SyncStatus sync) {
+public record BngStatus(
+        List<Bng> identities, State state, List<InPool> pools, BngEvidence evidence, SyncStatus sync, ApiUse api) {
     /** The state of a BNG's accounting, most urgent first. */
     public enum State {
         /** No report has arrived for two intervals. */
@@ -29,6 +31,7 @@ public record BngStatus(List<Bng> identities, State state, List<InPool> pools, B
     public record InPool(
             PoolEntry pool,
             long leases,
+            long kept,
             long conflicts,
             long reportedAtMillis,
             long requestedMillis,
@@ -39,6 +42,7 @@ public record BngStatus(List<Bng> identities, State state, List<InPool> pools, B
             return new InPool(
                     pool,
                     leases + other.leases,
+                    kept + other.kept,
                     conflicts + other.conflicts,
                     later.reportedAtMillis,
                     later.requestedMillis,
@@ -52,7 +56,25 @@ public record BngStatus(List<Bng> identities, State state, List<InPool> pools, B
     }
 
     public boolean synchronizes() {
-        return sync.calledAtMillis() != 0;
+        return api.synchronizes();
+    }
+
+    /** True if another process or another scope has the BNG's gateway id, so that a table frees nothing in some pools. */
+    public boolean hasDuplicateId() {
+        return sync.hasRival() || !api.duplicateIdPools().isEmpty();
+    }
+
+    /** Returns the BNG's figures in the pool, or null if it has none. */
+    public @Nullable InPool in(PoolEntry pool) {
+        return pools.stream()
+                .filter(part -> part.pool.instance() == pool.instance())
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Counts the addresses that the BNG keeps from other subscribers although it has no lease of them. */
+    public long kept() {
+        return pools.stream().mapToLong(InPool::kept).sum();
     }
 
     /** Says what the BNG's silence does to its leases. */

@@ -1,19 +1,24 @@
 package io.nexus.api.service.bng;
 
+import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.bng.BngStatus.InPool;
 import io.nexus.api.service.bng.BngStatus.State;
+import io.nexus.api.service.bng.GatewayIdSurvey.Member;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.read.ReadPosition;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.BngRow;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * same identity, or if a chain of aliases connects their identities. A shared name or address is not enough, because
  * factory settings repeat both. The source of a copied report is the AAA server, so such rows join the BNG with equal NAS attributes.
  * The rows of a gateway id on the API join the only RADIUS BNG with that name or address, because a release covers both.
+ * If several scopes use that id, {@link GatewayIdSurvey} divides its rows, and the resulting BNGs join no other.
  */
 public final class BngSurvey {
     private static final int INTERVALS_WITHOUT_INTERIM_UPDATE = 3;
@@ -30,7 +36,8 @@ public final class BngSurvey {
     /** A disjoint-set forest of identities. A root has no entry. */
     private final Map<Bng, Bng> parents = new HashMap<>();
 
-    private final Map<Bng, SyncStatus> synchronizing;
+    /** The gateway ids that only one BNG uses. */
+    private final Map<Bng, Member> onApi = new HashMap<>();
 
     /**
      * @param poolRank the position of the pool in the order of ids
@@ -46,9 +53,7 @@ public final class BngSurvey {
         }
     }
 
-    private BngSurvey(Map<Bng, SyncStatus> synchronizing) {
-        this.synchronizing = synchronizing;
-    }
+    private BngSurvey() {}
 
     /**
      * Returns the BNGs of the pools, ordered by state and then by identity. Time for which a replica is stale does not
@@ -59,7 +64,7 @@ public final class BngSurvey {
      */
     public static List<BngStatus> of(
             List<PoolEntry> pools, PoolDirectory directory, Map<Integer, ReadPosition> positions, long nowMillis) {
-        return matching(identity -> true, pools, directory, positions, Map.of(), nowMillis);
+        return matching(identity -> true, pools, directory, positions, List.of(), Scope.ALL, nowMillis);
     }
 
     /** Like {@link #of}, but returns only the BNGs of which an identity passes the filter. A BNG that synchronizes needs no lease while it calls. */
@@ -68,14 +73,14 @@ public final class BngSurvey {
             List<PoolEntry> pools,
             PoolDirectory directory,
             Map<Integer, ReadPosition> positions,
-            Map<Bng, SyncStatus> synchronizing,
+            Collection<SyncCaller> callers,
+            Scope reader,
             long nowMillis) {
-        BngSurvey survey = new BngSurvey(synchronizing);
-        synchronizing.forEach((identity, sync) -> {
-            if (sync.isCalling()) {
-                survey.rowsByIdentity.put(identity, new ArrayList<>());
-            }
-        });
+        BngSurvey survey = new BngSurvey();
+        Map<Bng, GatewayIdSurvey> gatewayIds = new HashMap<>();
+        for (SyncCaller caller : callers) {
+            gatewayIds.computeIfAbsent(Bng.ofApi(caller.key().gateway()), absent -> new GatewayIdSurvey()).add(caller);
+        }
         List<PoolEntry> byId = pools.stream()
                 .sorted(Comparator.comparing(pool -> pool.spec().id()))
                 .toList();
@@ -83,14 +88,31 @@ public final class BngSurvey {
             PoolEntry pool = byId.get(rank);
             long asOfMillis = asOfMillis(positions.get(pool.segment()), nowMillis);
             for (BngRow row : directory.bngsIn(pool.instance())) {
-                survey.add(new Row(pool, rank, row, asOfMillis));
+                Row found = new Row(pool, rank, row, asOfMillis);
+                if (found.isOnApi()) {
+                    gatewayIds.computeIfAbsent(row.bng(), absent -> new GatewayIdSurvey()).add(found);
+                } else {
+                    survey.add(found);
+                }
             }
         }
+        List<BngStatus> namesakes = new ArrayList<>();
+        gatewayIds.forEach((identity, users) -> {
+            List<Member> members = users.members(byId, reader);
+            if (members.size() == 1) {
+                survey.onApi.put(identity, members.get(0));
+                survey.rowsOf(identity).addAll(members.get(0).rows());
+            } else if (filter.test(identity)) {
+                members.forEach(member -> namesakes.add(status(List.of(identity), member.rows(), member)));
+            }
+        });
         survey.joinCopies();
         survey.joinApiCallers();
-        return survey.rowsByIdentity.keySet().stream().collect(Collectors.groupingBy(survey::root)).values().stream()
-                .filter(identities -> identities.stream().anyMatch(filter))
-                .map(survey::status)
+        Stream<BngStatus> joined =
+                survey.rowsByIdentity.keySet().stream().collect(Collectors.groupingBy(survey::root)).values().stream()
+                        .filter(identities -> identities.stream().anyMatch(filter))
+                        .map(survey::status);
+        return Stream.concat(joined, namesakes.stream())
                 .sorted(Comparator.comparing(BngStatus::state)
                         .thenComparing(bng -> bng.identities().get(0)))
                 .toList();
@@ -181,6 +203,18 @@ public final class BngSurvey {
         List<Row> rows = new ArrayList<>();
         sorted.forEach(identity -> rows.addAll(rowsOf(identity)));
         rows.sort(Comparator.comparingInt(Row::poolRank));
+        return status(
+                sorted,
+                rows,
+                sorted.stream()
+                        .map(onApi::get)
+                        .filter(Objects::nonNull)
+                        .max(Comparator.comparingLong(member -> member.sync().calledAtMillis()))
+                        .orElse(Member.NONE));
+    }
+
+    /** Takes the rows in the order of their pools. */
+    private static BngStatus status(List<Bng> identities, List<Row> rows, Member member) {
         List<InPool> pools = new ArrayList<>();
         int previousRank = -1;
         for (Row row : rows) {
@@ -192,6 +226,7 @@ public final class BngSurvey {
             InPool part = new InPool(
                     row.pool,
                     value.leases(),
+                    value.onApi().kept(),
                     value.conflicts(),
                     value.reportedAtMillis(),
                     requestedMillis,
@@ -204,17 +239,15 @@ public final class BngSurvey {
         }
         List<Row> radius = rows.stream().filter(row -> !row.isOnApi()).toList();
         return new BngStatus(
-                sorted,
-                state(rows, radius),
+                identities,
+                state(rows, radius, member.sync()),
                 List.copyOf(pools),
                 radius.isEmpty() ? BngEvidence.NONE : BngEvidence.of(radius),
-                sorted.stream()
-                        .map(identity -> synchronizing.getOrDefault(identity, SyncStatus.NONE))
-                        .max(Comparator.comparingLong(SyncStatus::calledAtMillis))
-                        .orElseThrow());
+                member.sync(),
+                member.use());
     }
 
-    private static State state(List<Row> all, List<Row> radius) {
+    private static State state(List<Row> all, List<Row> radius, SyncStatus sync) {
         long reportedAt = all.stream()
                 .mapToLong(row -> row.value.reportedAtMillis())
                 .max()
@@ -226,7 +259,7 @@ public final class BngSurvey {
         if (renewing.isEmpty()) {
             return accounting;
         }
-        if (missesRenewals(renewing, reportedAt)) {
+        if (!sync.isCalling() && missesRenewals(renewing, reportedAt)) {
             return radius.isEmpty() ? State.SILENT : accounting;
         }
         return accounting == State.SILENT ? State.NO_INTERIM_UPDATES : accounting;

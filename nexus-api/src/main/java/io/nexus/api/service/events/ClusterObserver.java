@@ -6,7 +6,7 @@ import io.nexus.api.peer.v1.StoredEvent;
 import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.service.Readiness;
 import io.nexus.api.service.bng.BngStatus;
-import io.nexus.statemachine.model.Bng;
+import io.nexus.api.service.bng.EarlierSurvey;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.NodeEntry;
 import java.util.ArrayList;
@@ -47,10 +47,10 @@ public final class ClusterObserver {
     /** By node id; absent until the node has responded or has been declared down. */
     private final Map<String, Boolean> isUp = new HashMap<>();
 
-    private final Set<Bng> silentBngs = new HashSet<>();
     /** The subjects of the BNGs that the previous run left as silent, until this run has surveyed them. */
     private final Set<String> silentBeforeStart = new HashSet<>();
 
+    private List<BngStatus> bngs = List.of();
     private Map<String, String> namesById = Map.of();
     private Map<String, Warning> warnings = Map.of();
     private boolean wasReady;
@@ -189,20 +189,26 @@ public final class ClusterObserver {
     }
 
     private void observeBngs() {
-        Set<Bng> before = Set.copyOf(silentBngs);
-        silentBngs.clear();
-        for (BngStatus bng : sources.bngs.get()) {
+        EarlierSurvey earlier = new EarlierSurvey(bngs);
+        bngs = sources.bngs.get();
+        for (BngStatus bng : bngs) {
+            BngStatus before = earlier.find(bng);
             boolean isSilent = bng.state() == BngStatus.State.SILENT;
-            if (isSilent) {
-                silentBngs.addAll(bng.identities());
-            }
+            boolean wasSilent = before != null && before.state() == BngStatus.State.SILENT;
             boolean isRecorded = !silentBeforeStart.isEmpty()
                     && silentBeforeStart.remove(bng.identities().get(0).describe());
-            if (!isRecorded && isSilent != bng.identities().stream().anyMatch(before::contains)) {
+            if (!isRecorded && isSilent != wasSilent) {
                 addAboutBng(
                         isSilent ? EventKind.BNG_SILENT : EventKind.BNG_REPORTING,
                         bng,
                         isSilent ? " is silent, so " + bng.effectOfSilence() + "." : " reports again.");
+            }
+            if (before != null && bng.sync().hasShrunkSince(before.sync())) {
+                // The BNG may have no pool left. The message has no count, because tenants that share the BNG see it too.
+                addAboutBng(
+                        EventKind.BNG_TABLE_SHRANK,
+                        before,
+                        " sent a table that lacks most of its sessions, although it has not restarted.");
             }
         }
     }

@@ -24,6 +24,7 @@ public enum EventKind {
     BNG_SILENT,
     BNG_REPORTING,
     BNG_RESTARTED,
+    BNG_TABLE_SHRANK,
     STATIC_ADDRESS_MOVED;
 
     /** Starts an event of this kind. The subject is what all nodes that see the same event agree on, such as a node id. */

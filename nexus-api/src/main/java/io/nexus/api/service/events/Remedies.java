@@ -38,7 +38,7 @@ final class Remedies {
                         "Find the holder of the address and end its session first, or request another address.",
                         explain);
             case "SEGMENT_RECOVERING" ->
-                with(refusal, "Wait until the pool resumes after the restore or recovery.", show);
+                with(refusal, "Wait until the pool has learned which of its addresses are in use.", show);
             case "ADDRESS_HELD", "ADDRESS_QUARANTINED", "ADDRESS_DECLINED", "ADDRESS_RESERVED" ->
                 with(refusal, "Free the requested address, or request another one.", explain);
             case "NO_LEADER",

@@ -22,6 +22,7 @@ import io.nexus.api.service.history.UnitReader;
 import io.nexus.api.service.lookup.Lookups;
 import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.api.v1.Learning;
+import io.nexus.api.v1.TableWait;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
@@ -119,6 +120,7 @@ public final class PoolService {
      * @param restoring true while the pool is being restored from a backup and makes no new allocations
      * @param lastEndMillis for a shrinking pool, see {@link ShrinkLeaseTracker#lastEndMillis}
      * @param learning null unless the pool is guarding against lost writes
+     * @param tableWait null unless new addresses of the pool wait for a session table
      */
     public record PoolView(
             PoolEntry entry,
@@ -128,7 +130,8 @@ public final class PoolService {
             PoolForecast forecast,
             boolean restoring,
             long lastEndMillis,
-            @Nullable Learning learning) {
+            @Nullable Learning learning,
+            @Nullable TableWait tableWait) {
         /** Returns ACTIVE, DRAINING, SHRINKING, LEARNING, RETURNING (being restored) or SEALED. */
         public String state() {
             if (usage.sealed()) {
@@ -507,7 +510,8 @@ public final class PoolService {
                 context.directory().isRestoring(entry),
                 shrinkLeases.lastEndMillis(entry.instance()),
                 LearningStatus.of(
-                        entry, context.directory().learning(entry.instance()), context.scope(), clock.millis()));
+                        entry, context.directory().learning(entry.instance()), context.scope(), clock.millis()),
+                TableWaitStatus.of(entry, context.directory(), context.scope()));
     }
 
     /** Returns the tracker of the leases that shrinking pools are waiting for. */

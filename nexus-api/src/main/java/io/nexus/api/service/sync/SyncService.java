@@ -8,6 +8,7 @@ import io.nexus.api.service.Outcomes;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.allocation.ReclaimConflicts;
+import io.nexus.api.service.bng.RefusedPageLog;
 import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.api.v1.SessionEnd;
 import io.nexus.api.v1.SyncGatewayRequest;
@@ -55,6 +56,7 @@ public final class SyncService {
     private final ReplicaFreshness replicas;
     private final ReclaimConflicts conflicts;
     private final InstantSource clock;
+    private final RefusedPageLog refusedPages;
 
     public SyncService(
             CommandRouter router, ReplicaFreshness replicas, ReclaimConflicts conflicts, InstantSource clock) {
@@ -62,11 +64,16 @@ public final class SyncService {
         this.router = router;
         this.replicas = replicas;
         this.clock = clock;
+        this.refusedPages = new RefusedPageLog(clock);
     }
 
     private record Answer(int segment, Outcome.Synchronized outcome) {}
 
     public CompletableFuture<SyncGatewayResponse> sync(SyncGatewayRequest request, CallContext context) {
+        return refusedPages.watch(request, context.scope(), submit(request, context));
+    }
+
+    private CompletableFuture<SyncGatewayResponse> submit(SyncGatewayRequest request, CallContext context) {
         return Futures.guarded(() -> {
             requireReady("SyncGateway", context);
             String gateway = required("gateway_id", request.getGatewayId());

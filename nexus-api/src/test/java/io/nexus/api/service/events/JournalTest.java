@@ -15,9 +15,11 @@ import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Readiness;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.bng.ApiUse;
 import io.nexus.api.service.bng.BngEvidence;
 import io.nexus.api.service.bng.BngStatus;
 import io.nexus.api.service.bng.SyncStatus;
+import io.nexus.api.service.bng.TableSummary;
 import io.nexus.api.service.directory.CatalogueDirectory;
 import io.nexus.api.v1.ClusterEvent;
 import io.nexus.api.v1.ListEventsRequest;
@@ -26,6 +28,7 @@ import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.Credential.Limits;
 import io.nexus.statemachine.model.NodeEntry;
+import io.nexus.statemachine.rows.TableChecks.Shrinkage;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -179,9 +182,9 @@ final class JournalTest {
                         LocalCluster.deadline())
                 .join();
         List<BngStatus.InPool> pools =
-                List.of(new BngStatus.InPool(Objects.requireNonNull(local.directory.byId("a")), 1, 0, 0, 0, 0));
+                List.of(new BngStatus.InPool(Objects.requireNonNull(local.directory.byId("a")), 1, 0, 0, 0, 0, 0));
         world.bngs = List.of(new BngStatus(
-                List.of(Bng.named("edge")), BngStatus.State.SILENT, pools, BngEvidence.NONE, SyncStatus.NONE));
+                List.of(Bng.named("edge")), BngStatus.State.SILENT, pools, BngEvidence.NONE, SyncStatus.NONE, ApiUse.NONE));
         world.writeObstacles = List.of("cut off");
         assertThat(observe()).isEmpty();
         world.writeObstacles = List.of();
@@ -189,8 +192,30 @@ final class JournalTest {
         restart(new EventFile(directory.resolve("events")));
         assertThat(observe()).singleElement().asString().startsWith("Node n1 started");
         world.bngs = List.of(new BngStatus(
-                List.of(Bng.named("edge")), BngStatus.State.REPORTING, pools, BngEvidence.NONE, SyncStatus.NONE));
+                List.of(Bng.named("edge")), BngStatus.State.REPORTING, pools, BngEvidence.NONE, SyncStatus.NONE, ApiUse.NONE));
         assertThat(observe()).containsExactly("BNG edge reports again.");
+    }
+
+    @Test
+    void twoBngsWithOneId_eachHaveTheirOwnEvents() {
+        observe();
+        world.bngs = List.of(onApi(1, BngStatus.State.SILENT, 0), onApi(3, BngStatus.State.REPORTING, 0));
+        assertThat(observe()).containsExactly("BNG edge is silent, so it keeps its leases.");
+        assertThat(observe()).isEmpty();
+
+        world.bngs = List.of(onApi(1, BngStatus.State.SILENT, 0), onApi(3, BngStatus.State.REPORTING, 60_000));
+        assertThat(observe()).singleElement().asString().contains("sent a table that lacks most of its sessions");
+        assertThat(observe()).isEmpty();
+    }
+
+    private static BngStatus onApi(long tenant, BngStatus.State state, long shrunkAtMillis) {
+        return new BngStatus(
+                List.of(Bng.ofApi("edge")),
+                state,
+                List.of(),
+                BngEvidence.NONE,
+                new SyncStatus(1, true, TableSummary.NONE, false, 0, new Shrinkage(shrunkAtMillis, 0)),
+                new ApiUse(tenant, true, List.of(), List.of()));
     }
 
     @Test

@@ -42,6 +42,7 @@ final class ForecastHttpTest {
                         forecast,
                         view.restoring(),
                         view.lastEndMillis(),
+                        null,
                         null))
                 .path("forecast");
     }

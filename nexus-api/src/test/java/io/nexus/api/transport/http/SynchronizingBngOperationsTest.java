@@ -67,11 +67,14 @@ final class SynchronizingBngOperationsTest {
 
     @Test
     void silence_raisesAnAlertUntilTheBngIsReleased() {
+        sendTable("bng-1");
         allocate("ann", "bng-1");
         for (int i = 0; i < 20; i++) {
             pass(10);
             assertThat(alertKinds()).isEmpty();
-            call("bng-1", "a");
+            if (call("bng-1", "a").getTableWanted()) {
+                sendTable("bng-1", session("ann", "10.0.0.2"));
+            }
         }
         pass(70);
         assertThat(alertKinds()).containsExactly("BNG_SILENT");
@@ -107,7 +110,7 @@ final class SynchronizingBngOperationsTest {
     }
 
     @Test
-    void learningPool_namesTheAwaitedBngs_andResumesAfterATableAndAWaiver() {
+    void learningPool_namesTheAwaitedBngs_andResumesAfterTwoTablesAndAWaiver() {
         call("bng-2", "a");
         allocate("ann", "bng-1");
         allocate("bob", "bng-2");
@@ -117,7 +120,10 @@ final class SynchronizingBngOperationsTest {
         assertThat(get("pools/homes"))
                 .contains("bng-2 is silent", "bng-1 has yet to send its table", "\"awaits_table\":true");
 
-        sendTable("bng-1", session("ann", "10.0.0.2"));
+        for (int i = 0; i < 2; i++) {
+            pass(1);
+            sendTable("bng-1", session("ann", "10.0.0.2"));
+        }
         pass(40);
         assertThat(alertKinds()).contains("POOL_LEARNING");
         assertThat(post("pools/homes/repair", "{'action':'waive'}")).contains("needs a BNG");

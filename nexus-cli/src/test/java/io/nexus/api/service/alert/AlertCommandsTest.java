@@ -10,9 +10,11 @@ import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.common.Warning;
 import io.nexus.api.peer.v1.UpstreamHealth;
 import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.bng.ApiUse;
 import io.nexus.api.service.bng.BngEvidence;
 import io.nexus.api.service.bng.BngStatus;
 import io.nexus.api.service.bng.SyncStatus;
+import io.nexus.api.service.bng.TableSummary;
 import io.nexus.api.service.directory.Capacity;
 import io.nexus.api.service.radius.report.CurrentConflicts;
 import io.nexus.api.service.radius.report.TwoAllocators;
@@ -21,6 +23,7 @@ import io.nexus.api.v1.Alert;
 import io.nexus.api.v1.ListAlertsResponse;
 import io.nexus.api.v1.RadiusConflict;
 import io.nexus.api.v1.RadiusConflictParty;
+import io.nexus.api.v1.TableWait;
 import io.nexus.cli.NexusCommand;
 import io.nexus.cli.local.EmbeddedNode;
 import io.nexus.cli.local.LocalSecurity;
@@ -31,8 +34,10 @@ import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Role;
+import io.nexus.statemachine.model.UnplacedSessions;
 import io.nexus.statemachine.rows.CollisionRow;
 import io.nexus.statemachine.rows.SyncRow;
+import io.nexus.statemachine.rows.TableChecks;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -110,21 +115,29 @@ final class AlertCommandsTest {
         LocalSecurity.create(dir.resolve("cluster"), List.of("n1"), List.of(node.grpc()));
 
         Set<String> done = new HashSet<>();
+        Set<String> releases = new HashSet<>(); // they run last, because they end the sessions that the others need
         for (Alert alert : alerts) {
             requireWarning(alert.getAdvice() + alert.getCommandsList());
             for (String printed : alert.getCommandsList()) {
                 String command = PLACEHOLDER
                         .matcher(printed)
                         .replaceAll(found -> Matcher.quoteReplacement(fill(found.group(), alert)));
-                if (done.add(command)) {
+                if (command.startsWith("nexus release") && !command.contains("--if-silent")) {
+                    releases.add(command);
+                } else if (done.add(command)) {
                     check(command, run(command));
                 }
             }
         }
+        for (String command : releases) {
+            check(command, run(command));
+        }
     }
 
     private static void check(String command, Result result) {
-        if (command.startsWith("nexus release")) {
+        if (command.startsWith("nexus bng request-table")) {
+            assertThat(result.output).as("%s, for a RADIUS BNG", command).contains("No BNG with the gateway id");
+        } else if (command.startsWith("nexus release") && command.contains("--if-silent")) {
             assertThat(result.output)
                     .as("%s, for a BNG that reports again", command)
                     .contains("Nothing was released", "It counts as silent after");
@@ -275,17 +288,27 @@ final class AlertCommandsTest {
         alerts.addAll(UpstreamAlerts.of(List.of(new UpstreamSurvey.View("n1", unserved)), id -> id));
         alerts.add(CapacityAlerts.oldShareAlert(new Capacity(null, List.of(POOL), 0, 0, 0, 1, 0)));
         alerts.add(BackupMonitor.overdue(1, 60));
+        TableWait wait = TableWait.newBuilder().addAllBngs(AWKWARD_NAMES).build();
+        alerts.add(LearningAlerts.awaitsTable("-homes", wait, AlertKind.Severity.WARNING));
         return alerts;
     }
 
-    /** The BNG also reports slowly, has a silent path, and has disproved an inference. */
+    /** The BNG also reports slowly, has a silent path, has disproved an inference, and has every fault of a table. */
     private static BngStatus status(Bng bng, BngStatus.State state) {
+        List<String> pools = AWKWARD_NAMES.contains(bng.name()) ? List.of("-homes") : List.of();
         return new BngStatus(
                 List.of(bng),
                 state,
-                List.of(new BngStatus.InPool(POOL, 1, 0, 1, 60_000, 600_000)),
+                List.of(new BngStatus.InPool(POOL, 1, 1, 0, 1, 60_000, 600_000)),
                 new BngEvidence(List.of(new BngEvidence.Path("node n2", 1, 1, true)), 0, 1, true, 0, 1),
-                new SyncStatus(1, true, 0, SyncRow.Differences.NONE, true));
+                new SyncStatus(
+                        1,
+                        true,
+                        new TableSummary(1, 0, SyncRow.Differences.NONE, 1, UnplacedSessions.NONE),
+                        true,
+                        1,
+                        TableChecks.Shrinkage.NONE),
+                new ApiUse(0, true, pools, pools));
     }
 
     /** Returns what an operator would type for a placeholder, which the advice must explain. */
