@@ -2,8 +2,6 @@ package io.nexus.api.service.history;
 
 import io.nexus.api.service.access.Scope;
 import io.nexus.statemachine.model.AccountingSession;
-import io.nexus.statemachine.model.Claim;
-import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.ListingMark;
 import io.nexus.statemachine.rows.AllocationRow;
 import java.util.ArrayList;
@@ -14,7 +12,7 @@ final class LeaseUsageText {
     private LeaseUsageText() {}
 
     /** Clauses that each begin with a semicolon; empty for a lease that no BNG has touched. */
-    static String of(AllocationRow lease, Scope reader) {
+    static String of(AllocationRow lease, Scope reader, ClaimText claims) {
         if (lease.usage().isNone() && lease.claims().isNone()) {
             return "";
         }
@@ -34,33 +32,8 @@ final class LeaseUsageText {
                                         + "subscriber reports it too");
             }
         }
-        lease.claims().all().forEach(claim -> clauses.add(clause(claim, lease, reader)));
+        clauses.addAll(claims.clauses(lease.claims().all(), lease.holder()));
         return clauses.isEmpty() ? "" : "; " + String.join("; ", clauses);
-    }
-
-    private static String clause(Claim claim, AllocationRow lease, Scope reader) {
-        String where = " at " + (claim.gateway().isEmpty() ? "further BNGs" : claim.gateway());
-        Identity other = claim.otherHolder();
-        if (other != null) {
-            return "possibly still used by "
-                    + (reader.isOwnUser(other.subscriber(), lease.holder().subscriber())
-                            ? other.subscriber() + where
-                            : "another subscriber");
-        }
-        if (claim.end() != Claim.End.NONE) {
-            return "a released session" + where + " may still be up";
-        }
-        return switch (claim.state()) {
-            case OFFERED -> "offer" + where;
-            case ACTIVE -> "session" + where;
-            case HANDED_OVER -> "a standby has taken over the session" + where;
-            case DISPLACED, CONTESTED -> "an earlier session" + where + " has not been released";
-            case DISCONNECTED ->
-                "an operator has disconnected the session" + where
-                        + (claim.isSynchronized()
-                                ? ", which the BNG learns at its next call"
-                                : ", so its next renewal fails");
-        };
     }
 
     private static String clause(AccountingSession session) {

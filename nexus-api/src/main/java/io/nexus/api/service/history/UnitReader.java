@@ -3,6 +3,8 @@ package io.nexus.api.service.history;
 import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.history.UnitView.State;
+import io.nexus.api.service.pool.TableWaitStatus;
+import io.nexus.api.v1.TableWait;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.allocator.Remains;
 import io.nexus.statemachine.model.AddressPlan;
@@ -210,10 +212,11 @@ public final class UnitReader {
         ReservationRow reservation = reservationRow == null ? null : ReservationRow.decode(reservationRow);
         Claimant claimant = reservation == null ? null : reservation.claimant();
         UnitRow effective = row == null ? null : effectiveRow(pool, row, claimant != null);
+        ClaimText claims = new ClaimText(pool, directory, scope);
         Description description = effective instanceof AllocationRow allocation
-                ? describeAllocation(allocation, clockMillis(pool))
+                ? describeAllocation(allocation, claims, clockMillis(pool))
                 : effective instanceof FormerRow former
-                        ? describeFormer(former, clockMillis(pool))
+                        ? describeFormer(former, claims, clockMillis(pool))
                         : describeUnused(pool, unit, claimant);
         boolean isOverridden = effective instanceof AllocationRow lease
                 && claimant != null
@@ -240,7 +243,7 @@ public final class UnitReader {
                 claimant,
                 description.sinceMillis,
                 description.untilMillis,
-                description.explanation + block + overridden + describeStatic(reservation),
+                description.explanation + block + overridden + describeStatic(reservation) + describeWait(pool, unit, effective),
                 description.suspect);
     }
 
@@ -275,7 +278,7 @@ public final class UnitReader {
         }
     }
 
-    private Description describeAllocation(AllocationRow row, long nowMillis) {
+    private Description describeAllocation(AllocationRow row, ClaimText claims, long nowMillis) {
         State state = row.stage().isOffer() ? State.OFFERED : State.ACTIVE;
         String explanation = row.stage().isOffer()
                 ? "offered to " + row.holder().subscriber() + "; the offer expires unless it is confirmed by "
@@ -295,14 +298,14 @@ public final class UnitReader {
                 row.holder(),
                 row.allocatedAtMillis(),
                 row.isSynchronized() ? 0 : row.expiresAtMillis(),
-                explanation + LeaseUsageText.of(row, scope));
+                explanation + LeaseUsageText.of(row, scope, claims));
     }
 
-    private static Description describeFormer(FormerRow former, long nowMillis) {
+    private static Description describeFormer(FormerRow former, ClaimText claims, long nowMillis) {
         String lastHolder = former.holder().subscriber();
         String freeAt = formatTime(former.freeAtMillis());
         if (former.suspicion() != null) {
-            return describeSuspect(former, former.suspicion(), nowMillis);
+            return describeSuspect(former, former.suspicion(), claims, nowMillis);
         }
         if (former.isDecline()) {
             return describe(
@@ -343,7 +346,8 @@ public final class UnitReader {
                         + (mayReclaim ? ", who may reclaim it" : ""));
     }
 
-    private static Description describeSuspect(FormerRow former, Suspicion suspicion, long nowMillis) {
+    private static Description describeSuspect(
+            FormerRow former, Suspicion suspicion, ClaimText claims, long nowMillis) {
         String bng = suspicion.bng().isAnonymous()
                 ? suspicion.bng().source()
                 : suspicion.bng().describe();
@@ -387,13 +391,15 @@ public final class UnitReader {
                 + (bng.isEmpty() ? "" : " at " + bng)
                 + "; the lease ended because " + inference;
         if (reservedUntil == Claim.SYNCHRONIZED) {
+            List<Claim> keeping = former.claims().all().stream().filter(Claim::isSynchronized).toList();
             return new Description(
                     State.SUSPECT,
                     former.holder(),
                     former.endedAtMillis(),
                     0,
                     explanation
-                            + "; reserved until the BNG, which is asked at its next call, shows that the session has ended",
+                            + "; reserved until the BNG shows that the session has ended; "
+                            + String.join("; ", claims.clauses(keeping, former.holder())),
                     new UnitView.Suspect(suspicion.cause(), bng, -1));
         }
         explanation +=
@@ -429,6 +435,23 @@ public final class UnitReader {
         return claimant != null
                 ? new Description(State.RESERVED, null, 0, 0, "reserved for " + claimant)
                 : new Description(State.FREE, null, 0, 0, "has no allocation, hold or reservation");
+    }
+
+    private String describeWait(PoolEntry pool, long unit, @Nullable UnitRow row) {
+        boolean waits = !(row instanceof AllocationRow)
+                && directory.awaitedTables(pool.instance()).covers(unit);
+        TableWait wait = waits ? TableWaitStatus.of(pool, directory, scope) : null;
+        if (wait == null) {
+            return "";
+        }
+        List<String> bngs = wait.getBngsList();
+        return "; new in the pool, and given out only after the next session table of " + TableWaitStatus.describe(bngs)
+                + ", which may use it"
+                + (bngs.isEmpty()
+                        ? ""
+                        : "; at the risk of duplicate addresses, `"
+                                + TableWaitStatus.waiveCommand(pool.spec().id(), bngs.get(0))
+                                + "` ends the wait for that BNG");
     }
 
     private static String describeStatic(@Nullable ReservationRow row) {
