@@ -66,7 +66,7 @@ export function alertsSuite(shared) {
         await sync({ token: (await sync()).table_token, last: true, sessions });
         await cluster.api("GET", "bngs?owner=true");
         await tab.visit({ view: "bng", id: "bath-1" });
-        await tab.sees("#view table:has(th:text('Last table')) tr", /bath-1.*1\s*0\s*0$/);
+        await tab.sees("#view table:has(th:text('Last table')) tr", /bath-1.*0\s*1\s*0\s*0\s*0$/);
         await tab.sees("#view code", "nexus bng request-table bath-1");
         await tab.screenshot("bng-sync");
         await tab.visit({ view: "pool", id: "bath" });

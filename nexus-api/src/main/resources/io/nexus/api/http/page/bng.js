@@ -1,7 +1,7 @@
 // The view of one BNG, which RADIUS packets name, or of one gateway id that an API client has used.
 
 import { bngBlocksSection } from "./blocks.js";
-import { addressOf, interval, labelOf, lastReport, REFRESH_SECONDS, staleness, stateChip, syncSection } from "./bngs.js";
+import { addressOf, interval, isOnApi, labelOf, lastReport, REFRESH_SECONDS, staleness, stateChip, syncSection } from "./bngs.js";
 import { el } from "./dom.js";
 import { whole } from "./format.js";
 import { href } from "./navigation.js";
@@ -84,6 +84,9 @@ function statuses(id, bngs, showsAllPools) {
   ];
 }
 
+/** @param {string} text */
+const fault = (text) => el("p", { class: "warn" }, `${text} The `, link({ view: "alerts" }, "alerts"), " have the remedy.");
+
 /** @param {string} gateway */
 const release = (gateway) => command(["nexus", "release", `--all-of-gateway=${gateway}`, "--if-silent"]);
 
@@ -99,27 +102,39 @@ function status(id, bng, isShared, showsAllPools) {
   const [first] = bng.identities;
   // A release by name covers every BNG of that name, so it needs the name to be this BNG's alone.
   const releasedBy = first.name === id && !isShared ? id : addressOf(first) || first.name;
+  const usesRadius = !isOnApi(bng);
+  /** @type {[string, (pool: Bng["pools"][number]) => import("./ui.js").Content, string][]} */
+  const kindColumns = usesRadius
+    ? [["Expected", (pool) => interval(pool.requested_interval_seconds), "number"], ["Observed", (pool) => interval(pool.observed_interval_seconds), "number"]]
+    : bng.synchronizes
+      ? [["Kept without a lease", (pool) => whole(pool.kept), "number"]]
+      : [["Renewals due", (pool) => interval(pool.requested_interval_seconds), "number"]];
   return [
     facts([
       ["State", stateChip(bng)],
-      ["Last report", lastReport(bng)],
+      [usesRadius ? "Last report" : "Last call", lastReport(bng)],
       ["Sessions", `about ${whole(bng.sessions)}`],
       ["Leases", whole(bng.leases)],
       ["Reports with a conflict", whole(bng.conflicts)],
-      ["Expected interval", interval(bng.requested_interval_seconds)],
-      ["Observed interval", interval(bng.observed_interval_seconds)],
+      ["Expected interval", usesRadius && interval(bng.requested_interval_seconds)],
+      ["Observed interval", usesRadius && interval(bng.observed_interval_seconds)],
       ["Unmeasured sessions", bng.unmeasured_sessions > 0 && `${whole(bng.unmeasured_sessions)}, which silence does not end`],
       ["Inference disproved", bng.disproved_ms > 0 && time(bng.disproved_ms)],
       ["Known as", bng.identities.map((identity) => el("div", {}, describe(identity), identity.source && ` from ${identity.source}`))],
     ]),
     bng.state === "SILENT" && el("p", { class: "warn" }, first.source === "API"
-      ? `This BNG is silent, so ${bng.sync.last_call_ms > 0 ? "it keeps its leases" : "its addresses become suspect unless it synchronizes"}. If it is running, repair its connection to the API. `
+      ? `This BNG is silent, so ${bng.synchronizes ? "it keeps its addresses" : "its addresses become suspect unless it synchronizes"}. If it is running, repair its connection to the API. `
       : "This BNG is silent, so it keeps its leases. If it is running, repair its accounting. ",
       releasedBy && ["Release its leases only if its sessions have ended, because this also frees addresses that are in use: ", release(releasedBy)]),
     bng.state === "NO_INTERIM_UPDATES" && el("p", { class: "warn" }, "This BNG's leases cannot expire. Enable its interim accounting at the expected interval."),
     bng.interval_too_long && el("p", { class: "warn" }, "This BNG's leases expire late. Shorten its interim interval, or raise the pool's ttl."),
     bng.sync.duplicate_id && el("p", { class: "warn" }, "Two processes call under this id, so neither one's table frees an address."),
+    bng.duplicate_id_pools.length > 0 && fault(`Keys with different scopes use this id in ${bng.duplicate_id_pools.join(", ")}.`),
+    bng.pools_without_calls.length > 0 && fault(`This BNG's calls no longer reach its addresses in ${bng.pools_without_calls.join(", ")}.`),
+    bng.sync.unplaced_served > 0 && fault("Its last table has sessions that no pool has taken, in ranges that Nexus has served."),
+    bng.sync.overdue_since_ms > 0 && fault("This BNG calls, but its session table is overdue."),
     syncSection([bng]),
+    bng.sync.unplaced_ranges.length > 0 && note(`The unplaced sessions lie in ${bng.sync.unplaced_ranges.join(", ")}.`),
     bng.sync.last_call_ms > 0 && el("p", {}, command(["nexus", "bng", "request-table", ...operand(labelOf(first))])),
     bng.paths.length > 0 && el("section", {}, el("h3", {}, "Paths"), table(bng.paths, [
       ["Node or server", (path) => path.name],
@@ -131,9 +146,8 @@ function status(id, bng, isShared, showsAllPools) {
       ["Pool", (pool) => poolLink(pool.pool_id)],
       ["Leases", (pool) => link({ view: "bng", id, pool: pool.pool_id }, whole(pool.leases)), "number"],
       ["Conflicts", (pool) => pool.conflicts > 0 && whole(pool.conflicts), "number"],
-      ["Last report", lastReport],
-      ["Expected", (pool) => interval(pool.requested_interval_seconds), "number"],
-      ["Observed", (pool) => interval(pool.observed_interval_seconds), "number"],
+      [usesRadius ? "Last report" : "Last call", lastReport],
+      ...kindColumns,
     ])),
     isCut && note([`These ${FIRST_POOLS} pools have the most leases. `, link({ view: "bng", id, all: "pools" }, `Show all ${whole(bng.pools.length)}`)]),
   ];

@@ -6,11 +6,15 @@ import { get } from "./source.js";
 import { chip, command, heading, link, note, section, table, time, viewForm } from "./ui.js";
 
 /** @typedef {{name: string, ipv4: string, ipv6: string, source: string}} BngIdentity */
-/** @typedef {{last_call_ms: number, last_table_ms: number, added: number, removed: number, conflicts: number, duplicate_id: boolean}} Sync */
+/**
+ * @typedef {{last_call_ms: number, last_table_ms: number, agreed: number, added: number, removed: number, conflicts: number,
+ *   unplaced: number, unplaced_served: number, unplaced_ranges: string[], overdue_since_ms: number, duplicate_id: boolean}} Sync
+ */
 
 /**
  * @typedef {object} Reporting the figures of a BNG, in one pool or in all
  * @property {number} leases
+ * @property {number} kept
  * @property {number} conflicts
  * @property {number} last_report_ms
  * @property {number} requested_interval_seconds
@@ -20,7 +24,8 @@ import { chip, command, heading, link, note, section, table, time, viewForm } fr
 /**
  * @typedef {Reporting & {identities: BngIdentity[], state: string, interval_too_long: boolean, sessions: number,
  *   paths: {name: string, sessions: number, last_report_ms: number, silent: boolean}[], unmeasured_sessions: number,
- *   disproved_ms: number, sync: Sync, pools: (Reporting & {pool_id: string})[]}} Bng
+ *   disproved_ms: number, sync: Sync, synchronizes: boolean, duplicate_id_pools: string[], pools_without_calls: string[],
+ *   pools: (Reporting & {pool_id: string})[]}} Bng
  */
 
 export const REFRESH_SECONDS = 15;
@@ -47,17 +52,22 @@ function bngTable({ bngs, total, expiry_suspended: isSuspended, as_of: asOf }) {
   bngs.forEach(({ identities: [{ name }] }) => countByName.set(name, (countByName.get(name) ?? 0) + 1));
   const nameLink = (/** @type {BngIdentity} */ first) =>
     link({ view: "bng", id: (countByName.get(first.name) !== 1 && addressOf(first)) || labelOf(first) }, labelOf(first) || "unnamed");
+  const hasRadius = !bngs.every(isOnApi);
+  /** @type {[string, (bng: Bng) => import("./ui.js").Content, string?][]} */
+  const radiusColumns = [
+    ["Interval", (bng) => interval(bng.observed_interval_seconds), "number"],
+    ["NAS address", (bng) => addressOf(bng.identities[0])],
+  ];
   return [
     staleness(asOf),
-    isSuspended && el("p", { class: "warn" }, "A node is down or drops reports, so silence ends no session until a lease time after its recovery or removal."),
+    isSuspended && hasRadius && el("p", { class: "warn" }, "A node is down or drops reports, so silence ends no session until a lease time after its recovery or removal."),
     table(bngs, [
       ["BNG", (bng) => nameLink(bng.identities[0])],
       ["State", stateChip],
       ["Last report", lastReport],
       ["Sessions", (bng) => whole(bng.sessions), "number"],
       ["Conflicts", (bng) => bng.conflicts > 0 && whole(bng.conflicts), "number"],
-      ["Interval", (bng) => interval(bng.observed_interval_seconds), "number"],
-      ["NAS address", (bng) => addressOf(bng.identities[0])],
+      ...(hasRadius ? radiusColumns : []),
       ["Source", (bng) => bng.identities[0].source],
     ], "No BNG has a session."),
     total > bngs.length && note(`These are the first ${whole(bngs.length)} of ${plural(total, "BNG")}, silent ones first.`),
@@ -67,7 +77,7 @@ function bngTable({ bngs, total, expiry_suspended: isSuspended, as_of: asOf }) {
 }
 
 /**
- * Shows the BNGs that synchronize, with the differences that their last complete tables showed.
+ * Shows the BNGs that synchronize, with what became of the sessions in their last complete tables.
  *
  * @param {Bng[]} bngs
  */
@@ -76,12 +86,18 @@ export function syncSection(bngs) {
   return synchronizing.length > 0 && el("section", {}, el("h3", {}, "Synchronization"), table(synchronizing, [
     ["BNG", (bng) => labelOf(bng.identities[0])],
     ["Last call", ({ sync }) => time(sync.last_call_ms)],
+    ["Kept without a lease", (bng) => whole(bng.kept), "number"],
     ["Last table", ({ sync }) => (sync.last_table_ms > 0 ? time(sync.last_table_ms) : "never")],
+    ["Agreed", ({ sync }) => whole(sync.agreed), "number"],
     ["Added", ({ sync }) => whole(sync.added), "number"],
-    ["Removed", ({ sync }) => whole(sync.removed), "number"],
     ["In conflict", ({ sync }) => whole(sync.conflicts), "number"],
+    ["Unplaced", ({ sync }) => whole(sync.unplaced), "number"],
+    ["Removed", ({ sync }) => whole(sync.removed), "number"],
   ]));
 }
+
+/** @param {Bng} bng */
+export const isOnApi = (bng) => bng.identities[0].source === "API";
 
 /** @param {BngIdentity} identity */
 export const addressOf = (identity) => identity.ipv4 || identity.ipv6;
@@ -100,8 +116,14 @@ export function stateChip(bng) {
   if (bng.state !== "REPORTING") {
     return chip(bng.state.toLowerCase().replaceAll("_", " "), "warn");
   }
-  if (bng.sync.duplicate_id) {
+  if (bng.sync.duplicate_id || bng.duplicate_id_pools.length > 0) {
     return chip("duplicate id", "warn");
+  }
+  if (bng.sync.unplaced_served > 0 || bng.pools_without_calls.length > 0) {
+    return chip("unprotected sessions", "warn");
+  }
+  if (bng.sync.overdue_since_ms > 0) {
+    return chip("table overdue", "warn");
   }
   if (bng.paths.some((path) => path.silent)) {
     return chip("silent path", "warn");

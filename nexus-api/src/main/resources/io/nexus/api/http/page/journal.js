@@ -40,6 +40,7 @@ const KINDS = new Map([
   ["BNG_SILENT", ["BNG silent", "warn"]],
   ["BNG_REPORTING", ["BNG back", "good"]],
   ["BNG_RESTARTED", ["BNG restart", "warn"]],
+  ["BNG_TABLE_SHRANK", ["BNG table shrank", "warn"]],
   ["STATIC_ADDRESS_MOVED", ["Static address moved", "warn"]],
 ]);
 

@@ -19,12 +19,17 @@ export function poolView(context) {
   return view("Pool", context, (id) => get(`api/v1/pools/${encodeURIComponent(id)}`), (pool) => {
     const groups = loadGroups().then((all) => all.filter((group) => group.pools.includes(pool.id)));
     return {
-      top: [lostWrites(pool), blockPause(pool), suspects(pool), section("", async () => (await groups).map(groupRoom))],
+      top: [lostWrites(pool), tableWait(pool), blockPause(pool), suspects(pool), section("", async () => (await groups).map(groupRoom))],
       isInGroup: groups.then((found) => found.length > 0, () => false),
       settings: async () => [poolSettings(pool), await ispsOf([pool.id, ...(await groups).map((group) => group.id)], context)],
       remedies: async () => remedies([pool], (await groups)[0], await loadPools(context, [])),
     };
   });
+}
+
+/** @param {{table_wait?: {summary: string}}} pool */
+function tableWait({ table_wait: wait }) {
+  return wait !== undefined && el("p", { class: "warn" }, wait.summary);
 }
 
 /** @param {{learning?: {phase: string, summary: string}}} pool */
