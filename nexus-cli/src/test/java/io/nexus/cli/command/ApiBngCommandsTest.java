@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.nexus.api.client.ClientSettings;
 import io.nexus.api.client.NexusClient;
+import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.SessionEnd;
 import io.nexus.api.v1.SyncGatewayRequest;
 import io.nexus.api.v1.SyncGatewayResponse;
@@ -47,7 +48,8 @@ final class ApiBngCommandsTest {
         nexus.ok("allocate amy --pool fixed --gateway idle");
         String release = "release --if-silent --all-of-gateway";
 
-        assertThat(nexus.ok("bng list")).containsPattern("working +- +API +reporting");
+        assertThat(nexus.ok("bng list")).containsPattern("working +reporting").doesNotContain("INTERVAL");
+        assertThat(nexus.ok("bng show working")).contains("renewals due").doesNotContain("table", "unmeasured");
         assertThat(nexus.run(ExitCode.REFUSED, release, "working")).contains("at least 3600 s");
         assertThat(nexus.run(ExitCode.REFUSED, release, "idle")).contains("no lease to renew");
         assertThat(nexus.run(ExitCode.REFUSED, release, "unknown")).contains("cannot tell");
@@ -126,8 +128,8 @@ final class ApiBngCommandsTest {
     void bngThatSynchronizes_isListed_andLearnsOfOrdersAtItsNextCall() {
         assertThat(nexus.run(ExitCode.NOT_FOUND, "bng request-table edge")).contains("No BNG");
         sync("edge");
-        assertThat(nexus.ok("bng list")).containsPattern("edge +\\d.* never +0 +0 +0");
-        assertThat(nexus.ok("bng show edge")).contains("LAST TABLE");
+        assertThat(nexus.ok("bng list")).containsPattern("edge +reporting .* never +0 +0 +0 +0 +0");
+        assertThat(nexus.ok("bng show edge")).contains("last table").doesNotContain("interval", "unmeasured");
         assertThat(nexus.ok("bng request-table edge")).contains("at its next call");
         SyncGatewayRequest.Builder emptyTable = call("edge");
         emptyTable.getTableBuilder().setToken(sync("edge").getTableToken()).setLast(true);
@@ -152,6 +154,42 @@ final class ApiBngCommandsTest {
         assertThat(nexus.ok("pool resume lost --waive near --accept-risk")).contains("No pool was waiting for near");
         assertThat(nexus.ok("pool resume --all --waive far --accept-risk")).contains("waived far in lost");
         assertThat(nexus.ok("pool show lost")).doesNotContain("awaits");
+    }
+
+    @Test
+    void newPool_namesTheBngForWhichItsAddressesWait_andCanWaiveIt() {
+        SyncGatewayRequest.Builder table = call("early");
+        table.getTableBuilder()
+                .setToken(sync("early").getTableToken())
+                .setLast(true)
+                .addSessions(Allocation.newBuilder()
+                        .setSubscriberId("pat")
+                        .setPoolId("late")
+                        .setIp("10.7.0.9"));
+        send(table);
+        assertThat(nexus.ok("bng show early")).contains("1 unplaced", "10.7.0.9/32");
+
+        nexus.ok("pool create late --cidr 10.7.0.0/24");
+        assertThat(nexus.ok("pool show late")).contains("nexus pool resume late --waive=early --accept-risk");
+        assertThat(nexus.ok("pool resume --all --waive early --accept-risk")).containsPattern("waived early in .*late");
+        nexus.ok("allocate quin --pool late");
+    }
+
+    @Test
+    void poolWithSynchronizedLeases_causesAWarningWhenItLeavesAnIspOrAGroup() {
+        nexus.ok("pool create old --cidr 10.8.0.0/24 --ttl 3600");
+        nexus.ok("pool create spare --cidr 10.9.0.0/24 --ttl 3600");
+        nexus.ok("group create town old spare");
+        nexus.ok("isp set red --pool town");
+        sync("west");
+        nexus.ok("allocate rex --pool old --gateway west");
+        nexus.ok("allocate sue --pool spare --gateway renewing");
+
+        assertThat(nexus.ok("isp set red --pool old")).doesNotContain("warning");
+        assertThat(nexus.ok("isp set red --pool spare")).contains("warning: pool old has left ISP red", "west");
+        assertThat(nexus.ok("group update town spare")).contains("warning: pool old has left group town");
+        assertThat(nexus.ok("release rex --pool old")).contains("released");
+        assertThat(nexus.ok("release --all-of-gateway west")).contains("and 1 address that it kept without a lease");
     }
 
     @Test

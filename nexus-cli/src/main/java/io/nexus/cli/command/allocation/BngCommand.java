@@ -1,14 +1,8 @@
 package io.nexus.cli.command.allocation;
 
-import static io.nexus.cli.command.option.Texts.orDash;
-
 import io.nexus.api.mapping.BngMapper;
-import io.nexus.api.v1.BngIdentity;
-import io.nexus.api.v1.BngPath;
-import io.nexus.api.v1.BngPool;
 import io.nexus.api.v1.BngServiceGrpc;
 import io.nexus.api.v1.BngStatus;
-import io.nexus.api.v1.BngSync;
 import io.nexus.api.v1.ListBngsRequest;
 import io.nexus.api.v1.ListBngsResponse;
 import io.nexus.api.v1.RequestTableRequest;
@@ -20,9 +14,7 @@ import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.command.option.Texts;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.TerminalText;
-import io.nexus.cli.output.Table;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -61,42 +53,6 @@ public final class BngCommand {
                     "does not list BNGs. Upgrade every node, then run `nexus upgrade finalize`.");
         }
 
-        final void warnOfSilentPaths(BngStatus bng) {
-            for (BngPath path : bng.getPathsList()) {
-                if (path.getSilent() && bng.getState().equals("REPORTING")) {
-                    server.print("warning: " + TerminalText.escape(describe(bng.getIdentities(0)))
-                            + " no longer reports through " + TerminalText.escape(path.getName())
-                            + ", so the sessions of that path keep their leases.");
-                }
-            }
-        }
-
-        final void printSynchronization(List<BngStatus> bngs) {
-            List<BngStatus> synchronizing =
-                    bngs.stream().filter(BngStatus::hasSync).toList();
-            if (synchronizing.isEmpty()) {
-                return;
-            }
-            Table table = new Table("BNG", "LAST CALL", "LAST TABLE", "ADDED", "REMOVED", "IN CONFLICT");
-            for (BngStatus bng : synchronizing) {
-                BngSync sync = bng.getSync();
-                table.row(
-                        orDash(bng.getIdentities(0).getName()),
-                        time(sync.getLastCallMs()),
-                        time(sync.getLastTableMs()),
-                        sync.getAdded(),
-                        sync.getRemoved(),
-                        sync.getConflicts());
-            }
-            server.print("");
-            server.show(table);
-            synchronizing.stream()
-                    .filter(bng -> bng.getSync().getDuplicateId())
-                    .forEach(bng -> server.print("warning: two processes call as "
-                            + TerminalText.escape(bng.getIdentities(0).getName())
-                            + ", so neither one's table frees an address."));
-        }
-
         /** Prints the matching BNGs, and returns their number. */
         final int run(String nameOrAddress) {
             ListBngsResponse response = fetch(nameOrAddress);
@@ -105,7 +61,7 @@ public final class BngCommand {
                 return response.getTotal();
             }
             print(response.getBngsList());
-            if (response.getExpirySuspended()) {
+            if (response.getExpirySuspended() && !response.getBngsList().stream().allMatch(BngMapper::isOnApi)) {
                 server.print(
                         "warning: a node is down or drops reports, so silence ends no session until a lease time after its recovery or removal.");
             }
@@ -122,12 +78,14 @@ public final class BngCommand {
             name = "list",
             description = {
                 "List the BNGs, silent ones first.",
-                "A BNG is listed while it has a session or login, or synchronizes. SOURCE is API for one that calls the API."
-                        + " LEASES counts all pools, so a dual-stack"
-                        + " session counts more than once. SESSIONS is an estimate. INTERVAL is the observed time between"
-                        + " the reports of a session. CONFLICTS includes resolved ones."
-                        + " UNMEASURED counts the sessions that have not reported on time yet.",
-                "A second table has the BNGs that synchronize. Their last complete table ADDED the sessions that Nexus lacked, and REMOVED those that only Nexus had."
+                "A BNG is listed while it has a session or login, or synchronizes. Each kind of BNG has its own table."
+                        + " LEASES counts all pools, so a dual-stack session counts more than once.",
+                "RADIUS: SESSIONS is an estimate. INTERVAL is the observed time between the reports of a session."
+                        + " CONFLICTS includes resolved ones. UNMEASURED counts the sessions that have not reported on"
+                        + " time yet.",
+                "BNGs that synchronize: KEPT counts the addresses that the BNG keeps from others without a lease. Each"
+                        + " session in the last complete table was AGREED, ADDED because Nexus lacked it, IN CONFLICT, or"
+                        + " UNPLACED because no pool has taken it. That table REMOVED the sessions that only Nexus had."
             },
             footerHeading = "%nExamples:%n",
             footer = {"  nexus bng list"})
@@ -142,37 +100,8 @@ public final class BngCommand {
         void print(List<BngStatus> bngs) {
             if (bngs.isEmpty()) {
                 server.print("No BNG has a session.");
-                return;
             }
-            Table table = new Table(
-                    "BNG",
-                    "ADDRESS",
-                    "SOURCE",
-                    "STATE",
-                    "LAST REPORT",
-                    "INTERVAL",
-                    "SESSIONS",
-                    "LEASES",
-                    "CONFLICTS",
-                    "UNMEASURED");
-            for (BngStatus bng : bngs) {
-                BngIdentity identity = bng.getIdentities(0);
-                table.row(
-                        orDash(identity.getName()),
-                        addresses(identity),
-                        orDash(identity.getSource()),
-                        state(bng),
-                        time(bng.getLastReportMs()),
-                        interval(bng.getObservedIntervalSeconds()),
-                        bng.getSessions(),
-                        bng.getLeases(),
-                        bng.getConflicts(),
-                        bng.getUnmeasuredSessions());
-            }
-            server.show(table);
-            printSynchronization(bngs);
-            bngs.forEach(this::warnOfSilentPaths);
-            bngs.stream().filter(BngStatus::getIntervalTooLong).forEach(bng -> server.print(intervalWarning(bng)));
+            new BngPrinter(server).printList(bngs);
         }
     }
 
@@ -199,79 +128,7 @@ public final class BngCommand {
                 server.print(
                         "No BNG with the name or address " + TerminalText.quote(nameOrAddress) + " has a session.");
             }
-            for (BngStatus bng : bngs) {
-                server.show(summary(bng));
-                server.print("");
-                server.show(pools(bng));
-                printSynchronization(List.of(bng));
-                if (bng.getPathsCount() > 0) {
-                    server.print("");
-                    server.show(paths(bng));
-                    warnOfSilentPaths(bng);
-                }
-                if (bng.getState().equals("SILENT") && BngMapper.isOnApi(bng) && !bng.hasSync()) {
-                    server.print(
-                            "Unless this BNG synchronizes, its leases expire, and their addresses become suspect. If its sessions have ended, run"
-                                    + " `nexus release --all-of-gateway NAME --if-silent`, which also frees addresses that are in use.");
-                } else if (bng.getState().equals("SILENT")) {
-                    server.print("This BNG keeps its leases while it is silent. If its sessions have ended, free them"
-                            + " with `nexus release --all-of-gateway NAME --if-silent`, which also frees addresses that are in use."
-                            + " If other BNGs have the same name, give its NAS address instead.");
-                } else if (bng.getState().equals("NO_INTERIM_UPDATES")) {
-                    server.print("This BNG's leases cannot expire. Check its interim accounting.");
-                }
-                if (bng.getIntervalTooLong()) {
-                    server.print(intervalWarning(bng));
-                }
-                server.print("");
-            }
-        }
-
-        private static Table summary(BngStatus bng) {
-            Table table = new Table("BNG", describe(bng.getIdentities(0)));
-            bng.getIdentitiesList().stream()
-                    .skip(1)
-                    .forEach(identity -> table.row("also known as", describe(identity)));
-            return table.row("state", state(bng))
-                    .row("last report", time(bng.getLastReportMs()))
-                    .row(
-                            "expected interval",
-                            interval(bng.getRequestedIntervalSeconds())
-                                    + (BngMapper.isOnApi(bng)
-                                            ? (bng.hasSync() ? "" : " (half the lease time)")
-                                            : " (a third of the lease time)"))
-                    .row("observed interval", interval(bng.getObservedIntervalSeconds()))
-                    .row("sessions", "about " + bng.getSessions())
-                    .row("leases", bng.getLeases() + " in all pools")
-                    .row("conflicts", bng.getConflicts())
-                    .row("unmeasured sessions", bng.getUnmeasuredSessions())
-                    .row("inference disproved", time(bng.getDisprovedMs()));
-        }
-
-        private static Table paths(BngStatus bng) {
-            Table table = new Table("PATH", "STATE", "SESSIONS", "LAST REPORT");
-            for (BngPath path : bng.getPathsList()) {
-                table.row(
-                        path.getName(),
-                        path.getSilent() ? "silent" : "reporting",
-                        path.getSessions(),
-                        time(path.getLastReportMs()));
-            }
-            return table;
-        }
-
-        private static Table pools(BngStatus bng) {
-            Table table = new Table("POOL", "LEASES", "CONFLICTS", "LAST REPORT", "EXPECTED", "OBSERVED");
-            for (BngPool pool : bng.getPoolsList()) {
-                table.row(
-                        pool.getPoolId(),
-                        pool.getLeases(),
-                        pool.getConflicts(),
-                        time(pool.getLastReportMs()),
-                        interval(pool.getRequestedIntervalSeconds()),
-                        interval(pool.getObservedIntervalSeconds()));
-            }
-            return table;
+            bngs.forEach(new BngPrinter(server)::printDetails);
         }
     }
 
@@ -307,35 +164,5 @@ public final class BngCommand {
             }
             return (response.getRequested() ? ExitCode.OK : ExitCode.NOT_FOUND).code();
         }
-    }
-
-    private static String intervalWarning(BngStatus bng) {
-        return "warning: " + TerminalText.escape(describe(bng.getIdentities(0))) + " reports every "
-                + interval(bng.getObservedIntervalSeconds()) + " instead of every "
-                + interval(bng.getRequestedIntervalSeconds())
-                + ", so its leases expire late. Shorten its interim interval, or raise the pool's --ttl.";
-    }
-
-    /** Returns a text such as "bng-1 192.0.2.1 from 198.51.100.7". */
-    private static String describe(BngIdentity identity) {
-        String nas = (identity.getName() + " " + (identity.getIpv4() + " " + identity.getIpv6()).strip()).strip();
-        return (nas.isEmpty() ? "unnamed" : nas)
-                + (identity.getSource().isEmpty() ? "" : " from " + identity.getSource());
-    }
-
-    private static String addresses(BngIdentity identity) {
-        return orDash((identity.getIpv4() + " " + identity.getIpv6()).strip());
-    }
-
-    private static String state(BngStatus bng) {
-        return bng.getState().toLowerCase(Locale.ROOT).replace('_', ' ');
-    }
-
-    private static String time(long unixMillis) {
-        return unixMillis == 0 ? "never" : Texts.time(unixMillis / 1_000);
-    }
-
-    private static String interval(long seconds) {
-        return seconds == 0 ? "-" : seconds + " s";
     }
 }

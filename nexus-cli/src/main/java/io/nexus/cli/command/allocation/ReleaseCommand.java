@@ -5,6 +5,7 @@ import io.nexus.api.v1.BngPool;
 import io.nexus.api.v1.BngStatus;
 import io.nexus.api.v1.ListBngsRequest;
 import io.nexus.api.v1.ListBngsResponse;
+import io.nexus.api.v1.PoolRelease;
 import io.nexus.api.v1.ReleaseAllRequest;
 import io.nexus.api.v1.ReleaseGatewayRequest;
 import io.nexus.api.v1.ReleaseGatewayResponse;
@@ -167,14 +168,17 @@ public final class ReleaseCommand implements Callable<Integer> {
                     "BNG " + bngId
                             + " is not in `nexus bng list`, so Nexus cannot tell whether it is silent. Nothing was released.");
         }
-        if (found.getTotal()
-                > found.getBngsList().stream()
-                        .filter(bng -> bng.getState().equals("SILENT"))
-                        .count()) {
+        // Another BNG with the same id does not matter to the release of a pool in which it has no address.
+        List<BngStatus> inPool = found.getBngsList().stream()
+                .filter(bng -> bng.getPoolsList().stream().anyMatch(each -> each.getPoolId().equals(pool)))
+                .toList();
+        List<BngStatus> meant = inPool.isEmpty() ? found.getBngsList() : inPool;
+        if (found.getTotal() > found.getBngsCount()
+                || meant.stream().anyMatch(bng -> !bng.getState().equals("SILENT"))) {
             throw new CommandException(
                     ExitCode.REFUSED,
                     "BNG " + bngId + " is not silent, so its addresses may be in use. Nothing was released."
-                            + found.getBngsList().stream()
+                            + meant.stream()
                                     .filter(bng -> !bng.getState().equals("SILENT"))
                                     .max(Comparator.comparingLong(BngStatus::getLastReportMs))
                                     .map(ReleaseCommand::describeWait)
@@ -215,18 +219,31 @@ public final class ReleaseCommand implements Callable<Integer> {
             server.show(response);
             return 0;
         }
+        long kept = response.getKeptReleased();
         if (response.getPoolsCount() > 0) {
-            Table table = new Table("POOL", "RELEASED", "TOKEN");
-            response.getPoolsList()
-                    .forEach(result -> table.row(result.getPoolId(), result.getReleased(), result.getToken()));
-            server.show(table);
+            server.show(poolTable(response));
         }
-        server.print("Released " + Plurals.count(response.getReleased(), "allocation") + " of BNG " + bngId + ".");
-        if (response.getReleased() > 0) {
+        server.print("Released " + Plurals.count(response.getReleased(), "allocation") + " of BNG " + bngId
+                + (kept == 0 ? "" : ", and " + kept + (kept == 1 ? " address" : " addresses") + " that it kept without a lease")
+                + ".");
+        if (response.getReleased() + kept > 0) {
             server.print("warning: a session that is still up keeps using its address, which Nexus may give to another"
                     + " subscriber until that session reports again.");
         }
         return 0;
+    }
+
+    private static Table poolTable(ReleaseGatewayResponse response) {
+        boolean hasKept = response.getKeptReleased() > 0;
+        Table table = hasKept ? new Table("POOL", "RELEASED", "WITHOUT LEASE", "TOKEN") : new Table("POOL", "RELEASED", "TOKEN");
+        for (PoolRelease result : response.getPoolsList()) {
+            if (hasKept) {
+                table.row(result.getPoolId(), result.getReleased(), result.getKeptReleased(), result.getToken());
+            } else {
+                table.row(result.getPoolId(), result.getReleased(), result.getToken());
+            }
+        }
+        return table;
     }
 
     private int releaseSubscriber() {

@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
         },
         footerHeading = "%nExamples:%n",
         footer = {
-            "  nexus key create bng-1 --role bng --pool homes --expires 90d",
+            "  nexus key create bng-1 --role bng --gateway bng-1 --pool homes --expires 90d",
             "  nexus key create red --role provisioner --isp red --range 100.64.0.0/16",
             "  nexus key create portal --role reader --certificate",
             "  nexus key create old-bngs --role bng --network 192.0.2.0/28"

@@ -13,20 +13,18 @@ import java.util.List;
 public final class LearningReport {
     private LearningReport() {}
 
-    /** Returns the pools that are guarding against lost writes, by a linearizable read. */
-    public static List<Pool> poolsWithLosses(ServerOptions server) {
+    /** Returns the pools by a linearizable read. */
+    public static List<Pool> allPools(ServerOptions server) {
         ListPoolsRequest request = ListPoolsRequest.newBuilder()
                 .setConsistency(ReadAt.OWNER.consistency())
                 .build();
-        return server.call(client -> client.listPools(request)).getPoolsList().stream()
-                .filter(Pool::hasLearning)
-                .toList();
+        return server.call(client -> client.listPools(request)).getPoolsList();
     }
 
     /** Never fails the finished command: a restore may have revoked the caller's key, or another segment may still be lost. */
     public static void print(ServerOptions server) {
         try {
-            print(server, poolsWithLosses(server));
+            print(server, allPools(server).stream().filter(Pool::hasLearning).toList());
         } catch (NexusClientException | CommandException e) {
             server.print(
                     "Pools may refuse new sessions until their BNGs have reported. Run `nexus alerts` to see which.");

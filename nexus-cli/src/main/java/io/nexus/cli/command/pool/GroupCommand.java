@@ -171,7 +171,9 @@ public final class GroupCommand {
             if (ifRevision != null) {
                 request.setIfRevision(ifRevision);
             }
+            List<String> warnings = PoolRemovalWarnings.ofGroup(server, id, pools);
             show(server, server.call(client -> client.catalogue().updateGroup(requestId.applyTo(request.build()))));
+            warnings.forEach(server::warn);
             return 0;
         }
     }
@@ -193,6 +195,7 @@ public final class GroupCommand {
 
         @Override
         public Integer call() {
+            List<String> warnings = PoolRemovalWarnings.ofGroup(server, id, List.of());
             var response = server.call(client -> client.catalogue()
                     .deleteGroup(requestId.applyTo(
                             DeleteGroupRequest.newBuilder().setId(id).build())));
@@ -201,6 +204,7 @@ public final class GroupCommand {
             } else {
                 server.print("deleted " + id + ", token " + response.getToken());
             }
+            warnings.forEach(server::warn);
             return 0;
         }
     }

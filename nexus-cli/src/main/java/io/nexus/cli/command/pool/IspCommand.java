@@ -233,6 +233,8 @@ public final class IspCommand {
             } else if (!replace) {
                 request.setIfRevision(before.getRevision()); // Do not overwrite a concurrent change.
             }
+            List<String> warnings =
+                    pools == null && !replace ? List.of() : PoolRemovalWarnings.ofIsp(server, id, isp.getPoolsList());
             PutIspResponse response =
                     server.call(client -> client.catalogue().putIsp(requestId.applyTo(request.build())));
             boolean needsPolicies =
@@ -248,6 +250,7 @@ public final class IspCommand {
             } else {
                 server.show(table(response.getIsp()).row("token", response.getToken()));
             }
+            warnings.forEach(server::warn);
             return 0;
         }
 
@@ -285,12 +288,14 @@ public final class IspCommand {
             if (ifRevision != null) {
                 request.setIfRevision(ifRevision);
             }
+            List<String> warnings = PoolRemovalWarnings.ofIsp(server, id, List.of());
             var response = server.call(client -> client.catalogue().deleteIsp(requestId.applyTo(request.build())));
             if (server.json()) {
                 server.show(response);
             } else {
                 server.print("deleted " + id + ", token " + response.getToken());
             }
+            warnings.forEach(server::warn);
             return 0;
         }
     }

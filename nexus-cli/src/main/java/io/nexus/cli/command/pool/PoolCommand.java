@@ -1,5 +1,6 @@
 package io.nexus.cli.command.pool;
 
+import io.nexus.api.service.pool.TableWaitStatus;
 import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.api.v1.Forecast;
 import io.nexus.api.v1.GetPoolRequest;
@@ -275,6 +276,15 @@ public final class PoolCommand {
                                     + (bng.getSilent()
                                             ? "silent"
                                             : bng.getAwaitsTable() ? "its table" : bng.getPercent() + " %")));
+        }
+        if (pool.hasTableWait()) {
+            table.row("waiting", pool.getTableWait().getSummary());
+            for (String bng : pool.getTableWait().getBngsList()) {
+                table.row(
+                        "awaits",
+                        bng + ": its table; at the risk of duplicate addresses, `"
+                                + TableWaitStatus.waiveCommand(spec.getId(), bng) + "` ends this wait");
+            }
         }
         if (pool.hasShrinking()) {
             table.row("shrinking", shrinking(pool));

@@ -92,7 +92,8 @@ final class PoolRepairCommands {
                 names = "--waive",
                 paramLabel = "BNG",
                 converter = NonEmptyConverter.class,
-                description = "Stop waiting only for the BNG with this name or NAS address.")
+                description = "Stop waiting only for the BNG with this name or NAS address. This also applies to new addresses"
+                        + " that wait for its table.")
         String waived = "";
 
         @Option(names = "--accept-risk", description = "Accept that two sessions may get one address.")
@@ -131,7 +132,8 @@ final class PoolRepairCommands {
         }
 
         private List<String> allPools() {
-            return LearningReport.poolsWithLosses(server).stream()
+            return LearningReport.allPools(server).stream()
+                    .filter(pool -> pool.hasLearning() || (pool.hasTableWait() && !waived.isEmpty()))
                     .map(pool -> pool.getSpec().getId())
                     .toList();
         }
