@@ -76,8 +76,9 @@ node:
   data_dir: ./nexus-data
 
 limits:
-  # Maximum queued commands per segment. Further commands fail with OVERLOADED. (whole number from
-  # 16 to 1000000; NEXUS_QUEUE_COMMANDS)
+  # Maximum queued commands per segment. Further commands fail with OVERLOADED. Commands of up to 8
+  # KiB may also take at most 8 MiB together, and so may larger ones. (whole number from 16 to
+  # 1000000; NEXUS_QUEUE_COMMANDS)
   queue_commands: 8192
   # Timeout for requests without a deadline. (duration from 100ms to 10m; NEXUS_REQUEST_TIMEOUT)
   request_timeout: 5s

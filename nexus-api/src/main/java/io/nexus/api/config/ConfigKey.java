@@ -110,7 +110,8 @@ public enum ConfigKey {
             "limits.queue_commands",
             ValueKind.count(16, 1_000_000),
             "8192",
-            "Maximum queued commands per segment. Further commands fail with OVERLOADED."),
+            "Maximum queued commands per segment. Further commands fail with OVERLOADED. Commands of up to 8 KiB"
+                    + " may also take at most 8 MiB together, and so may larger ones."),
     REQUEST_TIMEOUT(
             "limits.request_timeout",
             ValueKind.duration("100ms", "10m"),

@@ -36,6 +36,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * <p>Any thread may call {@link #offer}, which never blocks. Batches are built on the proposer executor, by one thread
  * at a time. Their results are delivered on the reply executor, never on a Ratis thread. {@link Limits} bounds the
  * queue, the batch size, the batches in flight and the batches that Ratis has not responded to.
+ * {@link AttemptQueue} also limits the queue in bytes, and keeps small commands from waiting behind many large ones.
  */
 public final class SegmentBatcher {
     private final int segment;
@@ -83,7 +84,7 @@ public final class SegmentBatcher {
         this.limits = limits;
         this.metrics = metrics;
         this.scheduler = scheduler;
-        this.queue = new AttemptQueue(scheduler);
+        this.queue = new AttemptQueue(scheduler, limits);
         this.proposeTask = new CoalescingTask(proposer, this::processQueue, () -> {
             closed = true;
             refuseQueue(SubmitRefusal.of(SubmitFailure.CLOSED));
@@ -142,11 +143,14 @@ public final class SegmentBatcher {
             attempt.refused(SubmitRefusal.of(status.failure(), log.leader()));
             return;
         }
+        long batchesAhead = queue.batchesAhead(attempt);
         int ahead = queue.reserve(attempt);
         boolean triggersBatch = attempt.hasCaller() || (!lastOfferHadCaller && !attempt.isDeferred());
         lastOfferHadCaller = attempt.hasCaller();
-        long waitNanos = estimateWaitNanos(ahead);
-        if (ahead >= limits.maxQueueLength || wouldMissDeadline(attempt, ahead, waitNanos)) {
+        long waitNanos = (batchesAhead + 1) * averageBatchNanos;
+        if (ahead >= limits.maxQueueLength
+                || queue.exceedsByteLimit(attempt)
+                || wouldMissDeadline(attempt, batchesAhead, waitNanos)) {
             queue.release(attempt);
             metrics.overloaded();
             attempt.refused(SubmitRefusal.overloaded(retryAfterMillis(waitNanos)));
@@ -239,13 +243,14 @@ public final class SegmentBatcher {
         Map<SubmitFailure, List<CommandAttempt>> refused = new EnumMap<>(SubmitFailure.class);
         long now = System.nanoTime();
         int bytes = 0;
-        CommandAttempt next = queue.peek();
+        AttemptQueue.Fifo source = queue.selectForNextBatch();
+        CommandAttempt next = source.peek();
         while (next != null && batch.size() < limits.maxBatchCommands) {
             int size = next.encoded().length;
             if (!batch.isEmpty() && bytes + size > limits.maxBatchBytes) {
                 break;
             }
-            queue.poll();
+            source.poll();
             SubmitFailure failure = next.deadlineNanos() - now <= 0 ? SubmitFailure.EXPIRED : next.authorFailure();
             if (failure != null) {
                 withdraw(next, refused.computeIfAbsent(failure, first -> new ArrayList<>()));
@@ -256,7 +261,7 @@ public final class SegmentBatcher {
                     break;
                 }
             }
-            next = queue.peek();
+            next = source.peek();
         }
         refused.forEach((failure, attempts) -> refuse(attempts, SubmitRefusal.of(failure)));
         return batch;
@@ -328,9 +333,7 @@ public final class SegmentBatcher {
 
     private void refuseQueue(SubmitRefusal refusal) {
         List<CommandAttempt> attempts = new ArrayList<>();
-        for (CommandAttempt next = queue.poll(); next != null; next = queue.poll()) {
-            withdraw(next, attempts);
-        }
+        queue.drain(next -> withdraw(next, attempts));
         refuse(attempts, refusal);
     }
 
@@ -340,13 +343,9 @@ public final class SegmentBatcher {
         }
     }
 
-    private long estimateWaitNanos(int ahead) {
-        return (ahead / limits.maxBatchCommands + 1) * averageBatchNanos;
-    }
-
     /** Returns whether the command would miss its deadline in the queue, where it would only delay others. */
-    private boolean wouldMissDeadline(CommandAttempt attempt, int ahead, long waitNanos) {
-        return ahead >= limits.maxBatchCommands && waitNanos > attempt.deadlineNanos() - System.nanoTime();
+    private static boolean wouldMissDeadline(CommandAttempt attempt, long batchesAhead, long waitNanos) {
+        return batchesAhead > 0 && waitNanos > attempt.deadlineNanos() - System.nanoTime();
     }
 
     private static long retryAfterMillis(long waitNanos) {

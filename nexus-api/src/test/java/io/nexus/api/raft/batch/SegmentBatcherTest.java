@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 
 class SegmentBatcherTest {
     private static final Limits SMALL = new Limits(8, 3, 1_000, 2, 4, Duration.ofSeconds(3), 1, Duration.ZERO);
+    private static final int LARGE_BYTES = 256 << 10;
 
     private final FakeLog log = new FakeLog();
     private final Hand proposer = new Hand();
@@ -257,6 +258,66 @@ class SegmentBatcherTest {
         assertThat(ids()).contains(List.of(6L));
     }
 
+    /* --------------- large commands --------------- */
+
+    @Test
+    void smallCommands_takeTurnsWithLargeOnes_insteadOfWaitingBehindAll() {
+        SegmentBatcher batcher = batcher(Limits.DEFAULT);
+        IntStream.rangeClosed(1, 4).forEach(i -> batcher.offer(large(i, Duration.ofSeconds(30))));
+        proposer.run();
+
+        offerApart(batcher, 5, 6);
+        log.apply(0);
+        proposer.run();
+        offerApart(batcher, 7);
+        answerAll(batcher);
+
+        assertThat(ids())
+                .containsExactly(List.of(1L), List.of(5L, 6L), List.of(2L), List.of(7L), List.of(3L), List.of(4L));
+    }
+
+    @Test
+    void largeCommand_neverOvertakesASmallOne() {
+        SegmentBatcher batcher = batcher(SMALL);
+        IntStream.rangeClosed(1, 4).forEach(i -> batcher.offer(attempt(i)));
+        batcher.offer(large(5, Duration.ofSeconds(30)));
+        proposer.run();
+
+        assertThat(ids()).containsExactly(List.of(1L, 2L, 3L), List.of(4L));
+    }
+
+    @Test
+    void largeCommands_beyondTheLimitInBytes_areOverloaded_butLeaveRoomForSmallOnes() {
+        SegmentBatcher batcher = batcher(Limits.DEFAULT);
+        int fitting = (8 << 20) / LARGE_BYTES;
+        IntStream.rangeClosed(1, fitting + 1).forEach(i -> batcher.offer(large(i, Duration.ofSeconds(30))));
+        batcher.offer(attempt(100));
+        assertThat(answers.refused).containsExactly((fitting + 1) + " OVERLOADED");
+
+        proposer.run();
+        batcher.offer(large(101, Duration.ofSeconds(30)));
+        assertThat(answers.refused).as("a proposed command has left room").hasSize(1);
+
+        batcher.close();
+        proposer.run();
+        replies.run();
+        assertThat(answers.refused).contains("100 CLOSED", "101 CLOSED");
+        assertThat(batcher.queued()).isZero();
+    }
+
+    @Test
+    void waitEstimate_countsALogEntryForEachLargeCommand_butOnlyForLargeOnes() {
+        SegmentBatcher batcher = batcher(Limits.DEFAULT);
+        offerApart(batcher, 1);
+        log.apply(0);
+        batcher.offer(large(2, Duration.ofSeconds(30)));
+
+        batcher.offer(large(3, Duration.ofNanos(1)));
+        batcher.offer(attempt(4, Duration.ofNanos(1)));
+
+        assertThat(answers.refused).containsExactly("3 OVERLOADED");
+    }
+
     /* --------------- refusals --------------- */
 
     @Test
@@ -414,6 +475,12 @@ class SegmentBatcherTest {
                 CommandCodec.encode(command),
                 System.nanoTime() + time.toNanos(),
                 answers);
+    }
+
+    /** The batcher takes a command's size from its encoded form, which the fake log does not read. */
+    private CommandAttempt large(long id, Duration time) {
+        return new CommandAttempt(
+                1, new Envelope(id, command(id)), new byte[LARGE_BYTES], System.nanoTime() + time.toNanos(), answers);
     }
 
     private static Command command(long id) {
