@@ -80,7 +80,8 @@ limits:
   # KiB may also take at most 8 MiB together, and so may larger ones. (whole number from 16 to
   # 1000000; NEXUS_QUEUE_COMMANDS)
   queue_commands: 8192
-  # Timeout for requests without a deadline. (duration from 100ms to 10m; NEXUS_REQUEST_TIMEOUT)
+  # Timeout for requests without a deadline, and the time in which a gRPC request or a page of a
+  # session table must arrive. (duration from 100ms to 10m; NEXUS_REQUEST_TIMEOUT)
   request_timeout: 5s
   # Upper limit on a client's deadline. (duration from 1s to 1h; NEXUS_REQUEST_TIMEOUT_MAX)
   request_timeout_max: 60s

@@ -116,7 +116,8 @@ public enum ConfigKey {
             "limits.request_timeout",
             ValueKind.duration("100ms", "10m"),
             "5s",
-            "Timeout for requests without a deadline."),
+            "Timeout for requests without a deadline, and the time in which a gRPC request or a page of a session table"
+                    + " must arrive."),
     REQUEST_TIMEOUT_MAX(
             "limits.request_timeout_max", ValueKind.duration("1s", "1h"), "60s", "Upper limit on a client's deadline."),
     GRPC_CALLS(

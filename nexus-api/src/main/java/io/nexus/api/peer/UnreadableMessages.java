@@ -1,27 +1,21 @@
 package io.nexus.api.peer;
 
 import io.grpc.BindableService;
-import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
-import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
-import io.grpc.Grpc;
 import io.grpc.KnownLength;
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
-import io.nexus.api.error.GrpcErrors;
 import io.nexus.api.error.Problem;
 import io.nexus.statemachine.model.Reason;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
-import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
 
 /**
  * Ends a gRPC call whose request cannot be parsed, with a status that names the cause. gRPC parses a message before any
@@ -35,15 +29,22 @@ public final class UnreadableMessages {
 
     /** Returns the guarded service. An interceptor around it must not assume that a request has the method's type. */
     public static ServerServiceDefinition guard(BindableService service) {
-        return guard(service, Integer.MAX_VALUE);
+        return guard(service, method -> Integer.MAX_VALUE, call -> {});
     }
 
-    /** Like {@link #guard(BindableService)}, and also refuses a request of more than {@code bytesMax} uncompressed bytes. */
-    public static ServerServiceDefinition guard(BindableService service, int bytesMax) {
+    /**
+     * Like {@link #guard(BindableService)}, and also limits the size of requests.
+     *
+     * @param bytesMax returns the limit of uncompressed bytes for a method's full name
+     * @param onStart receives each call before its service does
+     */
+    public static ServerServiceDefinition guard(
+            BindableService service, ToIntFunction<String> bytesMax, Consumer<RefusableCall<?>> onStart) {
         RefusedMessageLog.SHARED.install();
         ServerServiceDefinition original = service.bindService();
         List<ServerMethodDefinition<?, ?>> methods = original.getMethods().stream()
-                .<ServerMethodDefinition<?, ?>>map(method -> guardMethod(method, bytesMax))
+                .<ServerMethodDefinition<?, ?>>map(method -> guardMethod(
+                        method, bytesMax.applyAsInt(method.getMethodDescriptor().getFullMethodName()), onStart))
                 .toList();
         ServiceDescriptor.Builder descriptor = ServiceDescriptor.newBuilder(
                         original.getServiceDescriptor().getName())
@@ -56,7 +57,7 @@ public final class UnreadableMessages {
 
     @SuppressWarnings("unchecked") // The handler receives only requests that its own marshaller has parsed.
     private static <R> ServerMethodDefinition<Object, R> guardMethod(
-            ServerMethodDefinition<?, R> original, int bytesMax) {
+            ServerMethodDefinition<?, R> original, int bytesMax, Consumer<RefusableCall<?>> onStart) {
         ServerMethodDefinition<Object, R> untyped = (ServerMethodDefinition<Object, R>) original;
         MethodDescriptor<Object, R> method = untyped.getMethodDescriptor();
         ServerCallHandler<Object, R> handler = untyped.getServerCallHandler();
@@ -65,6 +66,7 @@ public final class UnreadableMessages {
                         .build(),
                 (call, headers) -> {
                     RefusableCall<R> refusable = new RefusableCall<>(call);
+                    onStart.accept(refusable);
                     return refusable.listen(handler.startCall(refusable, headers));
                 });
     }
@@ -84,13 +86,15 @@ public final class UnreadableMessages {
                     return marshaller.parse(bytes);
                 }
                 byte[] head = bytes.readNBytes(bytesMax);
-                return bytes.read() < 0
-                        ? marshaller.parse(new ByteArrayInputStream(head))
-                        : Problem.of(Reason.MESSAGE_TOO_LARGE, "The gRPC message exceeds maximum size %d.", bytesMax);
+                return bytes.read() < 0 ? marshaller.parse(new ByteArrayInputStream(head)) : tooLarge(bytesMax);
             } catch (IOException | RuntimeException e) {
                 return describe(e);
             }
         }
+    }
+
+    public static Problem tooLarge(int bytesMax) {
+        return Problem.of(Reason.MESSAGE_TOO_LARGE, "The gRPC message exceeds maximum size %d.", bytesMax);
     }
 
     private static Problem describe(Exception failure) {
@@ -103,80 +107,5 @@ public final class UnreadableMessages {
             cause = cause.getCause();
         }
         return Problem.field("request", "The message is malformed: %s", String.valueOf(cause.getMessage()));
-    }
-
-    /** A call that can be closed behind the back of its service, which may be sending on another thread. */
-    private static final class RefusableCall<R> extends SimpleForwardingServerCall<Object, R> {
-        private boolean closed;
-        private volatile boolean refused;
-
-        RefusableCall(ServerCall<Object, R> call) {
-            super(call);
-        }
-
-        @Override
-        public synchronized void sendHeaders(Metadata headers) {
-            if (!refused) {
-                super.sendHeaders(headers);
-            }
-        }
-
-        @Override
-        public synchronized void sendMessage(R message) {
-            if (!refused) {
-                super.sendMessage(message);
-            }
-        }
-
-        @Override
-        public synchronized void close(Status status, Metadata trailers) {
-            if (!refused) {
-                closed = true;
-                super.close(status, trailers);
-            }
-        }
-
-        private synchronized void refuse(Problem problem) {
-            RefusedMessageLog.SHARED.record(getMethodDescriptor().getFullMethodName() + " from "
-                    + getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) + ": " + problem.message());
-            refused = true;
-            if (!closed) {
-                StatusRuntimeException error = GrpcErrors.of(problem);
-                super.close(error.getStatus(), Objects.requireNonNull(error.getTrailers()));
-            }
-        }
-
-        ServerCall.Listener<Object> listen(ServerCall.Listener<Object> service) {
-            return new SimpleForwardingServerCallListener<>(service) {
-                @Override
-                public void onMessage(Object message) {
-                    if (refused) {
-                        return;
-                    }
-                    if (message instanceof Problem problem) {
-                        refuse(problem);
-                    } else {
-                        super.onMessage(message);
-                    }
-                }
-
-                @Override
-                public void onHalfClose() {
-                    if (!refused) {
-                        super.onHalfClose();
-                    }
-                }
-
-                /** The service did not close a refused call itself, so it must see a cancellation to clean up. */
-                @Override
-                public void onComplete() {
-                    if (refused) {
-                        super.onCancel();
-                    } else {
-                        super.onComplete();
-                    }
-                }
-            };
-        }
     }
 }

@@ -59,6 +59,18 @@ public final class GrpcTls {
             ClientAuth clientAuth,
             boolean acceptsPlaintext,
             HandshakeFailures failures) {
+        builder.handshakeTimeout(HandshakeFailures.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .protocolNegotiator(negotiator(protocols, keys, trust, clientAuth, acceptsPlaintext, failures));
+    }
+
+    /** Returns the negotiator that {@link #apply} installs, for a server that decorates it. */
+    public static ProtocolNegotiator negotiator(
+            List<String> protocols,
+            X509ExtendedKeyManager keys,
+            X509ExtendedTrustManager trust,
+            ClientAuth clientAuth,
+            boolean acceptsPlaintext,
+            HandshakeFailures failures) {
         SslContext context;
         try {
             context = GrpcSslContexts.configure(SslContextBuilder.forServer(keys))
@@ -69,13 +81,12 @@ public final class GrpcTls {
         } catch (SSLException e) {
             throw new IllegalStateException("Cannot create the TLS context of a gRPC server.", e);
         }
-        builder.handshakeTimeout(HandshakeFailures.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                .protocolNegotiator(new DetectingNegotiator(
-                        InternalProtocolNegotiators.serverTls(context),
-                        acceptsPlaintext ? InternalProtocolNegotiators.serverPlaintext() : null,
-                        trust,
-                        clientAuth == ClientAuth.REQUIRE,
-                        failures));
+        return new DetectingNegotiator(
+                InternalProtocolNegotiators.serverTls(context),
+                acceptsPlaintext ? InternalProtocolNegotiators.serverPlaintext() : null,
+                trust,
+                clientAuth == ClientAuth.REQUIRE,
+                failures);
     }
 
     /**

@@ -3,18 +3,18 @@ package io.nexus.api.transport.grpc;
 import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.ServerInterceptors;
-import io.grpc.ServerServiceDefinition;
+import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiator.ProtocolNegotiator;
+import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiators;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.nexus.api.access.AccessControl;
-import io.nexus.api.access.AccessRules;
 import io.nexus.api.metrics.Meters;
-import io.nexus.api.peer.UnreadableMessages;
 import io.nexus.api.tls.GrpcTls;
 import io.nexus.api.tls.HandshakeFailures;
 import io.nexus.api.tls.NodeTls;
 import io.nexus.api.tls.TlsSettings;
+import io.nexus.api.transport.grpc.inbound.InboundLimits;
 import io.nexus.api.transport.grpc.standard.HealthStatuses;
 import io.nexus.api.transport.grpc.standard.ReflectionServices;
 import java.io.IOException;
@@ -30,11 +30,6 @@ import org.jspecify.annotations.Nullable;
  * {@link #reportServing} until {@link #drain}.
  */
 public final class GrpcServer implements AutoCloseable {
-    private static final int MESSAGE_BYTES_MAX = 64 << 10;
-
-    /** The limit of {@code SyncGateway}, whose request can have a page of 2,000 allocations. */
-    private static final int SYNC_MESSAGE_BYTES_MAX = 1 << 20;
-
     private static final int METADATA_BYTES_MAX = 8 << 10;
     /** Half of the usual ping interval of 10 s, so that a ping that follows a delayed one is not too early. */
     private static final long KEEPALIVE_PERMIT_SECONDS = 5;
@@ -63,6 +58,7 @@ public final class GrpcServer implements AutoCloseable {
      *
      * @param address the listen address; port 0 selects a free port
      * @param callsPerConnection the limit of concurrent calls, beyond which the client queues them
+     * @param defaultDeadline the deadline of a call that has none, and the time in which a request must arrive
      * @param tls null for plaintext only
      */
     public record Settings(
@@ -83,9 +79,9 @@ public final class GrpcServer implements AutoCloseable {
     /** Starts listening. Throws IOException if the address cannot be bound. */
     public void start() throws IOException {
         AccessInterceptor guard = new AccessInterceptor(access);
+        InboundLimits limits = new InboundLimits(settings.defaultDeadline());
         NettyServerBuilder builder = NettyServerBuilder.forAddress(settings.address())
                 .directExecutor()
-                .maxInboundMessageSize(SYNC_MESSAGE_BYTES_MAX)
                 .maxInboundMetadataSize(METADATA_BYTES_MAX)
                 .maxConcurrentCallsPerConnection(settings.callsPerConnection())
                 .handshakeTimeout(HandshakeFailures.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
@@ -96,42 +92,31 @@ public final class GrpcServer implements AutoCloseable {
                 .keepAliveTimeout(KEEPALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .maxConnectionIdle(IDLE_TIMEOUT_MINUTES, TimeUnit.MINUTES)
                 .maxRstFramesPerWindow(RESETS_PER_CALL_SLOT * settings.callsPerConnection(), RESETS_WINDOW_SECONDS)
-                .addService(ServerInterceptors.intercept(limited(health.start()), health, guard))
-                .addService(ServerInterceptors.intercept(limited(ReflectionServices::v1), guard))
-                .addService(ServerInterceptors.intercept(limited(ReflectionServices::v1Alpha), guard));
-        applyTls(builder);
+                .addService(ServerInterceptors.intercept(limits.limit(health.start()), health, guard))
+                .addService(ServerInterceptors.intercept(limits.limit(ReflectionServices::v1), guard))
+                .addService(ServerInterceptors.intercept(limits.limit(ReflectionServices::v1Alpha), guard));
+        limits.install(builder, negotiator());
         MetricsInterceptor metrics = new MetricsInterceptor(meters);
         AccessInterceptor guardWithDeadlines = new AccessInterceptor(
                 access, new CallDeadlines(settings.defaultDeadline(), settings.maxDeadline(), meters));
         for (BindableService service : services) {
-            builder.addService(ServerInterceptors.intercept(limited(service), guardWithDeadlines, metrics));
+            builder.addService(ServerInterceptors.intercept(limits.limit(service), guardWithDeadlines, metrics));
         }
-        Server built = builder.build();
-        built.getServices()
-                .forEach(service -> service.getMethods()
-                        .forEach(method ->
-                                AccessRules.of(method.getMethodDescriptor().getFullMethodName())));
-        server = built.start();
+        server = builder.build().start();
     }
 
-    /** The transport has one limit for all services, so the parser enforces the lower one. */
-    private static ServerServiceDefinition limited(BindableService service) {
-        return UnreadableMessages.guard(
-                service, service instanceof SyncEndpoint ? SYNC_MESSAGE_BYTES_MAX : MESSAGE_BYTES_MAX);
-    }
-
-    private void applyTls(NettyServerBuilder builder) {
+    private ProtocolNegotiator negotiator() {
         NodeTls tls = settings.tls();
-        if (tls != null) {
-            GrpcTls.apply(
-                    builder,
-                    NodeTls.PROTOCOLS,
-                    tls.apiKeyManager(),
-                    tls.clientTrustManager(),
-                    ClientAuth.OPTIONAL,
-                    tls.settings().clientMode() == TlsSettings.ClientMode.OPTIONAL,
-                    new HandshakeFailures(meters, "grpc"));
+        if (tls == null) {
+            return InternalProtocolNegotiators.serverPlaintext();
         }
+        return GrpcTls.negotiator(
+                NodeTls.PROTOCOLS,
+                tls.apiKeyManager(),
+                tls.clientTrustManager(),
+                ClientAuth.OPTIONAL,
+                tls.settings().clientMode() == TlsSettings.ClientMode.OPTIONAL,
+                new HandshakeFailures(meters, "grpc"));
     }
 
     /** Makes the health service names {@code ready} and {@code writable} follow the given checks, which must not block. */

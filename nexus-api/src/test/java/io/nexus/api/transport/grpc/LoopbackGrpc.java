@@ -14,10 +14,15 @@ public final class LoopbackGrpc {
 
     /** Listens when it returns, on any free port; whoever starts it closes it. */
     public static GrpcServer serve(LocalCluster cluster, BindableService... services) throws IOException {
+        return serve(cluster, Duration.ofSeconds(5), services);
+    }
+
+    static GrpcServer serve(LocalCluster cluster, Duration requestTimeout, BindableService... services)
+            throws IOException {
         GrpcServer.Settings settings = new GrpcServer.Settings(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 1_000,
-                Duration.ofSeconds(5),
+                requestTimeout,
                 Duration.ofSeconds(60),
                 null);
         GrpcServer server = new GrpcServer(settings, List.of(services), cluster.accessControl(), cluster.meters);
