@@ -50,9 +50,13 @@ final class HttpFixture implements AutoCloseable {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     HttpFixture() {
+        this(Duration.ofSeconds(5));
+    }
+
+    HttpFixture(Duration requestTimeout) {
         server = new HttpServer(
                 new HttpServer.Settings(
-                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 8, 64, Duration.ofSeconds(5), null),
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 8, 64, requestTimeout, null),
                 new HttpServer.Services(
                         cluster.allocations,
                         cluster.lookupService,

@@ -6,6 +6,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.concurrent.Semaphore;
 
 /**
@@ -33,14 +34,16 @@ public final class BodyReader {
     /**
      * Returns the body, and may block. Fails with MESSAGE_TOO_LARGE, OVERLOADED or, if the connection closes,
      * INVALID_FIELD.
+     *
+     * @param onLargeBody runs as soon as the body is known to be large, and may throw to refuse it
      */
-    byte[] read(HttpServletRequest request) {
+    byte[] read(HttpServletRequest request, Runnable onLargeBody) {
         long length = request.getContentLengthLong();
         if (length > DRAINED_BYTES_MAX) {
             throw tooLarge();
         }
         if (length >= 0 && length <= SMALL_BYTES_MAX) {
-            return readBounded(request);
+            return readBounded(request, onLargeBody);
         }
         if (!largeBodyPermits.tryAcquire()) {
             throw Problem.retry(
@@ -52,16 +55,26 @@ public final class BodyReader {
                     .exception();
         }
         try {
-            return readBounded(request);
+            return readBounded(request, onLargeBody);
         } finally {
             largeBodyPermits.release();
         }
     }
 
-    private static byte[] readBounded(HttpServletRequest request) {
+    private static byte[] readBounded(HttpServletRequest request, Runnable onLargeBody) {
         try {
             InputStream body = request.getInputStream();
-            byte[] bytes = body.readNBytes(BYTES_MAX + 1);
+            // A chunked body announces no length, so only its first bytes show whether it is large.
+            byte[] head = request.getContentLengthLong() > SMALL_BYTES_MAX
+                    ? new byte[0]
+                    : body.readNBytes(SMALL_BYTES_MAX + 1);
+            if (Math.max(head.length, request.getContentLengthLong()) <= SMALL_BYTES_MAX) {
+                return head;
+            }
+            onLargeBody.run();
+            byte[] rest = body.readNBytes(BYTES_MAX + 1 - head.length);
+            byte[] bytes = Arrays.copyOf(head, head.length + rest.length);
+            System.arraycopy(rest, 0, bytes, head.length, rest.length);
             if (bytes.length > BYTES_MAX) {
                 body.skip(request.getContentLengthLong() - bytes.length); // skips nothing if the length is unknown
                 throw tooLarge();

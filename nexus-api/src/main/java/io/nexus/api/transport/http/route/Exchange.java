@@ -17,6 +17,7 @@ import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.lookup.LookupService.LookupView;
 import io.nexus.api.service.read.ReadPosition;
+import io.nexus.api.transport.LargeRequestLimit;
 import io.nexus.api.transport.http.json.JsonFields;
 import io.nexus.api.watch.keyspace.KeyPath;
 import io.nexus.crdt.Token;
@@ -37,6 +38,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.eclipse.jetty.ee10.servlet.ServletContextRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -317,6 +319,16 @@ public final class Exchange {
         return parsed(bodyBytes());
     }
 
+    /** Like {@link #body}, but a large body needs a permit for a page of a session table. */
+    JsonFields pageBody(LargeRequestLimit pages) {
+        byte[] bytes;
+        try (PageAdmission page = new PageAdmission(
+                pages, ServletContextRequest.getServletContextRequest(context.req()), deadlineNanos)) {
+            bytes = bodyBytes(page::admit);
+        }
+        return parsed(bytes);
+    }
+
     /** Like {@link #body}, but treats an empty body as an empty object. */
     JsonFields optionalBody() {
         byte[] bytes = bodyBytes();
@@ -330,8 +342,12 @@ public final class Exchange {
     }
 
     byte[] bodyBytes() {
+        return bodyBytes(() -> {});
+    }
+
+    private byte[] bodyBytes(Runnable onLargeBody) {
         try {
-            return settings.bodies().read(context.req());
+            return settings.bodies().read(context.req(), onLargeBody);
         } catch (ProblemException e) {
             // The rest of the body stays unread, so the connection cannot be reused.
             context.header("Connection", "close");

@@ -13,6 +13,7 @@ import io.nexus.api.service.lookup.LookupService.LookupView;
 import io.nexus.api.service.sync.SyncService;
 import io.nexus.api.transport.AllocationOperations;
 import io.nexus.api.transport.AllocationOperations.Operation;
+import io.nexus.api.transport.LargeRequestLimit;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.ConfirmRequest;
 import io.nexus.api.v1.ReleaseRequest;
@@ -31,6 +32,7 @@ public final class ShortRoutes {
     private final AllocationOperations operations;
     private final LookupService lookups;
     private final SyncService sync;
+    private final LargeRequestLimit pages = LargeRequestLimit.forPages();
 
     public ShortRoutes(AllocationService allocations, LookupService lookups, SyncService sync) {
         this.sync = sync;
@@ -51,7 +53,7 @@ public final class ShortRoutes {
 
     private void sync(Exchange exchange) {
         exchange.respond(
-                sync.sync(MessageParser.parseSync(exchange.body()), exchange.context()),
+                sync.sync(MessageParser.parseSync(exchange.pageBody(pages)), exchange.context()),
                 response -> exchange.json(200, ProtoJson.of(response)));
     }
 
