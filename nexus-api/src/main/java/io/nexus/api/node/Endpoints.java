@@ -51,6 +51,7 @@ final class Endpoints implements AutoCloseable {
     private final NodeBase base;
     private final Services services;
     private final StreamEndpoint streams;
+    private final SyncEndpoint sync;
     private final BackupEndpoint backups;
     private final ServerServiceDefinition clusterEndpoint;
     private final CallDeadlines deadlines;
@@ -66,6 +67,7 @@ final class Endpoints implements AutoCloseable {
                 services.lookups,
                 new StreamEndpoint.Limits(settings.defaultDeadline(), settings.maxDeadline()),
                 base.meters());
+        sync = new SyncEndpoint(services.sync);
         backups = new BackupEndpoint(
                 base.store(),
                 services.readView,
@@ -106,7 +108,7 @@ final class Endpoints implements AutoCloseable {
                 new KeyspaceEndpoint(services.keyspace),
                 new QueryEndpoint(services.queries),
                 new GatewayEndpoint(services.bngReleases),
-                new SyncEndpoint(services.sync),
+                sync,
                 new SearchEndpoint(services.search),
                 new BngEndpoint(services.bngs, services.sync, services.sessionListings, services.radiusReports),
                 new EventEndpoint(services.events),
@@ -180,6 +182,6 @@ final class Endpoints implements AutoCloseable {
 
     @Override
     public void close() {
-        ShutdownSequence.closeInOrder(backups, grpc, streams, http, services);
+        ShutdownSequence.closeInOrder(backups, grpc, streams, sync, http, services);
     }
 }

@@ -13,6 +13,15 @@ import org.jspecify.annotations.Nullable;
  * requests need no permit, so they never wait for large ones. Thread-safe.
  */
 public final class LargeRequestLimit {
+    /** A {@code SyncGateway} request of up to this size does not count as a page. A call without one is far smaller. */
+    public static final int SMALL_SYNC_BYTES_MAX = 8 << 10;
+
+    /**
+     * A full page takes a segment about 50 ms, so this many pages from each of three nodes take about as long as a client
+     * waits for one. Further pages would only time out.
+     */
+    public static final int PAGES_MAX = 8;
+
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     private final int smallBytesMax;
@@ -31,12 +40,9 @@ public final class LargeRequestLimit {
                 smallBytesMax);
     }
 
-    /**
-     * Creates the limit for the pages of session tables. A full page takes a segment about 50 ms, so the pages of three
-     * nodes take about as long as a client waits for one. Further pages would only time out.
-     */
+    /** Creates the limit for the pages of session tables. */
     public static LargeRequestLimit forPages() {
-        return new LargeRequestLimit(8 << 10, 8, "pages");
+        return new LargeRequestLimit(SMALL_SYNC_BYTES_MAX, PAGES_MAX, "pages");
     }
 
     /** Creates the limit for one method that needs no credential. A health check is far too small to need a permit. */

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 /** A node in the heap behind a real gRPC server, and a connection to it. */
 abstract class GrpcFixture {
     final LocalCluster cluster = new LocalCluster();
+    final SyncEndpoint syncEndpoint = new SyncEndpoint(cluster.sync);
     GrpcServer server;
     ManagedChannel channel;
     AllocationServiceBlockingStub allocations;
@@ -44,7 +45,7 @@ abstract class GrpcFixture {
                 new PoolEndpoint(cluster.pools, cluster.lookupService),
                 new ClusterEndpoint(cluster.cluster, cluster.membership),
                 new KeyspaceEndpoint(cluster.keyspace),
-                new SyncEndpoint(cluster.sync),
+                syncEndpoint,
                 new WatchEndpoint(cluster.watches));
         channel = ManagedChannelBuilder.forAddress("127.0.0.1", server.port())
                 .usePlaintext()
@@ -58,6 +59,7 @@ abstract class GrpcFixture {
     void stop() throws InterruptedException {
         channel.shutdownNow().awaitTermination(10, TimeUnit.SECONDS);
         server.close();
+        syncEndpoint.close();
         cluster.close();
     }
 

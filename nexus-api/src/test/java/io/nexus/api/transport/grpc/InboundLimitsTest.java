@@ -21,11 +21,13 @@ import io.nexus.api.v1.StreamServiceGrpc;
 import io.nexus.api.v1.SyncGatewayRequest;
 import io.nexus.api.v1.SyncGatewayResponse;
 import io.nexus.api.v1.SyncServiceGrpc;
+import io.nexus.statemachine.command.SyncCommand;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -174,8 +176,27 @@ final class InboundLimitsTest extends GrpcFixture {
     }
 
     @Test
+    void pageThatIsBeingPrepared_doesNotHoldUpItsConnection() throws Exception {
+        createPool("p", "10.0.0.0/24");
+        SyncGatewayRequest page = page();
+        CompletableFuture<Boolean> preparing = new CompletableFuture<>();
+        CompletableFuture<Boolean> resume = new CompletableFuture<>();
+        opened.add(() -> resume.complete(false));
+        cluster.router.fail(command -> // runs on the thread that submits the command
+                command instanceof SyncCommand.Call && preparing.complete(true) && resume.join());
+        Future<SyncGatewayResponse> waiting =
+                SyncServiceGrpc.newFutureStub(channel).syncGateway(page);
+        preparing.get(20, TimeUnit.SECONDS);
+
+        allocations = allocations.withDeadlineAfter(20, TimeUnit.SECONDS);
+        assertThat(allocate("jane", "p").getIp()).isNotEmpty();
+        resume.complete(false);
+        assertThat(waiting.get(20, TimeUnit.SECONDS).getTableToken()).isNotEmpty();
+    }
+
+    @Test
     void stalledPages_loseTheirPermits() throws Exception {
-        RawGrpcConnection raw = connect(serve(SHORT_TIMEOUT, new SyncEndpoint(cluster.sync)));
+        RawGrpcConnection raw = connect(serve(SHORT_TIMEOUT, syncEndpoint));
         raw.awaitReset(announceAll(raw, SYNC, PAGES_MAX, PAGE_BYTES));
 
         assertThat(raw.awaitStatus(raw.announce(SYNC, PAGE_BYTES)).getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
