@@ -5,7 +5,9 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiator.ProtocolNegotiator;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.shaded.io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
 import io.nexus.api.peer.UnreadableMessages;
 import java.time.Duration;
@@ -21,6 +23,12 @@ import java.util.concurrent.ConcurrentHashMap;
  * of gRPC's own listener on each connection.
  */
 public final class InboundLimits {
+    /**
+     * A connection keeps its whole read buffer for as long as the buffer ends in the middle of a frame. With Netty's default
+     * of 64 KiB, a thousand BNGs that send pages would exhaust a small node, even though their pages are refused.
+     */
+    private static final int READ_BUFFER_BYTES_MAX = 16 << 10;
+
     private final Duration timeout;
     private final Map<String, MethodLimits> methods = new ConcurrentHashMap<>();
 
@@ -36,7 +44,14 @@ public final class InboundLimits {
      * @param negotiator sets up TLS or plaintext on a new connection
      */
     public void install(NettyServerBuilder builder, ProtocolNegotiator negotiator) {
-        builder.maxInboundMessageSize(MethodLimits.SYNC_MESSAGE_BYTES_MAX).protocolNegotiator(new ProtocolNegotiator() {
+        builder.maxInboundMessageSize(MethodLimits.SYNC_MESSAGE_BYTES_MAX);
+        builder.withChildOption(
+                ChannelOption.RECVBUF_ALLOCATOR,
+                new AdaptiveRecvByteBufAllocator(
+                        AdaptiveRecvByteBufAllocator.DEFAULT_MINIMUM,
+                        AdaptiveRecvByteBufAllocator.DEFAULT_INITIAL,
+                        READ_BUFFER_BYTES_MAX));
+        builder.protocolNegotiator(new ProtocolNegotiator() {
             @Override
             public AsciiString scheme() {
                 return negotiator.scheme();
