@@ -1,11 +1,13 @@
 package io.nexus.cli.bench;
 
+import com.sun.management.OperatingSystemMXBean;
 import io.nexus.api.client.ClientSecurity;
 import io.nexus.cli.bench.workload.NodeControl;
 import io.nexus.cli.local.DataDirectories;
 import io.nexus.cli.local.LocalCluster;
 import io.nexus.cli.local.LocalSecurity;
 import io.nexus.cli.local.NodeProcess;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -19,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BenchCluster implements NodeControl, AutoCloseable {
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(3);
+    private static final long SMALL_NODE_MIB = 2_048;
 
     private final LocalCluster cluster;
     private final @Nullable LocalSecurity credentials;
@@ -83,6 +86,15 @@ public final class BenchCluster implements NodeControl, AutoCloseable {
         return count == 0 ? Map.of() : Map.of("NEXUS_SEGMENTS", Integer.toString(count));
     }
 
+    /** Returns the value of {@code NEXUS_NODES_PER_MACHINE} with which the launcher sizes each node for at most 2 GiB. */
+    public static long sharesOf2GiB(int size) {
+        return Math.max(size, (machineMib() + SMALL_NODE_MIB - 1) / SMALL_NODE_MIB);
+    }
+
+    public static long machineMib() {
+        return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize() >> 20;
+    }
+
     public List<NodeProcess> nodes() {
         return cluster.nodes();
     }
@@ -113,6 +125,24 @@ public final class BenchCluster implements NodeControl, AutoCloseable {
     @Override
     public void start(String name) {
         cluster.node(name).start();
+    }
+
+    @Override
+    public void pauseAll() {
+        cluster.nodes().stream().filter(NodeProcess::running).forEach(NodeProcess::pause);
+    }
+
+    @Override
+    public void resumeAll() {
+        cluster.nodes().stream().filter(NodeProcess::running).forEach(NodeProcess::resume);
+    }
+
+    @Override
+    public List<String> exitedNodes() {
+        return cluster.nodes().stream()
+                .filter(node -> !node.running())
+                .map(NodeProcess::name)
+                .toList();
     }
 
     /** Stops the nodes. Their data is removed unless it is to be kept or a node did not stop cleanly. */

@@ -17,9 +17,15 @@ import io.nexus.cli.output.Colors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
 
 /** Carries out {@code nexus bench WORKLOAD}: it starts a cluster if asked to, runs the workload and prints the report. */
 public final class WorkloadRunner {
+    /** gRPC can close a connection for lack of buffers without logging it, so the JVM itself must reveal such an error. */
+    private static final String EXIT_ON_MEMORY_ERRORS =
+            "-XX:+UnlockDiagnosticVMOptions -XX:AbortVMOnException=MemoryError -XX:-CreateCoredumpOnCrash";
+
     private WorkloadRunner() {}
 
     /** Returns the exit code, which is a failure if a response was wrong or a phase had no successful call. */
@@ -60,7 +66,7 @@ public final class WorkloadRunner {
                 options.basePort,
                 DemoCommand.launcher(),
                 options.keep,
-                BenchCluster.segmentsEnvironment(options.segments),
+                nodeEnvironment(workload, options),
                 options.secure)) {
             return new BenchRun(
                             workload,
@@ -72,6 +78,15 @@ public final class WorkloadRunner {
                             false)
                     .run(progress, started);
         }
+    }
+
+    private static Map<String, String> nodeEnvironment(Workloads workload, BenchCommand options) {
+        Map<String, String> environment = new HashMap<>(BenchCluster.segmentsEnvironment(options.segments));
+        if (workload == Workloads.OUTAGE) {
+            environment.put("NEXUS_NODES_PER_MACHINE", Long.toString(BenchCluster.sharesOf2GiB(options.cluster)));
+            environment.put("JDK_JAVA_OPTIONS", EXIT_ON_MEMORY_ERRORS);
+        }
+        return environment;
     }
 
     private static void show(BenchReport report, BenchCommand options) {

@@ -13,6 +13,11 @@ public interface Job {
      */
     void start(Ticket ticket);
 
+    /** Returns true to end an open loop before its limits. The calls in flight still complete. */
+    default boolean isFinished() {
+        return false;
+    }
+
     /** The handle through which a job reports the outcome of one call in flight. */
     interface Ticket {
         /** Returns the call's sequence number, which starts at 0 and is unique within the run. */

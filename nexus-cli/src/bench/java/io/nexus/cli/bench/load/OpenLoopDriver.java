@@ -11,8 +11,8 @@ final class OpenLoopDriver implements LoadRun.Driver {
     private final LoadModel.Open loadModel;
     private final BlockingQueue<Integer> freeSlots;
     private final Thread scheduler;
-    private final long due;
     private final AtomicInteger references = new AtomicInteger(1);
+    private volatile long due;
     private volatile long started;
     private volatile boolean stopped;
 
@@ -58,6 +58,10 @@ final class OpenLoopDriver implements LoadRun.Driver {
     @SuppressWarnings("NonAtomicVolatileUpdate") // Only the scheduler thread writes the field.
     private void startAll() {
         for (long number = 0; number < due && !stopped; number++) {
+            if (run.job().isFinished()) {
+                due = number;
+                break;
+            }
             long intendedNanos = run.beginNanos() + loadModel.startNanos(number);
             for (long wait = intendedNanos - System.nanoTime();
                     wait > 0 && !stopped;

@@ -1,6 +1,5 @@
 package io.nexus.cli.bench.soak;
 
-import com.sun.management.OperatingSystemMXBean;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.cli.bench.BenchCluster;
 import io.nexus.cli.bench.fleet.Fleet;
@@ -16,7 +15,6 @@ import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.local.NodeProcess;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +27,6 @@ import java.util.concurrent.TimeUnit;
 
 /** The node processes of a soak test, as RADIUS proxies with the heap and caches of a 2 GB machine. */
 final class SoakCluster implements AutoCloseable {
-    private static final long NODE_MEMORY_MIB = 2_048;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(10);
     private static final long READY_POLL_MILLIS = 100;
@@ -42,10 +39,7 @@ final class SoakCluster implements AutoCloseable {
 
     /** Starts the nodes and creates the pools. */
     SoakCluster(SoakOptions options, Path dir, ProxySettings proxy, AddressPlan plan) {
-        // The launcher sizes a node for its share of the machine's memory.
-        long machineMib =
-                ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize() >> 20;
-        long shares = Math.max(options.nodes(), (machineMib + NODE_MEMORY_MIB - 1) / NODE_MEMORY_MIB);
+        long shares = BenchCluster.sharesOf2GiB(options.nodes());
         Map<String, String> common =
                 new HashMap<>(NodeEnvironment.withDefaultCompiler(options.segments(), System.getenv()));
         common.put("NEXUS_NODES_PER_MACHINE", Long.toString(shares));
@@ -62,8 +56,8 @@ final class SoakCluster implements AutoCloseable {
             this.endpoints = fleet.nodes().stream()
                     .sorted(Comparator.comparing(FleetNode::name))
                     .toList();
-            this.description =
-                    "Nexus " + fleet.status().getVersion() + ", each node sized for " + machineMib / shares + " MiB";
+            this.description = "Nexus " + fleet.status().getVersion() + ", each node sized for "
+                    + BenchCluster.machineMib() / shares + " MiB";
         } catch (RuntimeException e) {
             cluster.close();
             throw e;

@@ -25,6 +25,7 @@ public interface Workload {
             case SCALE -> new ScaleWorkload();
             case KEEP_LEASES -> new KeepLeasesWorkload();
             case TARGETS -> new TargetsWorkload();
+            case OUTAGE -> new OutageWorkload();
         };
     }
 }

@@ -190,6 +190,7 @@ public final class BenchCommand implements Callable<Integer> {
                     "keep-leases requires --cluster, because its tables could end the leases of real BNGs.");
             require(bngs == 0 || bngs >= 3, "keep-leases needs at least 3 BNGs.");
         }
+        require(workload != Workloads.OUTAGE || cluster > 0, "outage requires --cluster, because it pauses all nodes.");
         if (cluster == 0) {
             server.warnIgnored("--cluster is not given", "--dir", "--base-port");
         } else {

@@ -34,7 +34,9 @@ public enum Workloads {
     /** CPU time for renewing leases, and for keeping them by synchronization. */
     KEEP_LEASES(100_000),
     /** Peak rates, and latencies at fixed rates, for each of the speed targets. */
-    TARGETS(10_000);
+    TARGETS(10_000),
+    /** Logins while all BNGs send their session tables after an outage. */
+    OUTAGE(100_000);
 
     private final int subscribers;
 

@@ -66,6 +66,31 @@ class LoadRunTest {
     }
 
     @Test
+    void open_endsWhenItsJobIsFinished_withoutCountingTheRestAsNotStarted() throws InterruptedException {
+        AtomicInteger started = new AtomicInteger();
+        Job threeCalls = new Job() {
+            @Override
+            public List<String> kinds() {
+                return List.of("call");
+            }
+
+            @Override
+            public void start(Ticket ticket) {
+                started.incrementAndGet();
+                ticket.succeeded(0);
+            }
+
+            @Override
+            public boolean isFinished() {
+                return started.get() == 3;
+            }
+        };
+        LoadResult result = run(threeCalls, new LoadModel.Open(1_000, 8), 60, 100);
+        assertThat(result.succeeded()).isEqualTo(3);
+        assertThat(result.notStarted()).isZero();
+    }
+
+    @Test
     void closed_neverHasMoreInFlightThanAsked() throws InterruptedException {
         AtomicInteger inFlight = new AtomicInteger();
         AtomicInteger most = new AtomicInteger();
