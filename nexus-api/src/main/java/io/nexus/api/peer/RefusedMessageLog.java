@@ -43,11 +43,15 @@ final class RefusedMessageLog {
         return false;
     }
 
+    synchronized void startMinute(long nowNanos) {
+        minuteStartNanos = nowNanos;
+        lines = 0;
+    }
+
     synchronized void record(String cause) {
         long now = System.nanoTime();
         if (now - minuteStartNanos >= TimeUnit.MINUTES.toNanos(1)) {
-            minuteStartNanos = now;
-            lines = 0;
+            startMinute(now);
         }
         if (lines == LINES_PER_MINUTE) {
             suppressed++;

@@ -13,6 +13,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.grpc.stub.ClientCalls;
+import io.nexus.api.peer.RefusedMessageLogs;
 import io.nexus.api.v1.AllocationServiceGrpc;
 import io.nexus.api.v1.WatchServiceGrpc;
 import java.io.ByteArrayInputStream;
@@ -73,6 +74,7 @@ final class UnreadableMessageTest extends GrpcFixture {
 
     @BeforeEach
     void captureLogs() {
+        RefusedMessageLogs.resetLimit();
         appender.start();
         nexusLog.addAppender(appender);
         grpcLog.addHandler(handler);
