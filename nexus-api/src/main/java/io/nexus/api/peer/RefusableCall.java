@@ -49,7 +49,9 @@ public final class RefusableCall<R> extends SimpleForwardingServerCall<Object, R
         }
     }
 
-    /** Logs the error and closes the call with it. The service then sees a cancellation. Only the first refusal counts. */
+    /**
+     * Logs the error and closes the call with it. The service then sees a cancellation. Only the first refusal counts.
+     */
     public synchronized void refuse(StatusRuntimeException error) {
         if (refused) {
             return;

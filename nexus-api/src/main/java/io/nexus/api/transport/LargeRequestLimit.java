@@ -8,17 +8,17 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits how many large requests of one kind a port serves at a time. A request needs a permit before the port reads it,
- * and keeps the permit until it is answered, because it occupies the heap once it has left the network buffers. Small
- * requests need no permit, so they never wait for large ones. Thread-safe.
+ * Limits how many large requests of one kind a port serves at a time. A request needs a permit before the port reads
+ * it, and keeps the permit until it is answered, because it occupies the heap once it has left the network buffers.
+ * Small requests need no permit, so they never wait for large ones. Thread-safe.
  */
 public final class LargeRequestLimit {
     /** A {@code SyncGateway} request of up to this size does not count as a page. A call without one is far smaller. */
     public static final int SMALL_SYNC_BYTES_MAX = 8 << 10;
 
     /**
-     * A full page takes a segment about 50 ms, so this many pages from each of three nodes take about as long as a client
-     * waits for one. Further pages would only time out.
+     * A full page takes a segment about 50 ms, so this many pages from each of three nodes take about as long as a
+     * client waits for one. Further pages would only time out.
      */
     public static final int PAGES_MAX = 8;
 

@@ -86,7 +86,9 @@ public final class BenchCluster implements NodeControl, AutoCloseable {
         return count == 0 ? Map.of() : Map.of("NEXUS_SEGMENTS", Integer.toString(count));
     }
 
-    /** Returns the value of {@code NEXUS_NODES_PER_MACHINE} with which the launcher sizes each node for at most 2 GiB. */
+    /**
+     * Returns the value of {@code NEXUS_NODES_PER_MACHINE} with which the launcher sizes each node for at most 2 GiB.
+     */
     public static long sharesOf2GiB(int size) {
         return Math.max(size, (machineMib() + SMALL_NODE_MIB - 1) / SMALL_NODE_MIB);
     }

@@ -22,7 +22,9 @@ import java.util.Map;
 
 /** Carries out {@code nexus bench WORKLOAD}: it starts a cluster if asked to, runs the workload and prints the report. */
 public final class WorkloadRunner {
-    /** gRPC can close a connection for lack of buffers without logging it, so the JVM itself must reveal such an error. */
+    /**
+     * gRPC can close a connection for lack of buffers without logging it, so the JVM itself must reveal such an error.
+     */
     private static final String EXIT_ON_MEMORY_ERRORS =
             "-XX:+UnlockDiagnosticVMOptions -XX:AbortVMOnException=MemoryError -XX:-CreateCoredumpOnCrash";
 

@@ -19,11 +19,14 @@ import java.util.function.Function;
 
 /**
  * Serves {@code nexus.v1.SyncService}, which keeps a BNG's leases and compares them with its session table. Validating
- * and encoding a full page takes many milliseconds, so a thread of its own does that. On the event loop, each page would
- * delay the calls of other connections, and the pages of many BNGs would wait in their sockets instead of being refused.
+ * and encoding a full page takes many milliseconds, so a thread of its own does that. On the event loop, each page
+ * would delay the calls of other connections, and the pages of many BNGs would wait in their sockets instead of being
+ * refused.
  */
 public final class SyncEndpoint extends SyncServiceGrpc.SyncServiceImplBase implements AutoCloseable {
-    /** The port admits fewer pages than this, but a cancelled call returns its permit while its page is still queued. */
+    /**
+     * The port admits fewer pages than this, but a cancelled call returns its permit while its page is still queued.
+     */
     private static final int QUEUED_PAGES_MAX = 2 * LargeRequestLimit.PAGES_MAX;
 
     private final SyncService sync;

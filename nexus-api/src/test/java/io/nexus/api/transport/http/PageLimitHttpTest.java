@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
-/** Checks that {@code POST /sync} serves only a few large requests at a time, and that none keeps its permit for long. */
+/**
+ * Checks that {@code POST /sync} serves only a few large requests at a time, and that none keeps its permit for long.
+ */
 final class PageLimitHttpTest {
     private static final int PAGES_MAX = 8;
     private static final String PLAIN_CALL = "{\"gateway_id\": \"bng-1\", \"process_id\": \"1\"}";

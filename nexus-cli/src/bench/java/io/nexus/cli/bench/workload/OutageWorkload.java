@@ -20,8 +20,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Measures logins while all BNGs send their session tables after an outage of the cluster, and compares them with logins
- * before it. The run fails if a login fails, a table stays incomplete or a node exits.
+ * Measures logins while all BNGs send their session tables after an outage of the cluster, and compares them with
+ * logins before it. The run fails if a login fails, a table stays incomplete or a node exits.
  */
 final class OutageWorkload implements Workload {
     private static final int DEFAULT_BNGS = 100;
@@ -33,7 +33,9 @@ final class OutageWorkload implements Workload {
     private static final Duration TABLES_TIMEOUT = Duration.ofMinutes(10);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-    /** Room in each pool for the login that awaits its leader, and for the rounding of each phase's number of logins. */
+    /**
+     * Room in each pool for the login that awaits its leader, and for the rounding of each phase's number of logins.
+     */
     private static final int SPARE_SESSIONS = 8;
 
     /** The number of the next new session. */
@@ -92,7 +94,8 @@ final class OutageWorkload implements Workload {
         CompletableFuture<Boolean> tables = CompletableFuture.supplyAsync(() -> awaitTables(bngs, duringOutageMillis));
         RunLimits limits = new RunLimits(TABLES_TIMEOUT, plan.count(), plan.drain());
         BenchReport report = context.report();
-        requireNoFailure(report, "beside tables", context.measure("beside tables", until(tables, logins), load, limits));
+        LoadResult result = context.measure("beside tables", until(tables, logins), load, limits);
+        requireNoFailure(report, "beside tables", result);
         if (!tables.join()) {
             report.verification()
                     .violation("The cluster still wants tables after " + TABLES_TIMEOUT.toMinutes() + " minutes; "
@@ -114,7 +117,10 @@ final class OutageWorkload implements Workload {
         }
     }
 
-    /** Returns true once every BNG has sent a table since that time and no further one is wanted, or false at the timeout. */
+    /**
+     * Returns true once every BNG has sent a table since that time and no further one is wanted, or false at the
+     * timeout.
+     */
     private static boolean awaitTables(SyncingGateways bngs, long sinceMillis) {
         long deadline = System.nanoTime() + TABLES_TIMEOUT.toNanos();
         while (System.nanoTime() - deadline < 0) {

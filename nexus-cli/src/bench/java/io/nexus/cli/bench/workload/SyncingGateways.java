@@ -22,8 +22,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Simulated BNGs, each of which is the Java client's {@link SyncingGateway} with its own connections. They therefore call,
- * retry and send their tables exactly as real ones do. Thread-safe.
+ * Simulated BNGs, each of which is the Java client's {@link SyncingGateway} with its own connections. They therefore
+ * call, retry and send their tables exactly as real ones do. Thread-safe.
  */
 final class SyncingGateways implements AutoCloseable {
     /** A node asks for the next call within this time only while it still needs something from the BNG. */
@@ -54,7 +54,10 @@ final class SyncingGateways implements AutoCloseable {
         return gateways.size();
     }
 
-    /** Starts the session with the given number. Consecutive numbers use the pools in turn, and every BNG uses all pools. */
+    /**
+     * Starts the session with the given number. Consecutive numbers use the pools in turn, and every BNG uses all
+     * pools.
+     */
     void logIn(long number, Ticket ticket) {
         int pool = (int) (number % ledgers.size());
         int subscriber = (int) (number / ledgers.size());
@@ -81,7 +84,9 @@ final class SyncingGateways implements AutoCloseable {
                         value -> "", Outcome.Rejected::reason, Outcome.NotDone::reason, Outcome.Unknown::reason);
     }
 
-    /** Makes all BNGs call at the same instant. Each future completes once its BNG has done what the response asks for. */
+    /**
+     * Makes all BNGs call at the same instant. Each future completes once its BNG has done what the response asks for.
+     */
     List<CompletableFuture<Outcome<SyncGatewayResponse>>> callAll() {
         return gateways.stream().map(SyncingGateway::syncNow).toList();
     }
@@ -96,7 +101,9 @@ final class SyncingGateways implements AutoCloseable {
                         && outcome.value().getNextCallMs() > BACKLOG_MILLIS);
     }
 
-    /** Counts the BNGs of which every segment has a complete table that was read after that time; 0 if no node answers. */
+    /**
+     * Counts the BNGs of which every segment has a complete table that was read after that time; 0 if no node answers.
+     */
     long tablesSince(long unixMillis) {
         return fleet.admin()
                 .ask(BngServiceGrpc.getListBngsMethod(), ListBngsRequest.getDefaultInstance())

@@ -24,8 +24,9 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class InboundLimits {
     /**
-     * A connection keeps its whole read buffer for as long as the buffer ends in the middle of a frame. With Netty's default
-     * of 64 KiB, a thousand BNGs that send pages would exhaust a small node, even though their pages are refused.
+     * A connection keeps its whole read buffer for as long as the buffer ends in the middle of a frame. With Netty's
+     * default of 64 KiB, a thousand BNGs that send pages would exhaust a small node, even though their pages are
+     * refused.
      */
     private static final int READ_BUFFER_BYTES_MAX = 16 << 10;
 
@@ -38,8 +39,8 @@ public final class InboundLimits {
     }
 
     /**
-     * Configures a server, all of whose services must come from {@link #limit}. The server must use the direct executor,
-     * so that a call starts while the listener is passing on its headers.
+     * Configures a server, all of whose services must come from {@link #limit}. The server must use the direct
+     * executor, so that a call starts while the listener is passing on its headers.
      *
      * @param negotiator sets up TLS or plaintext on a new connection
      */

@@ -63,7 +63,10 @@ final class IncomingRequest {
         return !hasEnded && (admitted == null || admitted.hasOneMessage() || isInMessage);
     }
 
-    /** Inspects a DATA frame without consuming it. Returns false if the call is refused, and gRPC must not get the frame. */
+    /**
+     * Inspects a DATA frame without consuming it. Returns false if the call is refused, and gRPC must not get the
+     * frame.
+     */
     boolean accept(ByteBuf data, boolean endOfStream) {
         hasEnded = endOfStream;
         int index = data.readerIndex();

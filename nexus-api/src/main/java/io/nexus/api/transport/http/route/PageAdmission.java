@@ -24,8 +24,8 @@ final class PageAdmission implements AutoCloseable {
     }
 
     /**
-     * Takes a permit until the request completes, or fails with OVERLOADED. So that a slow client cannot keep the permit,
-     * its connection is closed if the body is still being read at the request's deadline.
+     * Takes a permit until the request completes, or fails with OVERLOADED. So that a slow client cannot keep the
+     * permit, its connection is closed if the body is still being read at the request's deadline.
      */
     void admit() {
         LargeRequestLimit.Permit permit = limit.tryAcquire();
