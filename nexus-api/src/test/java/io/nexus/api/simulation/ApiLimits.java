@@ -140,7 +140,6 @@ final class ApiLimits implements ApiObserver {
                 .forEach(withLostGrant::add);
         forgotten.addAll(withLostGrant);
         lostMillis = loop.now();
-        releases.writesLost();
     }
 
     @Override

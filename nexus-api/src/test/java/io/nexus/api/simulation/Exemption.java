@@ -57,8 +57,6 @@ enum Exemption {
     LATE_REQUEST(Category.SAFETY),
     /** Lost writes had the generation that tells two sessions of one subscriber apart. */
     FORGOTTEN_MOVE(Category.SAFETY),
-    /** A pool that has lost writes ignores the token of a late release, and then reuses the address of the next session because it is full. */
-    TOKEN_IGNORED_AFTER_LOSS(Category.SAFETY),
     /** A standby BNG has not named itself for a session, so Nexus cannot tell its calls from the failed BNG's. */
     UNNAMED_STANDBY(Category.SAFETY),
     /** An operator has released the lease of a BNG that synchronizes, or all its leases, or has resumed a learning pool. */

@@ -2,6 +2,7 @@ package io.nexus.api.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.crdt.Token;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Reason;
 import java.time.Duration;
@@ -12,31 +13,37 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Pins the results of feature level 4 for the faults of a restored pool that the manual states as limits. These results are not
- * the desired ones, so a feature level that corrects one also removes its {@link Exemption}.
- */
+/** Pins two faults of a restored pool. Feature level 5 corrects the first, and the manual states the second as a limit. */
 class RestoredPoolLimitsTest {
-    private final Run run = new Run(new Setup(
-            1,
-            FeatureLevel.LEVEL_4,
-            Population.IDENTIFIED,
-            PoolSize.SMALL,
-            random -> new Model(true, false, true, Set.of(), false, false),
-            random -> Faults.NONE));
-    private final SimulatedCluster cluster = new SimulatedCluster(run, new Outages(run));
-    private final Repairs repairs = new Repairs(run, cluster);
+    private Run run;
+    private SimulatedCluster cluster;
+    private Repairs repairs;
     private int requests;
+
+    private void start(int featureLevel) {
+        run = new Run(new Setup(
+                1,
+                featureLevel,
+                Population.IDENTIFIED,
+                PoolSize.SMALL,
+                random -> new Model(true, false, true, Set.of(), false, false),
+                random -> Faults.NONE));
+        cluster = new SimulatedCluster(run, new Outages(run));
+        repairs = new Repairs(run, cluster);
+    }
 
     @AfterEach
     void close() {
         cluster.close();
     }
 
-    /** See {@link Exemption#TOKEN_IGNORED_AFTER_LOSS}. */
     @Test
     void level4Limit_lateReleaseWithATokenAfterARestore_givesAwayAnAddressBeforeItsDeadline() {
+        start(FeatureLevel.LEVEL_4);
         String pool = pool("10.0.0.0/30", 600);
         restore();
         repairs.endLearning();
@@ -47,8 +54,80 @@ class RestoredPoolLimitsTest {
         assertThat(call(ApiRequest.allocate("bob", pool, "b")).address()).isEqualTo(running.address());
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {600, 0})
+    void lateReleaseWithAToken_sparesTheNextSession_afterARestore(int ttlSeconds) {
+        start(FeatureLevel.LEVEL_5);
+        String pool = pool("10.0.0.0/30", ttlSeconds);
+        restore();
+        repairs.endLearning();
+        cluster.run(Duration.ofHours(1).toMillis());
+
+        ApiReply running = redialAheadOfTheRelease(pool);
+
+        assertThat(call(ApiRequest.allocate("bob", pool, "b")).refusal()).isEqualTo(Reason.POOL_EXHAUSTED);
+        assertThat(call(ApiRequest.renew(running.allocation(), pool, "a")).refusal())
+                .isNull();
+    }
+
+    /** The position that a token of a lost log names can be anywhere in the present log, or in another segment's. */
+    enum LostToken {
+        BEFORE_THE_GRANT,
+        AT_THE_GRANT,
+        BEYOND_THE_LOG,
+        OF_ANOTHER_SEGMENT;
+
+        Token near(Token grant) {
+            return switch (this) {
+                case BEFORE_THE_GRANT -> new Token(grant.stream(), grant.incarnation(), grant.seq() - 1);
+                case AT_THE_GRANT -> grant;
+                case BEYOND_THE_LOG -> new Token(grant.stream(), grant.incarnation(), grant.seq() + 1_000_000);
+                case OF_ANOTHER_SEGMENT -> new Token(grant.stream() + 1, grant.incarnation(), grant.seq());
+            };
+        }
+    }
+
+    /** The restored pool has given ann's next session the generation of her lost one. */
+    @ParameterizedTest
+    @EnumSource
+    void lateReleaseOfALostSession_leavesTheNextSessionItsAddress(LostToken lostToken) {
+        start(FeatureLevel.LEVEL_5);
+        String pool = pool("10.0.0.0/30", 600);
+        restore();
+        repairs.endLearning();
+        ApiReply running = call(ApiRequest.allocate("ann", pool, "a"));
+
+        Token token = lostToken.near(Token.decode(running.token()).orElseThrow());
+        call(ApiRequest.release(running.allocation(), pool, "a", token.encode()));
+        cluster.run(Duration.ofSeconds(590).toMillis());
+
+        assertThat(call(ApiRequest.allocate("bob", pool, "b")).refusal()).isEqualTo(Reason.POOL_EXHAUSTED);
+        assertThat(call(ApiRequest.reclaim(running.allocation(), "a")).address())
+                .isEqualTo(running.address());
+    }
+
+    @Test
+    void lateReleaseOfARestoredSession_leavesALostRedialItsAddress() {
+        start(FeatureLevel.LEVEL_5);
+        String pool = pool("10.0.0.0/30", 600);
+        ApiReply ended = call(ApiRequest.allocate("ann", pool, "a"));
+        int segment = cluster.pools().iterator().next().segment();
+        SegmentImage backup = cluster.image(segment);
+        ApiReply running = call(ApiRequest.allocate("ann", pool, "a"));
+        repairs.restore(Map.of(segment, backup));
+        call(ApiRequest.renew(running.allocation(), pool, "a"));
+        repairs.endLearning();
+
+        call(ApiRequest.release(ended.allocation(), pool, "a", ended.token()));
+
+        assertThat(call(ApiRequest.allocate("bob", pool, "b")).refusal()).isEqualTo(Reason.POOL_EXHAUSTED);
+        assertThat(call(ApiRequest.reclaim(running.allocation(), "a")).address())
+                .isEqualTo(running.address());
+    }
+
     @Test
     void lateReleaseWithAToken_sparesTheNextSession_withoutLostWrites() {
+        start(FeatureLevel.LEVEL_4);
         String pool = pool("10.0.0.0/30", 600);
 
         redialAheadOfTheRelease(pool);
@@ -64,9 +143,13 @@ class RestoredPoolLimitsTest {
         return running;
     }
 
-    /** See {@link Exemption#LEARNING_AWAITS_DAY_LONG_LEASE}. The BNG calls far more often than its lease requires. */
+    /**
+     * See {@link Exemption#LEARNING_AWAITS_DAY_LONG_LEASE}. Frequent calls do not shorten the wait, because the BNG
+     * may have a lost lease of the same length, which it renews only every twelve hours.
+     */
     @Test
-    void level4Limit_radiusLeaseThatARenewingBngHasTakenOver_makesAPoolWithoutTtlLearnFor18Hours() {
+    void radiusLeaseThatARenewingBngHasTakenOver_makesAPoolWithoutTtlLearnFor18Hours() {
+        start(FeatureLevel.HIGHEST);
         String pool = pool("10.0.0.0/29", 0);
         String user = "ann@" + Isp.REALM;
         cluster.await(RadiusEndpoint.putIsp(cluster.nodes().get(0), run.isp(), List.of(pool)));

@@ -12,19 +12,12 @@ final class UnprovenReleases {
     private record Release(String address, ApiChannel.Attempt attempt, long appliedMillis, Exemption limit) {}
 
     private final List<Release> releases = new ArrayList<>();
-    private boolean hasLostWrites;
-
-    void writesLost() {
-        hasLostWrites = true;
-    }
 
     /** Notes that the attempt has changed the row of the address. */
     void applied(ApiChannel.Attempt attempt, String address, long nowMillis) {
         ApiRequest.Type type = attempt.request().type();
         if (type == ApiRequest.Type.RELEASE_WITHOUT_TOKEN || type == ApiRequest.Type.RELEASE_OF_BNG) {
             releases.add(new Release(address, attempt, nowMillis, Exemption.FULL_POOL));
-        } else if (type == ApiRequest.Type.RELEASE_WITH_TOKEN && hasLostWrites) {
-            releases.add(new Release(address, attempt, nowMillis, Exemption.TOKEN_IGNORED_AFTER_LOSS));
         }
     }
 

@@ -22,10 +22,12 @@ import org.jspecify.annotations.Nullable;
  * OFFERED              ACTIVE        A Confirm without a gateway id may have been this BNG's     ClaimGrants
  * CONTESTED            ACTIVE        The newer session's claim ends before that session came up  ClaimReleases
  * ACTIVE               HANDED_OVER   Another BNG renews, reclaims or lists the same session      LeaseClaims
+ *                                    This BNG's release may be that of a lost session            ClaimReleases
  * ACTIVE, HANDED_OVER  CONTESTED     The holder gets a newer session at another BNG, by the API  LeaseClaims
  *                                    or by RADIUS, and this BNG synchronizes
  *                      DISPLACED     The same, and this BNG does not synchronize                 LeaseClaims
  * DISCONNECTED         DISPLACED     The holder gets a newer session at another BNG              LeaseClaims
+ *                                    This BNG's release may be that of a lost session            ClaimReleases
  * CONTESTED            DISPLACED     The newer session renews, is listed or sends its Start      Claims, ListedSessionWriter
  * - or any             CONTESTED     This BNG's table has a session that gets no lease           ListedSessionWriter
  * - or any             DISPLACED     This BNG lists or reclaims another subscriber's address     ListedSessionWriter, ClaimReclaims
@@ -91,7 +93,10 @@ public record Claim(
         OFFERED,
         /** The BNG has the subscriber's newest session. */
         ACTIVE,
-        /** A standby BNG has taken the same session over. This BNG may take it back. */
+        /**
+         * The session no longer owns the lease, but this BNG may take it back. A standby BNG has taken the same session over, or
+         * a release after lost writes may have been that of another session.
+         */
         HANDED_OVER,
         /** A newer session has the address, so the BNG has to end its own. */
         DISPLACED,

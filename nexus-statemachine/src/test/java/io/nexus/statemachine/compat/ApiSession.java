@@ -91,6 +91,11 @@ final class ApiSession implements Cloneable {
         renewedAtSeconds = script.nowMillis() / 1_000;
     }
 
+    /** Makes the session know a token of a lost log that was longer than this one. */
+    void assumeLostToken() {
+        token = new Token(token.stream(), token.incarnation(), token.seq() + 1_000_000);
+    }
+
     ApiSession allocate() {
         return call(allocation(requested()));
     }

@@ -28,6 +28,7 @@ final class ClaimReleaseScenarios {
                         Scenario.logs("release-after-repeat", ClaimReleaseScenarios::afterRepeat),
                         Scenario.logs("release-after-loss", s -> afterLoss(s, false)),
                         Scenario.logs("sync-release-after-loss", s -> afterLoss(s, true)),
+                        Scenario.logs("late-release-after-loss", ClaimReleaseScenarios::lateAfterLoss),
                         Scenario.logs("release-listed-session", ClaimReleaseScenarios::listedSession),
                         Scenario.logs("release-without-claim", ClaimReleaseScenarios::withoutClaim),
                         Scenario.logs("release-to-successor", ClaimReleaseScenarios::toSuccessor),
@@ -84,6 +85,21 @@ final class ClaimReleaseScenarios {
             each.ageMillis = s.oneOf(List.of(0, 1));
             each.release();
         }
+    }
+
+    /** The release of a session arrives after lost writes, and perhaps after the subscriber's redial. */
+    private static void lateAfterLoss(Scenario s) {
+        ScenarioPool pool = ScenarioPool.open(s, s.oneOf(List.of(3_600, 0)));
+        ApiSession ended = pool.renewingSession().allocate();
+        s.usually(() -> ended.quotesToken = true);
+        s.oneStepOf(pool::loseWrites, pool::restore);
+        s.oneStepOf(pool::endLearning, pool::endDistrust);
+        s.pauseMillis(0, WINDOW_MILLIS, 3_000_000);
+        ApiSession running = ended.copy();
+        s.oneStepOf(running::allocate, () -> ended.ageMillis = 1_001, running::disconnect, ended::allocate);
+        s.maybe(ended::assumeLostToken);
+        ended.release();
+        s.oneStepOf(running.of("john")::allocate, running::reclaim);
     }
 
     /** A table has added the claim, which therefore has no position in the log, and may have no generation. */

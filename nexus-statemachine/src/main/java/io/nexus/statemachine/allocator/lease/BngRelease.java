@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param generation the generation that the release states, or 0
  * @param token the token that the release quotes; null if it has none, or if that may come from a lost log
+ * @param afterLoss what the release shows although its token may come from a lost log; null if the pool trusts its rows, and
+ *     below feature level 5
  * @param sentMillis the time of the first attempt. It omits the time in the network, so it may be too late.
  * @param mayBeLost the release may be that of a session whose grant was lost
  * @param hasOffer the BNG has an offer of the address
@@ -28,12 +30,32 @@ record BngRelease(
         String gateway,
         int generation,
         @Nullable Token token,
+        @Nullable AfterLoss afterLoss,
         long sentMillis,
         LostWrites lost,
         boolean mayBeLost,
         boolean hasOffer) {
     /** The longest time for which a request can stay in the network. */
     private static final long DELAY_MILLIS_MAX = RecentCommands.RETENTION_MILLIS;
+
+    /**
+     * A token that may come from a lost log. It cannot prove that a release follows a grant, but it can show the opposite.
+     *
+     * @param isOfLostLog the present log has not reached the token's position, so it cannot have issued the token
+     */
+    record AfterLoss(@Nullable Token quoted, boolean isOfLostLog) {
+        static AfterLoss of(BatchTransaction transaction) {
+            Token quoted = transaction.call().token();
+            return new AfterLoss(
+                    quoted,
+                    quoted != null
+                            && (quoted.incarnation() != transaction.incarnation() || quoted.seq() > transaction.seq()));
+        }
+
+        boolean precedes(Claim.Grant grant, LostWrites lost) {
+            return quoted != null && (grant.isAfter(quoted) || (isOfLostLog && lost.isGrantedSinceLoss(grant)));
+        }
+    }
 
     /** Describes the current command as a release of the address that has these claims. */
     static BngRelease of(BatchTransaction transaction, PoolState pool, Claims claims, String gateway, int generation) {
@@ -44,7 +66,9 @@ record BngRelease(
         boolean mayBeLost = lost.isAvoiding() && (!synchronizes || lost.precedesRepair(sentMillis - DELAY_MILLIS_MAX));
         Token token = mayBeLost ? null : transaction.call().token();
         boolean hasOffer = claims.has(claim -> claim.isAt(gateway) && claim.isHolders(State.OFFERED));
-        return new BngRelease(gateway, generation, token, sentMillis, lost, mayBeLost, hasOffer);
+        AfterLoss afterLoss =
+                lost.isAvoiding() && transaction.rules().ordersReleasesAfterLoss() ? AfterLoss.of(transaction) : null;
+        return new BngRelease(gateway, generation, token, afterLoss, sentMillis, lost, mayBeLost, hasOffer);
     }
 
     /** Judges the release of a lease on which the BNG has no claim. */
@@ -86,7 +110,7 @@ record BngRelease(
         if (isGrantNewer && !isIdentified) {
             return ReleaseRule.SENT_BEFORE_GRANT;
         }
-        return claim.isSynchronized() ? judgeAtSyncingBng(grant) : judgeAtRenewingBng(claim);
+        return claim.isSynchronized() ? judgeAtSyncingBng(grant) : judgeAtRenewingBng(claim, isIdentified);
     }
 
     private boolean fitsGeneration(Claim claim, boolean acceptsEarlierOnes) {
@@ -113,7 +137,16 @@ record BngRelease(
         return token == null && generation == 0 ? ReleaseRule.NAMES_NO_GRANT : ReleaseRule.PROVEN;
     }
 
-    private ReleaseRule judgeAtRenewingBng(Claim claim) {
+    private ReleaseRule judgeAtRenewingBng(Claim claim, boolean isIdentified) {
+        if (afterLoss != null) {
+            // A restored pool repeats generations, so the generation identifies only a session that it has restored.
+            if (afterLoss.precedes(claim.grant(), lost) && (!isIdentified || lost.isGrantedSinceLoss(claim.grant()))) {
+                return ReleaseRule.TOKEN_PRECEDES_GRANT;
+            }
+            if (mayEndLostSession(claim)) {
+                return ReleaseRule.MAY_END_LOST_SESSION;
+            }
+        }
         if (lost.precedesRepair(sentMillis)) {
             return ReleaseRule.SENT_BEFORE_REPAIR;
         }
@@ -123,6 +156,16 @@ record BngRelease(
         return claim.grant().isRepeat() || mayRepeatLostGrant(claim)
                 ? ReleaseRule.SOON_AFTER_REPEAT
                 : ReleaseRule.PROVEN;
+    }
+
+    /** True if the release may have been delayed in the network while the subscriber began the session of this claim. */
+    private boolean mayEndLostSession(Claim claim) {
+        if (claim.state() == State.OFFERED || claim.end() != Claim.End.NONE) {
+            return false;
+        }
+        long earliestSentMillis = sentMillis - DELAY_MILLIS_MAX;
+        return lost.precedesRepair(earliestSentMillis)
+                || (earliestSentMillis < claim.grant().atMillis() && mayRepeatLostGrant(claim));
     }
 
     /** A restored pool repeats generations. A lost session releases within a lease time, and that release may come late. */

@@ -165,6 +165,10 @@ public record ClaimReleases(BatchTransaction transaction) {
             switch (rule.effect()) {
                 case NONE -> rest.add(claim);
                 case DOUBT -> rest.add(transaction.claims().ended(claim, Claim.End.UNPROVEN_RELEASE));
+                case DOUBT_UNTIL_DEADLINE ->
+                    rest.add(transaction
+                            .claims()
+                            .demoted(claim, claim.mayContinue() ? State.HANDED_OVER : State.DISPLACED));
                 case PROOF -> {}
             }
         }

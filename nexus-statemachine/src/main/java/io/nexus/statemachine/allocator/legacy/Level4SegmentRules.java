@@ -23,6 +23,11 @@ class Level4SegmentRules extends SegmentRules {
     }
 
     @Override
+    public boolean ordersReleasesAfterLoss() {
+        return false;
+    }
+
+    @Override
     public boolean returnsLeasesFromStandby() {
         return false;
     }

@@ -22,6 +22,15 @@ public enum ReleaseRule {
      */
     SENT_BEFORE_GRANT(Effect.NONE),
     /**
+     * The BNG renews, the pool has lost writes, and the token is older than the grant or is not one of the present log.
+     */
+    TOKEN_PRECEDES_GRANT(Effect.NONE),
+    /**
+     * The BNG renews, and the release may be the late one of a session from before a restore or recovery. Either it was
+     * first sent no later than ten minutes after that repair, or it follows one of the first new grants within ten minutes.
+     */
+    MAY_END_LOST_SESSION(Effect.DOUBT_UNTIL_DEADLINE),
+    /**
      * The BNG synchronizes, and its claim comes from a table, an import or a restore, so no token can be compared with
      * it.
      */
@@ -55,6 +64,8 @@ public enum ReleaseRule {
         NONE,
         /** The claim stays with the end UNPROVEN_RELEASE. If its BNG synchronizes, Nexus asks that BNG. */
         DOUBT,
+        /** The claim stays live, so that not even a full pool reuses the address before the claim's deadline. */
+        DOUBT_UNTIL_DEADLINE,
         /** The session has ended, so the claim is removed. */
         PROOF
     }

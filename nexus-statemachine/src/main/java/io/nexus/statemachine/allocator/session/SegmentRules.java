@@ -47,6 +47,11 @@ public class SegmentRules {
         return LOST_MOVES;
     }
 
+    /** After lost writes, the late release of a BNG that renews leaves a later session its address until the deadline. */
+    public boolean ordersReleasesAfterLoss() {
+        return true;
+    }
+
     /** A lease records which BNGs on the API may use it, and a pool counts each subscriber's declines. */
     public boolean tracksClaims() {
         return true;

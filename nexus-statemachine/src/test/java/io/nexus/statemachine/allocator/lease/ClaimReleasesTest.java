@@ -36,13 +36,13 @@ final class ClaimReleasesTest {
 
     /** The lost log was longer than the restored one, so its tokens seem to follow every new grant. */
     @Test
-    void releaseWithATokenThatMayComeFromLostWrites_leavesTheAddressSuspect() {
+    void releaseWithATokenOfTheLostLog_sparesALaterGrant() {
         pool.loseWrites();
         Allocation ann = bng.allocate("ann");
 
         bng.release(ann, ann.generation(), new Token(TestSegment.SEGMENT, ann.incarnation(), ann.seq() + 1_000));
 
-        assertThat(pool.isSuspect(ann)).isTrue();
+        assertThat(pool.isLeased(ann)).isTrue();
     }
 
     /** The offer has the generation of the session that the BNG has handed over and may take back, so the release fits both. */

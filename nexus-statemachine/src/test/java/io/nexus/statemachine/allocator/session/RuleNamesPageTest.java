@@ -70,6 +70,7 @@ class RuleNamesPageTest {
         return switch (rule.effect()) {
             case NONE -> "none";
             case DOUBT -> "doubt";
+            case DOUBT_UNTIL_DEADLINE -> "doubt, and no other subscriber gets the address before the deadline";
             case PROOF -> "proof";
         };
     }
