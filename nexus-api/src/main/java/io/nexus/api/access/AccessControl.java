@@ -286,7 +286,8 @@ public final class AccessControl {
             Author author = credential == null
                     ? Author.NONE
                     : new Author(Author.idOf(credential), needsAdmin() || rule.permission() == Permission.PROVISION);
-            return dependencies.contexts().create(scope(), author, deadlineNanos);
+            boolean hasBngRole = credential != null && credential.role() == Role.BNG;
+            return dependencies.contexts().create(scope(), author, hasBngRole, deadlineNanos);
         }
 
         public InetAddress source() {

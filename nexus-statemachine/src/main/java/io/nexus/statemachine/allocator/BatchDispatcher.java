@@ -188,7 +188,7 @@ final class BatchDispatcher {
         Command checked = command instanceof Command.Foresee foresee ? foresee.wish() : step;
         Rejected recovering = wrapper == null
                 ? recovery.rejection(checked, transaction, pools)
-                : recovery.rejectionForBng(checked, transaction, pools);
+                : recovery.rejectionForBng(checked, wrapper.caller().hasBngRole(), transaction, pools);
         if (recovering != null) {
             return recovering;
         }

@@ -22,6 +22,9 @@ final class ClaimCommandCodec {
                 writer.vint31(token.stream()).vint31(token.incarnation()).vint(token.seq());
             }
             writer.svint(call.caller().tenant()).bool(call.caller().synchronizes());
+            if (call.requiredFeatureLevel() >= FeatureLevel.LEVEL_5) {
+                writer.bool(call.caller().hasBngRole());
+            }
             CommandCodec.write(writer, call.step());
         } else if (command instanceof ClaimCommand.Disconnect disconnect) {
             IdentityCodec.write(writer.u8(DISCONNECT).vint31(disconnect.instance()), disconnect.holder());
@@ -44,7 +47,8 @@ final class ClaimCommandCodec {
     private static Command readCall(ByteReader reader, int featureLevel) {
         boolean hasBindingGeneration = reader.bool();
         Token token = reader.bool() ? new Token(reader.vint31(), reader.vint31(), reader.vint()) : null;
-        ClaimCommand.Caller caller = new ClaimCommand.Caller(reader.svint(), reader.bool(), featureLevel);
+        ClaimCommand.Caller caller = new ClaimCommand.Caller(
+                reader.svint(), reader.bool(), featureLevel, featureLevel >= FeatureLevel.LEVEL_5 && reader.bool());
         int inner = reader.u8();
         if (DedupCodec.isWrapper(inner)
                 || inner == CALL

@@ -74,14 +74,25 @@ public sealed interface ClaimCommand extends Command.Further {
      * @param tenant as in {@link SyncCommand.Call}
      * @param synchronizes the request says that its BNG synchronizes, so a grant gets no deadline
      * @param featureLevel 4 or 5. The call raises its segment to that level, because it may arrive before the leader has done so.
+     * @param hasBngRole a release has no gateway id, but its credential has the role {@code bng}; needs feature level 5
      */
-    record Caller(long tenant, boolean synchronizes, int featureLevel) {
+    record Caller(long tenant, boolean synchronizes, int featureLevel, boolean hasBngRole) {
         public static final Caller PLAIN = new Caller(0, false);
+
+        /** The sender of a release that has no gateway id, if its credential has the role {@code bng}. */
+        public static final Caller WITH_BNG_ROLE = new Caller(0, false, FeatureLevel.LEVEL_5, true);
 
         public Caller {
             if (featureLevel < FeatureLevel.LEVEL_4 || featureLevel > FeatureLevel.LEVEL_5) {
                 throw new IllegalArgumentException("A call cannot have feature level " + featureLevel);
             }
+            if (hasBngRole && featureLevel < FeatureLevel.LEVEL_5) {
+                throw new IllegalArgumentException("A call of feature level 4 cannot state a role");
+            }
+        }
+
+        public Caller(long tenant, boolean synchronizes, int featureLevel) {
+            this(tenant, synchronizes, featureLevel, false);
         }
 
         /** Creates a caller of feature level 4. */

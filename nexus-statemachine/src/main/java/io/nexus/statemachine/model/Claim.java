@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  * any but OFFERED      DISPLACED     Another subscriber's renewal with in_use replaces the       LeaseClaims
  *                                    restored lease. A table that does so leaves the state.
  * ACTIVE, HANDED_OVER  DISCONNECTED  An operator disconnects the session                         ClaimGrants
- * any                  DISCONNECTED  An operator releases the lease, and this BNG synchronizes   ClaimReleases
+ * any                  DISCONNECTED  An operator releases the lease, and this BNG synchronizes   ReleasesWithoutId
+ *                                    A release without a gateway id is probably this BNG's       ReleasesWithoutId
  *                                    This BNG lists a session whose claim has the end RELEASED   ListedSessionWriter
  * any                  -             This BNG's release or decline proves the session's end      ClaimReleases
  *                                    The claim has ended, and the time for a reclaim is over     ClaimLiveness
@@ -52,12 +53,13 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * To                Trigger                                                                      Class
  * UNPROVEN_RELEASE  A release of this BNG may be that of another session                         ClaimReleases
+ *                   A release without a gateway id is probably this BNG's                        ReleasesWithoutId
  *                   This BNG sends a RADIUS Stop, which may be that of another session           LeaseUsageWriter
  *                   This BNG's table has the session, but the address has changed since          ListedSessionWriter
  * UNLISTED_ONCE     This BNG's complete table, or its answer to a question, lacks the session    ClaimSweeper
  * UNLISTED          A later table or answer lacks it too. At level 4, the first one is enough.   ClaimSweeper
  * GATEWAY_RELEASED  Somebody releases all leases of this BNG                                     LeaseClaims
- * RELEASED          An operator releases the lease, and this BNG does not synchronize            ClaimReleases
+ * RELEASED          An operator releases the lease, and this BNG does not synchronize            ReleasesWithoutId
  * NONE              This BNG renews, reclaims or lists the session after all                     as above
  * </pre>
  *

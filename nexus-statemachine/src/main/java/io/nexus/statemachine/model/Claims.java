@@ -15,9 +15,11 @@ import org.jspecify.annotations.Nullable;
  * @param isProvisioned somebody other than a BNG has created the lease, so it outlasts its claims
  * @param overridesReservation the lease was created for a session that already used the address, although the address was reserved
  *     for somebody else. No other lease may contradict a reservation. Needs feature level 5.
+ * @param isShared two BNGs have had claims on the lease at once, or it has taken the address of a released session that may still
+ *     have been running. A release without a gateway id then cannot prove that nobody uses the address. Needs feature level 5.
  */
 @Internal
-public record Claims(List<Claim> all, int firstGeneration, boolean isProvisioned, boolean overridesReservation) {
+public record Claims(List<Claim> all, int firstGeneration, boolean isProvisioned, boolean overridesReservation, boolean isShared) {
     /** The most claims in a row. One of them stands for any further ones. */
     public static final int MAX = 8;
 
@@ -29,12 +31,12 @@ public record Claims(List<Claim> all, int firstGeneration, boolean isProvisioned
     }
 
     public Claims(List<Claim> all, int firstGeneration, boolean isProvisioned) {
-        this(all, firstGeneration, isProvisioned, false);
+        this(all, firstGeneration, isProvisioned, false, false);
     }
 
     /** True if a row can store these claims only from feature level 5 on. */
     public boolean needLevel5() {
-        return overridesReservation || has(claim -> claim.end() == Claim.End.UNLISTED_ONCE);
+        return overridesReservation || isShared || has(claim -> claim.end() == Claim.End.UNLISTED_ONCE);
     }
 
     public boolean isNone() {
@@ -92,15 +94,26 @@ public record Claims(List<Claim> all, int firstGeneration, boolean isProvisioned
     }
 
     public Claims withAll(List<Claim> next) {
-        return new Claims(next, firstGeneration, isProvisioned, overridesReservation);
+        return new Claims(next, firstGeneration, isProvisioned, overridesReservation, isShared);
     }
 
     public Claims provisioned(boolean is) {
-        return new Claims(all, firstGeneration, is, overridesReservation);
+        return new Claims(all, firstGeneration, is, overridesReservation, isShared);
     }
 
     public Claims overridingReservation() {
-        return new Claims(all, firstGeneration, isProvisioned, true);
+        return new Claims(all, firstGeneration, isProvisioned, true, isShared);
+    }
+
+    /** Returns the claims as {@linkplain #isShared shared} if the holder has claims at two BNGs that nothing has ended. */
+    public Claims notingSharing() {
+        Predicate<Claim> isUnended = claim -> claim.otherHolder() == null && claim.end() == Claim.End.NONE;
+        Claim newest = newest(isUnended);
+        return newest != null && has(isUnended.and(claim -> !claim.isAt(newest.gateway()))) ? shared() : this;
+    }
+
+    public Claims shared() {
+        return new Claims(all, firstGeneration, isProvisioned, overridesReservation, true);
     }
 
     /** Returns the claims as they come from another log, whose positions mean nothing here. */

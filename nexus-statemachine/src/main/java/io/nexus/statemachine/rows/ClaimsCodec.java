@@ -14,7 +14,7 @@ import java.util.List;
  *
  * <pre>
  * claims | first generation | flags: u8 | count | claims... |        numbers are vints
- *        flags: bit 0 is provisioned, bit 1 overrides a reservation
+ *        flags: bit 0 is provisioned, bit 1 overrides a reservation, bit 2 is shared
  * claim  | flags | first generation | generation | incarnation | seq | granted - allocated: svint |
  *        | [gateway | circuit | mac | lease time | expires at] | [subscriber | duid | iaid: u32] |
  *        flags: bits 0-2 state, bits 3-5 end, bit 6 is a repeat, bit 7 differs from the row, bit 8 has another holder
@@ -23,6 +23,7 @@ import java.util.List;
 final class ClaimsCodec {
     private static final int IS_PROVISIONED = 0x01;
     private static final int OVERRIDES_RESERVATION = 0x02;
+    private static final int IS_SHARED = 0x04;
     private static final int STATE_MASK = 0x07;
     private static final int END_SHIFT = 3;
     private static final int END_MASK = 0x07;
@@ -38,7 +39,7 @@ final class ClaimsCodec {
         Claims claims = row.claims();
         out.vint(claims.firstGeneration())
                 .u8((claims.isProvisioned() ? IS_PROVISIONED : 0)
-                        | (claims.overridesReservation() ? OVERRIDES_RESERVATION : 0))
+                        | (claims.overridesReservation() ? OVERRIDES_RESERVATION : 0) | (claims.isShared() ? IS_SHARED : 0))
                 .vint(claims.all().size());
         for (Claim claim : claims.all()) {
             Claim.Grant grant = claim.grant();
@@ -67,7 +68,7 @@ final class ClaimsCodec {
     static Claims read(ByteReader in, AllocationRow row) {
         int firstGeneration = in.vint(Integer.MAX_VALUE);
         int flags = in.u8();
-        if (flags > (IS_PROVISIONED | OVERRIDES_RESERVATION)) {
+        if (flags > (IS_PROVISIONED | OVERRIDES_RESERVATION | IS_SHARED)) {
             throw in.malformed("the claims of a lease have unknown flags " + flags);
         }
         if (firstGeneration == 0) {
@@ -76,7 +77,7 @@ final class ClaimsCodec {
         Claim[] all = new Claim[in.vint(Claims.MAX)];
         Arrays.setAll(all, i -> readClaim(in, row));
         return new Claims(
-                List.of(all), firstGeneration, (flags & IS_PROVISIONED) != 0, (flags & OVERRIDES_RESERVATION) != 0);
+                List.of(all), firstGeneration, (flags & IS_PROVISIONED) != 0, (flags & OVERRIDES_RESERVATION) != 0, (flags & IS_SHARED) != 0);
     }
 
     private static Claim readClaim(ByteReader in, AllocationRow row) {

@@ -72,7 +72,10 @@ public final class RandomModel {
                 step,
                 random.nextBoolean(),
                 maybe(() -> new Token(random.nextInt(256), 1 + random.nextInt(9), number())),
-                new ClaimCommand.Caller(random.nextLong(1L << 62), random.nextBoolean(), 4 + random.nextInt(2)));
+                random.nextInt(4) == 0
+                        ? ClaimCommand.Caller.WITH_BNG_ROLE
+                        : new ClaimCommand.Caller(
+                                random.nextLong(1L << 62), random.nextBoolean(), 4 + random.nextInt(2)));
         return random.nextBoolean() ? call : new LastResort(call);
     }
 

@@ -146,6 +146,12 @@ final class ApiSession implements Cloneable {
         at("").releaseWithoutGeneration();
     }
 
+    /** Releases without a gateway id, and with a credential that has the role {@code bng}. */
+    void releaseWithBngRole() {
+        Command release = new Command.Release(pool.instance(), holder, requested(), generation, "");
+        copy().send(new ClaimCommand.Call(release, ClaimCommand.Caller.WITH_BNG_ROLE));
+    }
+
     void disconnect() {
         script.apply(new ClaimCommand.Disconnect(pool.instance(), holder, 0));
     }

@@ -31,6 +31,7 @@ final class ClaimReleaseScenarios {
                         Scenario.logs("late-release-after-loss", ClaimReleaseScenarios::lateAfterLoss),
                         Scenario.logs("release-listed-session", ClaimReleaseScenarios::listedSession),
                         Scenario.logs("release-without-claim", ClaimReleaseScenarios::withoutClaim),
+                        Scenario.logs("release-with-bng-role", ClaimReleaseScenarios::withBngRole),
                         Scenario.logs("release-to-successor", ClaimReleaseScenarios::toSuccessor),
                         Scenario.logs("release-suspect-address", ClaimReleaseScenarios::suspectAddress))
                 .flatMap(Function.identity());
@@ -137,6 +138,29 @@ final class ClaimReleaseScenarios {
                 session::releaseByOperator,
                 session::releaseGateway,
                 () -> pool.expireAfter(2 * TTL_SECONDS));
+    }
+
+    /** The release has no gateway id, so only its role and its generation can show which BNG has sent it. */
+    private static void withBngRole(Scenario s) {
+        ScenarioPool pool = ScenarioPool.open(s, s.oneOf(List.of(TTL_SECONDS, 0)));
+        ApiSession session = pool.renewingSession();
+        ApiSession other = session.at("bng-2");
+        s.maybeOneOf(
+                () -> session.synchronizes = true,
+                () -> session.at("").allocate(),
+                () -> pool.radiusSession().logIn());
+        s.oneStepOf(session::allocate, session::offer, () -> session.importLease(true));
+        s.pause(1);
+        s.maybeOneOf(
+                session::allocate,
+                other::offer,
+                () -> other.offer().release(),
+                () -> session.at("bng-2").renew(),
+                pool::loseWrites,
+                () -> pool.expireAfter(TTL_SECONDS));
+        s.maybe(() -> session.generation = 0, () -> session.ageMillis = 2_000);
+        session.releaseWithBngRole();
+        s.oneStepOf(session::releaseWithBngRole, session::reclaim, () -> pool.expireAfter(3 * TTL_SECONDS));
     }
 
     /** The owner releases a lease that an earlier session, a RADIUS session or an offer at another BNG may take over. */

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 public final class CallContext implements CommandRouter.Origin {
     private final Caller caller;
     private final Author author;
+    private final boolean hasBngRole;
     private final RevocationFence fence;
     private final long deadlineNanos;
     private final OptionalLong dueNanos;
@@ -37,15 +38,21 @@ public final class CallContext implements CommandRouter.Origin {
             TenantPools tenants,
             TenantIds tenantIds) {}
 
-    CallContext(Caller caller, Author author, RevocationFence fence, long deadlineNanos) {
-        this(caller, author, fence, deadlineNanos, OptionalLong.empty());
+    CallContext(Caller caller, Author author, boolean hasBngRole, RevocationFence fence, long deadlineNanos) {
+        this(caller, author, hasBngRole, fence, deadlineNanos, OptionalLong.empty());
     }
 
     private CallContext(
-            Caller caller, Author author, RevocationFence fence, long deadlineNanos, OptionalLong dueNanos) {
+            Caller caller,
+            Author author,
+            boolean hasBngRole,
+            RevocationFence fence,
+            long deadlineNanos,
+            OptionalLong dueNanos) {
         this.dueNanos = dueNanos;
         this.caller = caller;
         this.author = author;
+        this.hasBngRole = hasBngRole;
         this.fence = fence;
         this.deadlineNanos = deadlineNanos;
     }
@@ -61,6 +68,11 @@ public final class CallContext implements CommandRouter.Origin {
         return author;
     }
 
+    /** Returns whether the caller has a credential, and its role is {@code bng}. */
+    public boolean hasBngRole() {
+        return hasBngRole;
+    }
+
     /** Completes if the caller's credential may still write. A write that bypasses Raft must wait for this. */
     public CompletableFuture<Void> confirmCredential() {
         return fence.confirm(author, deadlineNanos);
@@ -68,14 +80,15 @@ public final class CallContext implements CommandRouter.Origin {
 
     /** Returns the same caller's context for a step with its own deadline, such as a rollback. */
     public CallContext withDeadline(long stepDeadlineNanos) {
-        return new CallContext(caller, author, fence, stepDeadlineNanos);
+        return new CallContext(caller, author, hasBngRole, fence, stepDeadlineNanos);
     }
 
     /** Returns a context whose commands may wait for fuller batches, for this time in total. {@link #withDeadline} ends that. */
     public CallContext deferredBy(long nanos) {
         return nanos <= 0
                 ? this
-                : new CallContext(caller, author, fence, deadlineNanos, OptionalLong.of(System.nanoTime() + nanos));
+                : new CallContext(
+                        caller, author, hasBngRole, fence, deadlineNanos, OptionalLong.of(System.nanoTime() + nanos));
     }
 
     /** Returns whether the call was deferred, even if that time has passed. */

@@ -71,6 +71,11 @@ public final class CallContextFactory {
 
     /** Creates the context of one call. */
     public CallContext create(Scope scope, Author author, long deadlineNanos) {
+        return create(scope, author, /* hasBngRole= */ false, deadlineNanos);
+    }
+
+    /** Creates the context of one call, and records whether its credential has the role {@code bng}. */
+    public CallContext create(Scope scope, Author author, boolean hasBngRole, long deadlineNanos) {
         CallContext.Caller caller = scope.equals(Scope.ALL)
                 ? unlimited
                 : new CallContext.Caller(
@@ -80,6 +85,6 @@ public final class CallContextFactory {
                         scope.restrict(unlimited.ids()),
                         unlimited.tenants(),
                         unlimited.tenantIds());
-        return new CallContext(caller, author, fence, deadlineNanos);
+        return new CallContext(caller, author, hasBngRole, fence, deadlineNanos);
     }
 }

@@ -291,7 +291,7 @@ public final class AllocationService {
 
     public CompletableFuture<Released> release(ReleaseRequest request, CallContext context) {
         return guarded(() -> {
-            ReleaseSpec spec = ReleaseSpec.of(request, false, router.featureLevel());
+            ReleaseSpec spec = ReleaseSpec.of(request, false, router.featureLevel(), context);
             context.scope().requireGateway(spec.bng());
             String subscriber = spec.identity().subscriber();
             boolean namesOneLease = spec.generation() != 0
@@ -347,7 +347,7 @@ public final class AllocationService {
     public CompletableFuture<Released> decline(ReleaseRequest request, CallContext context) {
         return guarded(() -> {
             context.scope().requireGateway(request.getGatewayId());
-            return release(ReleaseSpec.of(request, true, router.featureLevel()), context);
+            return release(ReleaseSpec.of(request, true, router.featureLevel(), context), context);
         });
     }
 
@@ -425,7 +425,7 @@ public final class AllocationService {
                                                         allocation.holder(),
                                                         idempotency.requestId()),
                                         idempotency,
-                                        pool -> release(allocation),
+                                        pool -> ReleaseSpec.commandFor(allocation, router.featureLevel(), context),
                                         context)))
                                 .toList()))
                         .thenApply(all -> released(all, subscriber)));
@@ -439,11 +439,6 @@ public final class AllocationService {
                                 .toList(),
                         all.size() == 1 ? all.get(0).token() : null)
                 .requestedAs(subscriber);
-    }
-
-    private static Command release(Allocation allocation) {
-        return new Command.Release(
-                allocation.instance(), allocation.holder(), allocation.prefix(), allocation.generation());
     }
 
     /**

@@ -3,11 +3,13 @@ package io.nexus.api.service.allocation;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.RequestValidator;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.ReleaseUnused;
+import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolEntry;
@@ -25,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param unusedSince the time for a {@link ReleaseUnused}; 0 for an ordinary release
  * @param token the token of the grant that the caller releases; null for none
  * @param hasClaims the cluster is at feature level 4
+ * @param hasBngRole the caller's credential has the role {@code bng}, and the cluster is at feature level 5
  */
 record ReleaseSpec(
         Identity identity,
@@ -36,9 +39,10 @@ record ReleaseSpec(
         long unusedSince,
         Idempotency idempotency,
         @Nullable Token token,
-        boolean hasClaims) {
+        boolean hasClaims,
+        boolean hasBngRole) {
     /** Throws a {@code ProblemException} for the first invalid field. */
-    static ReleaseSpec of(ReleaseRequest request, boolean isDecline, int featureLevel) {
+    static ReleaseSpec of(ReleaseRequest request, boolean isDecline, int featureLevel, CallContext context) {
         return new ReleaseSpec(
                 RequestValidator.identity(
                         request.getSubscriberId(), request.getDuid(), request.getIaid(), featureLevel),
@@ -54,7 +58,20 @@ record ReleaseSpec(
                         : Token.decode(request.getToken())
                                 .orElseThrow(() -> Problem.field("token", "The value is not the token of a response.")
                                         .exception()),
-                featureLevel >= FeatureLevel.LEVEL_4);
+                featureLevel >= FeatureLevel.LEVEL_4,
+                statesBngRole(featureLevel, context));
+    }
+
+    private static boolean statesBngRole(int featureLevel, CallContext context) {
+        return featureLevel >= FeatureLevel.LEVEL_5 && context.hasBngRole();
+    }
+
+    /** Builds the command for an allocation that the node has found, and whose generation the caller has therefore not stated. */
+    static Command commandFor(Allocation found, int featureLevel, CallContext context) {
+        Command release = new Command.Release(found.instance(), found.holder(), found.prefix(), found.generation());
+        return statesBngRole(featureLevel, context)
+                ? new ClaimCommand.Call(release, true, null, ClaimCommand.Caller.WITH_BNG_ROLE)
+                : release;
     }
 
     /** The kind of request. It is hashed into the command id, so it must never change. */
@@ -74,6 +91,9 @@ record ReleaseSpec(
         Command.Release release = new Command.Release(pool.instance(), holder, prefix, expected, bng);
         if (!isDecline && unusedSince != 0) {
             return new ReleaseUnused(release, unusedSince);
+        }
+        if (hasBngRole && !isDecline && bng.isEmpty()) {
+            return new ClaimCommand.Call(release, expected != generation, null, ClaimCommand.Caller.WITH_BNG_ROLE);
         }
         Command step = isDecline ? new Command.Decline(pool.instance(), holder, prefix, expected, bng) : release;
         // A token of another segment, as from before a pool was split, tells nothing.

@@ -24,7 +24,6 @@ import io.nexus.statemachine.rows.Suspicion;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -110,13 +109,17 @@ public record ClaimReleases(BatchTransaction transaction) {
                     || (prefix != null && !prefix.equals(pool.plan().prefix(unit.unit())))) {
                 continue;
             }
+            Suspicion suspicion = former.suspicion();
+            if (suspicion == null) {
+                continue;
+            }
             Claims rest = gateway.isEmpty()
-                    ? afterOrder(former.claims(), generation)
+                    ? new ReleasesWithoutId(transaction)
+                            .afterSuspect(unit, suspicion.lease(), former.claims(), generation)
                     : afterRelease(unit, holder, former.claims(), gateway, generation);
             if (rest.equals(former.claims())) {
                 continue;
             }
-            Suspicion suspicion = Objects.requireNonNull(former.suspicion());
             if (rest.all().isEmpty()
                     && suspicion.isOfClaims()
                     && former.claims()
@@ -138,19 +141,14 @@ public record ClaimReleases(BatchTransaction transaction) {
                         .without(claim -> claim.isAt(row.attachment().gateway()))));
     }
 
-    /** Prepares the end of a lease that somebody other than its BNG releases. */
-    void releaseByOrder(UnitState lease) {
+    /** Prepares the end of a lease by a release that has no gateway id, and has stated this generation or 0. */
+    void releaseWithoutId(UnitState lease, int generation) {
         Claims claims = transaction.claims().of(lease);
         if (!claims.all().isEmpty()
                 && !(lease.row().claims().isNone() && lease.row().usage().hasImportedSession())) {
-            transaction.replace(lease, lease.row().withClaims(afterOrder(claims, 0)));
+            Claims rest = new ReleasesWithoutId(transaction).afterLease(lease, claims, generation);
+            transaction.replace(lease, lease.row().withClaims(rest));
         }
-    }
-
-    private Claims afterOrder(Claims claims, int generation) {
-        return claims.changing(
-                claim -> claim.otherHolder() == null && claim.mayKnow(generation),
-                claim -> transaction.claims().ended(claim, Claim.End.RELEASED));
     }
 
     /** Removes the claims whose end the release proves, and marks those that it may have ended. */
@@ -170,6 +168,7 @@ public record ClaimReleases(BatchTransaction transaction) {
                             .claims()
                             .demoted(claim, claim.mayContinue() ? State.HANDED_OVER : State.DISPLACED));
                 case PROOF -> {}
+                case ORDER -> throw new AssertionError(rule); // only a release without a gateway id has this effect
             }
         }
         return claims.withAll(rest);

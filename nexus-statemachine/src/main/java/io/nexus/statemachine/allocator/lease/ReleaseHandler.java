@@ -75,7 +75,7 @@ public final class ReleaseHandler {
                 pool,
                 lease -> {
                     if (transaction.call().tracksClaims() && command.gateway().isEmpty()) {
-                        claims.releaseByOrder(lease);
+                        claims.releaseWithoutId(lease, transaction.call().stated(command.generation()));
                     }
                     return transaction.suspects().inferRelease(lease);
                 },

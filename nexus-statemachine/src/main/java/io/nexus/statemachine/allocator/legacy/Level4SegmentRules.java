@@ -28,6 +28,11 @@ class Level4SegmentRules extends SegmentRules {
     }
 
     @Override
+    public boolean attributesReleasesWithoutId() {
+        return false;
+    }
+
+    @Override
     public boolean returnsLeasesFromStandby() {
         return false;
     }

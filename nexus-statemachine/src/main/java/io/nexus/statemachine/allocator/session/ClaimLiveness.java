@@ -36,6 +36,11 @@ public record ClaimLiveness(
         return claim.isSynchronized() || isLive(claim);
     }
 
+    /** True if the claim has ended less than a lease time ago, so that its session may not have reached its deadline. */
+    public boolean mayPrecedeDeadline(Claim ended) {
+        return nowMillis - ended.expiresAtMillis() < leaseMillis(ended);
+    }
+
     public boolean isSettled(Claim claim) {
         if (isLive(claim)) {
             return false;

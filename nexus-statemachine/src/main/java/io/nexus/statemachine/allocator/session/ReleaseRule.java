@@ -4,7 +4,7 @@ import io.nexus.crdt.Internal;
 
 /**
  * What the release of a BNG on the API means for one claim, or for a lease on which that BNG has none. {@code BngRelease} tries the
- * rules in this order. A grant is a <em>repeat</em> if an earlier session at that BNG may have had the same generation.
+ * rules in this order, and {@code ReleasesWithoutId} the last four. A grant is a <em>repeat</em> if an earlier session at that BNG may have had the same generation.
  */
 @Internal
 public enum ReleaseRule {
@@ -57,7 +57,25 @@ public enum ReleaseRule {
      */
     SOON_AFTER_REPEAT(Effect.DOUBT),
     /** The release can only be that of the claim's session. */
-    PROVEN(Effect.PROOF);
+    PROVEN(Effect.PROOF),
+    /** The release has no gateway id, and no credential with the role `bng`. Below feature level 5, the role does not count. */
+    NO_ID_FROM_OPERATOR(Effect.ORDER),
+    /**
+     * The release has the role `bng` but no gateway id, and Nexus cannot take it for that of one BNG. The lease has several
+     * claims, is provisioned, has a RADIUS session or was granted after the release was sent; or the pool has lost writes; or
+     * the lease is permanent and the release is no proof.
+     */
+    NO_ID_UNATTRIBUTED(Effect.ORDER),
+    /**
+     * The release has the role `bng` but no gateway id, and would be proof with the id of the only claim. It states a generation,
+     * and neither another BNG nor a session that was just released has shared the address.
+     */
+    NO_ID_PROVEN(Effect.PROOF),
+    /**
+     * Any other release with the role `bng` and without a gateway id. It may come from a BNG that the subscriber has left. The
+     * session cannot reclaim the lease.
+     */
+    NO_ID_PROBABLE(Effect.DOUBT);
 
     /** What a rule does to the claim. */
     public enum Effect {
@@ -67,7 +85,9 @@ public enum ReleaseRule {
         /** The claim stays live, so that not even a full pool reuses the address before the claim's deadline. */
         DOUBT_UNTIL_DEADLINE,
         /** The session has ended, so the claim is removed. */
-        PROOF
+        PROOF,
+        /** The release counts as an operator's, so the claim stays with the end RELEASED. */
+        ORDER
     }
 
     private final Effect effect;

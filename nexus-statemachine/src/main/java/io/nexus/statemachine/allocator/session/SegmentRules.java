@@ -52,6 +52,11 @@ public class SegmentRules {
         return true;
     }
 
+    /** A release without a gateway id can count as that of the lease's only BNG, if its credential has the role {@code bng}. */
+    public boolean attributesReleasesWithoutId() {
+        return true;
+    }
+
     /** A lease records which BNGs on the API may use it, and a pool counts each subscriber's declines. */
     public boolean tracksClaims() {
         return true;

@@ -64,6 +64,12 @@ public final class ApiCall {
         return lease.matchesGeneration(generation) || (stated(generation) == 0 && lease.hasHadGeneration(generation));
     }
 
+    /** True if the command is a release without a gateway id whose credential has the role {@code bng}. */
+    public boolean hasBngRole() {
+        ClaimCommand.Call call = wrapper();
+        return call != null && call.caller().hasBngRole();
+    }
+
     public @Nullable Token token() {
         ClaimCommand.Call call = wrapper();
         return call == null ? null : call.token();

@@ -33,6 +33,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -243,9 +244,13 @@ public record LeaseClaims(BatchTransaction transaction) {
                                         PoolRules.TTL_SECONDS_MAX * 1_000));
     }
 
-    /** Drops the settled claims. If too many remain, a claim without a BNG keeps the latest deadline of the oldest ones. */
+    /**
+     * Drops the settled claims, after noting whether they have shared the lease. If too many remain, a claim without a BNG keeps
+     * the latest deadline of the oldest ones.
+     */
     private Claims fitted(PoolState pool, Claims claims) {
-        Claims rest = claims.without(liveness(pool)::isSettled);
+        Claims noted = transaction.rules().attributesReleasesWithoutId() ? claims.notingSharing() : claims;
+        Claims rest = noted.without(liveness(pool)::isSettled);
         if (rest.all().size() <= Claims.MAX) {
             return rest;
         }
@@ -285,7 +290,12 @@ public record LeaseClaims(BatchTransaction transaction) {
                         gateway.isEmpty() && !row.stage().isOffer())
                 : row.claims();
         if (!row.stage().isOffer()) {
-            old = old.without(claim -> claim.otherHolder() != null && claim.end() == Claim.End.RELEASED);
+            Predicate<Claim> isReleased = claim -> claim.otherHolder() != null && claim.end() == Claim.End.RELEASED;
+            if (transaction.rules().attributesReleasesWithoutId()
+                    && old.has(isReleased.and(liveness(pool)::mayPrecedeDeadline))) {
+                own = own.shared();
+            }
+            old = old.without(isReleased);
         }
         if (!row.stage().isOffer() && !row.claims().isNone()) {
             Claim same =

@@ -116,15 +116,15 @@ public final class RecoveryProgress {
 
     /** Like {@link #rejection}, for a BNG on the API. It begins no session on a lease whose address lost writes may have given away. */
     public @Nullable Rejected rejectionForBng(
-            Command command, BatchTransaction transaction, Map<Integer, PoolState> pools) {
+            Command command, boolean hasBngRole, BatchTransaction transaction, Map<Integer, PoolState> pools) {
         boolean beginsSession = command instanceof Command.Allocate
                 || command instanceof Command.Offer
                 || command instanceof Command.Confirm
                 || command instanceof TakeSeat
                 || command instanceof KeepSeat;
         // Until the pool knows of the loss, it would take the release of an earlier session for proof.
-        boolean endsSession =
-                command instanceof Command.Release release && !release.gateway().isEmpty();
+        boolean endsSession = command instanceof Command.Release release
+                && (hasBngRole || !release.gateway().isEmpty());
         return (beginsSession || endsSession) && row != null && !row.settled()
                 ? recovering()
                 : rejection(command, transaction, pools);

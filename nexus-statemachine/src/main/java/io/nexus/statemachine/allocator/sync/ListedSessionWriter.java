@@ -164,7 +164,7 @@ final class ListedSessionWriter {
                             ofRow.all(),
                             Math.max(1, next.firstGeneration()),
                             next.isProvisioned(),
-                            next.overridesReservation()));
+                            next.overridesReservation(), next.isShared()));
         } else if (pool.hasCausalLengthLeft() && !ReleasePolicy.isStrictQuarantine(target.former())) {
             // Only the end of a lease makes an address suspect, so the session gets a lease of no duration.
             AllocationRow lease = lease(transaction.clockMillis());

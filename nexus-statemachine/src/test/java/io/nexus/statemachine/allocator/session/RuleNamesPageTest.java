@@ -72,6 +72,7 @@ class RuleNamesPageTest {
             case DOUBT -> "doubt";
             case DOUBT_UNTIL_DEADLINE -> "doubt, and no other subscriber gets the address before the deadline";
             case PROOF -> "proof";
+            case ORDER -> "as for an operator's release";
         };
     }
 

@@ -1,0 +1,145 @@
+package io.nexus.statemachine.allocator.lease;
+
+import static io.nexus.statemachine.allocator.ClaimSegment.POOL;
+import static io.nexus.statemachine.allocator.ClaimSegment.TTL;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexus.statemachine.allocator.ClaimSegment;
+import io.nexus.statemachine.allocator.TestBng;
+import io.nexus.statemachine.allocator.TestSegment;
+import io.nexus.statemachine.command.ClaimCommand;
+import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.model.AllocType;
+import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.rows.Suspicion.Cause;
+import org.junit.jupiter.api.Test;
+
+/** Each release in these tests has the role {@code bng} and no gateway id. */
+final class ReleasesWithoutIdTest {
+    private final ClaimSegment pool = new ClaimSegment();
+    private final TestBng first = pool.bng("bng-1");
+    private final TestBng second = pool.bng("bng-2");
+
+    @Test
+    void generationOfTheOnlyClaim_provesTheEnd() {
+        Allocation ann = first.allocate("ann");
+
+        release(ann, ann.generation());
+
+        assertThat(pool.isLeased(ann)).isFalse();
+        assertThat(pool.isSuspect(ann)).isFalse();
+    }
+
+    @Test
+    void releaseWithoutGeneration_leavesTheAddressSuspectForTwoLeaseTimes() {
+        Allocation ann = first.allocate("ann");
+        Allocation bob = first.allocate("bob");
+
+        release(ann, 0);
+        send(ann, 0); // a second release must not prolong the suspicion
+
+        for (int seconds = 0; seconds < 2 * TTL; seconds += 30) {
+            assertThat(cause(ann)).isEqualTo(Cause.UNPROVEN_RELEASE);
+            first.renew(bob);
+            pool.run(30);
+        }
+        first.renew(bob);
+        pool.run(TTL / 2); // the leader judges the claim again only once in a lease time
+        assertThat(pool.isSuspect(ann)).isFalse();
+    }
+
+    /** A billing system with the role {@code bng} releases in order to end the service. */
+    @Test
+    void probableEnd_preventsAReclaim() {
+        Allocation ann = first.allocate("ann");
+
+        release(ann, 0);
+
+        assertThat(TestBng.refused(first.send(first.inUse(ann)))).isEqualTo(Reason.NO_SUCH_ALLOCATION);
+    }
+
+    @Test
+    void provisionedLease_endsAsByAnOperator() {
+        pool.segment.accepted(
+                new Command.Allocate(POOL, Identity.of("ann"), TestSegment.NO_MAC, null, AllocType.PERMANENT, 0));
+        Allocation ann = first.allocate("ann");
+
+        release(ann, ann.generation());
+
+        assertThat(cause(ann)).isEqualTo(Cause.RELEASED);
+    }
+
+    @Test
+    void twoClaims_endAsByAnOperator() {
+        Allocation ann = first.allocate("ann");
+        second.allocate("ann");
+
+        release(ann, 0);
+
+        assertThat(cause(ann)).isEqualTo(Cause.RELEASED);
+    }
+
+    @Test
+    void lateReleaseOfAnotherBngsOffer_isNoProof_afterItsClaimHasGone() {
+        Allocation running = first.allocate("ann");
+        Allocation offer = second.offer("ann");
+        pool.run(60);
+        first.renew(running);
+        assertThat(pool.row(running).claims().all()).hasSize(1);
+        pool.segment.restart();
+
+        release(offer, offer.generation());
+
+        assertThat(cause(running)).isEqualTo(Cause.UNPROVEN_RELEASE);
+    }
+
+    @Test
+    void lateReleaseAfterARedial_isNoProof() {
+        Allocation ended = first.allocate("ann");
+        Allocation running = first.allocate("ann");
+
+        release(ended, ended.generation());
+
+        assertThat(cause(running)).isEqualTo(Cause.UNPROVEN_RELEASE);
+    }
+
+    @Test
+    void release_isNoProof_ifAFullPoolHasJustTakenTheAddressFromAReleasedSession() {
+        Allocation running = first.allocate("ann");
+        pool.fill();
+        pool.releaseByOperator(running);
+        Allocation bob = second.allocate("bob");
+        assertThat(bob.prefix()).isEqualTo(running.prefix());
+
+        release(bob, bob.generation());
+
+        assertThat(cause(running)).isEqualTo(Cause.UNPROVEN_RELEASE);
+    }
+
+    @Test
+    void releaseAfterLostWrites_endsAsByAnOperator() {
+        pool.loseWrites();
+        Allocation ann = first.allocate("ann");
+
+        release(ann, ann.generation());
+
+        assertThat(cause(ann)).isEqualTo(Cause.RELEASED);
+    }
+
+    private void release(Allocation lease, int generation) {
+        assertThat(send(lease, generation)).isInstanceOf(Outcome.Accepted.class);
+    }
+
+    private Outcome send(Allocation lease, int generation) {
+        return pool.segment.apply(new ClaimCommand.Call(
+                new Command.Release(POOL, lease.holder(), null, generation, ""), ClaimCommand.Caller.WITH_BNG_ROLE));
+    }
+
+    private Cause cause(Allocation lease) {
+        assertThat(pool.isSuspect(lease)).as("suspect").isTrue();
+        return pool.row(lease).suspicion().cause();
+    }
+}
