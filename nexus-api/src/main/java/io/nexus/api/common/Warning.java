@@ -44,6 +44,8 @@ public record Warning(Kind kind, String nodeId, String message) {
         AUDIT_LOG_FAILED,
         /** A BNG is silent, or sends too few Interim-Updates. */
         BNG_REPORTS,
+        /** Many releases have left their addresses suspect, because Nexus could not tell that a BNG had sent them. */
+        RELEASES_WITHOUT_GATEWAY_ID,
         /** The RADIUS clients file is invalid, or has an entry that this node cannot serve. */
         RADIUS_CLIENTS,
         RADIUS_UPSTREAM_SILENT;

@@ -30,6 +30,7 @@ import io.nexus.api.consensus.FatalHandler;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.metrics.RecentClaimDecisions;
 import io.nexus.api.metrics.SessionRuleLog;
+import io.nexus.api.metrics.UnattributedReleases;
 import io.nexus.api.peer.tls.PeerTls;
 import io.nexus.api.raft.RaftSetup;
 import io.nexus.api.raft.group.RecoveryGroupAccess;
@@ -107,6 +108,7 @@ final class RunningNode implements AutoCloseable {
     private final RecordSync recordSync;
     private final LookupThreads lookupThreads = new LookupThreads(LOOKUP_THREADS);
     private final RecentClaimDecisions claimDecisions = new RecentClaimDecisions();
+    private final UnattributedReleases unattributedReleases = new UnattributedReleases();
     private final LocalLookups lookups;
     private final Rebalancer rebalancer;
     private final EnginePreloader preloader = new EnginePreloader();
@@ -401,6 +403,7 @@ final class RunningNode implements AutoCloseable {
         Kind lag = leaseClock.needsConfirmation() ? Kind.CLOCK_UNCONFIRMED : Kind.LEASE_CLOCK_LAG;
         leaseClock.warning().ifPresent(text -> all.add(lag.about(self, text)));
         segmentClocks.warning().ifPresent(text -> all.add(Kind.LOG_AHEAD.about(self, text)));
+        unattributedReleases.warning(latestAppliedTimestamp()).ifPresent(all::add);
         all.addAll(membership.warnings());
         all.addAll(rebalancer.warnings());
         incarnationReconciler.warnings().forEach(text -> all.add(Kind.RECOVERY_INCOMPLETE.of(text)));
@@ -447,9 +450,12 @@ final class RunningNode implements AutoCloseable {
     }
 
     private RaftSubsystem.Dependencies raftDependencies() {
+        SessionRuleLog rules = new SessionRuleLog(base.meters(), decision -> {
+            claimDecisions.add(decision);
+            unattributedReleases.add(decision);
+        });
         return new RaftSubsystem.Dependencies(
-                new EngineFactory(
-                        store, clusterId, this::puller, new SessionRuleLog(base.meters(), claimDecisions::add)),
+                new EngineFactory(store, clusterId, this::puller, rules),
                 listeners,
                 channels,
                 topology::current,
