@@ -50,6 +50,9 @@ final class ApiBng {
 
     private boolean isUp = true;
 
+    /** If set, the BNGs that would quote a token state the generation, and the others only the subscriber. */
+    boolean releasesWithoutId;
+
     /** @param source the id of the pool or pool group */
     ApiBng(
             Run run,
@@ -205,7 +208,10 @@ final class ApiBng {
                 subscriber,
                 keeper instanceof AccountingLoop radius
                         ? radius.report("Stop", grant)
-                        : ApiRequest.release(stored, poolIdOf(stored), id, profile.quotesToken ? grant.token() : ""),
+                        : releasesWithoutId
+                                ? ApiRequest.releaseWithoutId(stored, poolIdOf(stored), profile.quotesToken)
+                                : ApiRequest.release(
+                                        stored, poolIdOf(stored), id, profile.quotesToken ? grant.token() : ""),
                 RELEASE_MILLIS,
                 () -> true,
                 reply -> {});

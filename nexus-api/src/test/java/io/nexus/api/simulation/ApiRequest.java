@@ -25,6 +25,7 @@ record ApiRequest(String name, Type type, Call call) {
         BEGINS_SESSION,
         RELEASE_WITH_TOKEN,
         RELEASE_WITHOUT_TOKEN,
+        RELEASE_WITHOUT_ID,
         RELEASE_OF_BNG,
         OTHER
     }
@@ -128,6 +129,20 @@ record ApiRequest(String name, Type type, Call call) {
                 token.isEmpty() ? Type.RELEASE_WITHOUT_TOKEN : Type.RELEASE_WITH_TOKEN,
                 (node, id, age) -> node.allocations
                         .release(request.setRequestId(id).setRetryAgeMs(age).build(), node.context())
+                        .thenApply(released -> ApiReply.DONE));
+    }
+
+    /** Returns the release of an older client, whose credential has the role {@code bng}. */
+    static ApiRequest releaseWithoutId(Allocation stored, String pool, boolean statesGeneration) {
+        ReleaseRequest.Builder request = ReleaseRequest.newBuilder()
+                .setSubscriberId(stored.getSubscriberId())
+                .setPoolId(pool)
+                .setGeneration(statesGeneration ? stored.getGeneration() : 0);
+        return new ApiRequest(
+                "Release g" + request.getGeneration() + " unnamed",
+                Type.RELEASE_WITHOUT_ID,
+                (node, id, age) -> node.allocations
+                        .release(request.setRequestId(id).setRetryAgeMs(age).build(), node.contextWithBngRole())
                         .thenApply(released -> ApiReply.DONE));
     }
 

@@ -49,7 +49,8 @@ final class ApiSimulation {
             cluster.listenToRows(limits::rowChanged);
             cluster.listenToRows(spare::rowChanged);
             cluster.listenToRows(safety::rowChanged);
-            if (run.setupRandom().chance(0.5)) {
+            // A release without a gateway id would end billing's allocation.
+            if (run.setupRandom().chance(0.5) && !fleet.releasesWithoutId()) {
                 ApiSubscriber customer = topology.subscribers.get(0);
                 customer.permanentAddress = cluster.await(ApiRequest.provision(customer.name, source)
                                 .serve(cluster.nodes().get(0), "billing", 0))

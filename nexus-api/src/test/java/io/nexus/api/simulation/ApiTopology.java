@@ -28,6 +28,7 @@ final class ApiTopology {
                     fleet.protocolOf(bngs.size()),
                     fleet.mistake()));
         }
+        bngs.forEach(bng -> bng.releasesWithoutId = fleet.releasesWithoutId());
         for (int left = random.between(run.poolSize().linesMin, run.poolSize().linesMax); left > 0; left--) {
             add();
         }

@@ -8,10 +8,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param protocols of the BNGs in turn
  * @param mistake the rule that the BNGs which synchronize break; null for none
+ * @param releasesWithoutId the BNGs release as older clients do, with the role {@code bng} but without their gateway id
  */
-record Fleet(List<ApiBng.Protocol> protocols, @Nullable ClientMistake mistake) {
+record Fleet(List<ApiBng.Protocol> protocols, @Nullable ClientMistake mistake, boolean releasesWithoutId) {
     static final Fleet RENEWING = of(ApiBng.Protocol.RENEWAL);
     static final Fleet SYNCHRONIZING = of(ApiBng.Protocol.SYNC);
+    static final Fleet RELEASING_WITHOUT_ID = new Fleet(List.of(ApiBng.Protocol.RENEWAL), null, true);
+
+    Fleet(List<ApiBng.Protocol> protocols, @Nullable ClientMistake mistake) {
+        this(protocols, mistake, false);
+    }
 
     static Fleet of(ApiBng.Protocol... protocols) {
         return new Fleet(List.of(protocols), null);

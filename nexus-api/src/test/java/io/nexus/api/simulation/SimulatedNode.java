@@ -9,6 +9,7 @@ import io.nexus.api.local.LocalRouter;
 import io.nexus.api.local.ScanningLookups;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
+import io.nexus.api.raft.Author;
 import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.raft.RaftGroupView.Condition;
 import io.nexus.api.raft.RaftGroupView.GroupState;
@@ -135,6 +136,10 @@ final class SimulatedNode {
     /** Returns the context of an unlimited call. */
     CallContext context() {
         return contexts.create(Scope.ALL, LocalCluster.deadlineNanos());
+    }
+
+    CallContext contextWithBngRole() {
+        return contexts.create(Scope.ALL, Author.NONE, /* hasBngRole= */ true, LocalCluster.deadlineNanos());
     }
 
     /** A partition separates the node from the majority. The BNGs still reach it. */
