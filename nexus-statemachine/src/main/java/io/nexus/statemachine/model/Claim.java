@@ -41,7 +41,8 @@ import org.jspecify.annotations.Nullable;
  *                                    The claim has ended, and the time for a reclaim is over     ClaimLiveness
  *                                    This BNG does not synchronize, and uses the lease by RADIUS LeaseClaims
  *                                    An operator has released it, and another subscriber's       LeaseClaims
- *                                    lease of the address begins
+ *                                    lease of the address begins. A recent claim becomes a
+ *                                    probable end instead, if a BNG on the API gets that lease.
  *                                    The row has too many claims, so one stands for the oldest   LeaseClaims
  * OFFERED              -             The owner declines                                          ClaimReleases
  *                                    A running session gets the address back                     ClaimReclaims, ListedSessionWriter
@@ -231,6 +232,19 @@ public record Claim(
     /** Returns a claim that keeps no lease, but keeps others out until its BNG has said whether it has the session. */
     public Claim inQuestion() {
         return new Claim(state, attachment, mac, otherHolder, grant, leaseMillis, SYNCHRONIZED, End.UNPROVEN_RELEASE);
+    }
+
+    /** Returns a released claim as a probable end. Its session still cannot reclaim the lease. */
+    public Claim probablyReleased() {
+        return new Claim(
+                State.DISCONNECTED,
+                attachment,
+                mac,
+                otherHolder,
+                grant,
+                leaseMillis,
+                expiresAtMillis,
+                End.UNPROVEN_RELEASE);
     }
 
     /** Returns the claim after the first table or answer that lacks its session. */

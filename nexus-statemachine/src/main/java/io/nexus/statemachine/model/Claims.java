@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param isProvisioned somebody other than a BNG has created the lease, so it outlasts its claims
  * @param overridesReservation the lease was created for a session that already used the address, although the address was reserved
  *     for somebody else. No other lease may contradict a reservation. Needs feature level 5.
- * @param isShared two BNGs have had claims on the lease at once, or it has taken the address of a released session that may still
- *     have been running. A release without a gateway id then cannot prove that nobody uses the address. Needs feature level 5.
+ * @param isShared two BNGs have had claims on the lease at once, so its generation does not identify one of them. Needs feature
+ *     level 5.
  */
 @Internal
 public record Claims(List<Claim> all, int firstGeneration, boolean isProvisioned, boolean overridesReservation, boolean isShared) {
@@ -109,11 +109,7 @@ public record Claims(List<Claim> all, int firstGeneration, boolean isProvisioned
     public Claims notingSharing() {
         Predicate<Claim> isUnended = claim -> claim.otherHolder() == null && claim.end() == Claim.End.NONE;
         Claim newest = newest(isUnended);
-        return newest != null && has(isUnended.and(claim -> !claim.isAt(newest.gateway()))) ? shared() : this;
-    }
-
-    public Claims shared() {
-        return new Claims(all, firstGeneration, isProvisioned, overridesReservation, true);
+        return newest != null && has(isUnended.and(claim -> !claim.isAt(newest.gateway()))) ? new Claims(all, firstGeneration, isProvisioned, overridesReservation, true) : this;
     }
 
     /** Returns the claims as they come from another log, whose positions mean nothing here. */

@@ -159,8 +159,12 @@ final class ClaimReleaseScenarios {
                 pool::loseWrites,
                 () -> pool.expireAfter(TTL_SECONDS));
         s.maybe(() -> session.generation = 0, () -> session.ageMillis = 2_000);
-        session.releaseWithBngRole();
-        s.oneStepOf(session::releaseWithBngRole, session::reclaim, () -> pool.expireAfter(3 * TTL_SECONDS));
+        s.oneStepOf(session::releaseWithBngRole, session::releaseByOperator);
+        s.oneStepOf(
+                () -> session.of("john").allocate().releaseWithBngRole(),
+                session::releaseWithBngRole,
+                session::reclaim,
+                () -> pool.expireAfter(3 * TTL_SECONDS));
     }
 
     /** The owner releases a lease that an earlier session, a RADIUS session or an offer at another BNG may take over. */

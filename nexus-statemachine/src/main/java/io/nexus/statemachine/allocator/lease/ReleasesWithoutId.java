@@ -80,7 +80,8 @@ record ReleasesWithoutId(BatchTransaction transaction) {
                         ReleasesWithoutId::isCurrent,
                         claim -> transaction
                                 .claims()
-                                .ended(claim.in(Claim.State.DISCONNECTED), Claim.End.UNPROVEN_RELEASE));
+                                .ended(claim, Claim.End.RELEASED)
+                                .probablyReleased());
             default -> ordered;
         };
     }

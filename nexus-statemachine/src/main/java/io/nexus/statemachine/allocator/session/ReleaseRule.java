@@ -68,7 +68,7 @@ public enum ReleaseRule {
     NO_ID_UNATTRIBUTED(Effect.ORDER),
     /**
      * The release has the role `bng` but no gateway id, and would be proof with the id of the only claim. It states a generation,
-     * and neither another BNG nor a session that was just released has shared the address.
+     * and no other BNG has had a claim on the lease.
      */
     NO_ID_PROVEN(Effect.PROOF),
     /**

@@ -276,7 +276,7 @@ public record LeaseClaims(BatchTransaction transaction) {
         return rest.withAll(all);
     }
 
-    /** Returns a new lease with the claims of its address's former row. An operator's release concerns no later holder. */
+    /** Returns a new lease with the claims of its address's former row. A later holder inherits no lasting suspicion from an operator's release. */
     public AllocationRow inheriting(PoolState pool, AllocationRow row, @Nullable UnitRow former) {
         if (former == null || former.claims().all().isEmpty()) {
             return row;
@@ -292,8 +292,9 @@ public record LeaseClaims(BatchTransaction transaction) {
         if (!row.stage().isOffer()) {
             Predicate<Claim> isReleased = claim -> claim.otherHolder() != null && claim.end() == Claim.End.RELEASED;
             if (transaction.rules().attributesReleasesWithoutId()
-                    && old.has(isReleased.and(liveness(pool)::mayPrecedeDeadline))) {
-                own = own.shared();
+                    && !row.claims().isNone()) {
+                // The released session may still run, so the end of the new lease must not free the address at once.
+                old = old.changing(isReleased.and(liveness(pool)::mayPrecedeDeadline), Claim::probablyReleased);
             }
             old = old.without(isReleased);
         }

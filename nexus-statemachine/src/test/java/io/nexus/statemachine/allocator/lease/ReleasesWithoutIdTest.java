@@ -107,7 +107,7 @@ final class ReleasesWithoutIdTest {
     }
 
     @Test
-    void release_isNoProof_ifAFullPoolHasJustTakenTheAddressFromAReleasedSession() {
+    void release_leavesTheAddressSuspect_ifAFullPoolHasJustTakenTheAddressFromAReleasedSession() {
         Allocation running = first.allocate("ann");
         pool.fill();
         pool.releaseByOperator(running);
@@ -115,6 +115,8 @@ final class ReleasesWithoutIdTest {
         assertThat(bob.prefix()).isEqualTo(running.prefix());
 
         release(bob, bob.generation());
+        Allocation redial = second.allocate("bob");
+        release(redial, redial.generation());
 
         assertThat(cause(running)).isEqualTo(Cause.UNPROVEN_RELEASE);
     }
