@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /**
  * Warns if the replicas of this node have applied so many releases without a gateway id that a BNG is the likely sender. Each of
- * them has left its address suspect for {@code leases.silent_bng_max}. Thread-safe.
+ * them has left its address suspect, for up to {@code leases.silent_bng_max}. Thread-safe.
  */
 public final class UnattributedReleases {
     /** An operator releases fewer leases by hand in one period. */
@@ -22,7 +22,7 @@ public final class UnattributedReleases {
     private final Deque<Long> latestMillis = new ArrayDeque<>();
 
     public void add(ClaimDecision decision) {
-        if (decision.rule() instanceof ReleaseRule rule && rule.effect() == ReleaseRule.Effect.ORDER) {
+        if (decision.rule() instanceof ReleaseRule rule && (rule.effect() == ReleaseRule.Effect.ORDER || rule == ReleaseRule.NO_ID_PROBABLE)) {
             add(decision.atMillis());
         }
     }
@@ -42,7 +42,7 @@ public final class UnattributedReleases {
         }
         return Optional.of(Warning.Kind.RELEASES_WITHOUT_GATEWAY_ID.of("At least " + COUNT_MIN
                 + " leases of BNGs were released without a gateway_id in the last " + PERIOD.toHours()
-                + " hours, and Nexus could not tell whether their sessions had ended. Each address stays suspect for"
+                + " hours, and Nexus could not tell whether their sessions had ended. Each address stays suspect for up to"
                 + " leases.silent_bng_max, so new sessions get addresses outside their BNG's blocks. If BNGs send"
                 + " these releases, let them send their gateway_id. From feature level 5, a credential with the role"
                 + " bng and the lease's generation are usually enough."));

@@ -18,7 +18,8 @@ class UnattributedReleasesTest {
 
     @Test
     void manyReleases_warnForOnePeriod() {
-        add(ReleaseRule.NO_ID_FROM_OPERATOR, COUNT_MIN - 1);
+        add(ReleaseRule.NO_ID_FROM_OPERATOR, COUNT_MIN - 2);
+        add(ReleaseRule.NO_ID_PROBABLE, 1);
         assertThat(releases.warning(NOW)).isEmpty();
 
         add(ReleaseRule.NO_ID_UNATTRIBUTED, 1);
@@ -29,9 +30,8 @@ class UnattributedReleasesTest {
     }
 
     @Test
-    void attributedReleases_doNotWarn() {
+    void provenReleases_doNotWarn() {
         add(ReleaseRule.NO_ID_PROVEN, COUNT_MIN);
-        add(ReleaseRule.NO_ID_PROBABLE, COUNT_MIN);
 
         assertThat(releases.warning(NOW)).isEmpty();
     }

@@ -32,6 +32,7 @@ final class ClaimRowProperties {
                             .toList(),
                     1 + random.nextInt(99),
                     random.nextBoolean(),
+                    random.nextBoolean(),
                     random.nextBoolean());
             AllocationRow lease = LEASE.withClaims(claims);
             Suspicion suspicion = new Suspicion(
