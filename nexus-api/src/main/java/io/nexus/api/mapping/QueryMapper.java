@@ -42,8 +42,9 @@ public final class QueryMapper {
     }
 
     public static ReleaseGatewayResponse response(Released released) {
-        ReleaseGatewayResponse.Builder response =
-                ReleaseGatewayResponse.newBuilder().setReleased(released.total()).setKeptReleased(released.kept());
+        ReleaseGatewayResponse.Builder response = ReleaseGatewayResponse.newBuilder()
+                .setReleased(released.total())
+                .setKeptReleased(released.kept());
         released.pools()
                 .forEach(pool -> response.addPools(PoolRelease.newBuilder()
                         .setPoolId(pool.poolId())

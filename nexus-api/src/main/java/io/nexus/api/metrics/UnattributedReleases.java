@@ -22,7 +22,8 @@ public final class UnattributedReleases {
     private final Deque<Long> latestMillis = new ArrayDeque<>();
 
     public void add(ClaimDecision decision) {
-        if (decision.rule() instanceof ReleaseRule rule && (rule.effect() == ReleaseRule.Effect.ORDER || rule == ReleaseRule.NO_ID_PROBABLE)) {
+        if (decision.rule() instanceof ReleaseRule rule
+                && (rule.effect() == ReleaseRule.Effect.ORDER || rule == ReleaseRule.NO_ID_PROBABLE)) {
             add(decision.atMillis());
         }
     }

@@ -17,7 +17,9 @@ final class ClaimCommandCodec {
     static void write(ByteWriter writer, ClaimCommand command) {
         if (command instanceof ClaimCommand.Call call) {
             Token token = call.token();
-            writer.u8(call.requiredFeatureLevel() == FeatureLevel.LEVEL_4 ? CALL : CALL_5).bool(call.hasBindingGeneration()).bool(token != null);
+            writer.u8(call.requiredFeatureLevel() == FeatureLevel.LEVEL_4 ? CALL : CALL_5)
+                    .bool(call.hasBindingGeneration())
+                    .bool(token != null);
             if (token != null) {
                 writer.vint31(token.stream()).vint31(token.incarnation()).vint(token.seq());
             }

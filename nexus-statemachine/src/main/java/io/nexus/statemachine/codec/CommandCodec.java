@@ -226,8 +226,10 @@ public final class CommandCodec {
             case StaticCommandCodec.ADD, StaticCommandCodec.MOVE, StaticCommandCodec.END ->
                 StaticCommandCodec.read(type, reader);
             case LearningCommandCodec.BEGIN, LearningCommandCodec.END -> LearningCommandCodec.read(type, reader);
-            case ClaimCommandCodec.CALL, ClaimCommandCodec.CALL_5, ClaimCommandCodec.DISCONNECT, ClaimCommandCodec.RELEASE_DECLINES ->
-                ClaimCommandCodec.read(type, reader);
+            case ClaimCommandCodec.CALL,
+                    ClaimCommandCodec.CALL_5,
+                    ClaimCommandCodec.DISCONNECT,
+                    ClaimCommandCodec.RELEASE_DECLINES -> ClaimCommandCodec.read(type, reader);
             case DedupCodec.LAST_RESORT -> DedupCodec.readLastResort(reader);
             case RECORD_BACKUP -> new RecordBackup(reader.u64(), reader.u64());
             case DISMISS_COLLISIONS -> new DismissCollisions(reader.vint31(), reader.vint());
@@ -247,7 +249,8 @@ public final class CommandCodec {
             case ExpiryCommandCodec.SET_LIMITS,
                     ExpiryCommandCodec.RELAY_HEARTBEAT,
                     ExpiryCommandCodec.SET_LIMITS_3,
-                    ExpiryCommandCodec.SET_LIMITS_4, ExpiryCommandCodec.SET_LIMITS_5,
+                    ExpiryCommandCodec.SET_LIMITS_4,
+                    ExpiryCommandCodec.SET_LIMITS_5,
                     ExpiryCommandCodec.RELAY_HEARTBEAT_3,
                     ExpiryCommandCodec.RELEASE_SUSPECTS,
                     ExpiryCommandCodec.SET_CLOCK_OFFSET,
@@ -262,7 +265,8 @@ public final class CommandCodec {
             case IMPORT_ALLOCATION -> new ImportAllocation(readAllocate(reader), reader.bool());
             case RECLAIM -> readReclaim(reader);
             case ListingCodec.TYPE -> ListingCodec.read(reader);
-            case SyncCodec.CALL, SyncCodec.CALL_5, SyncCodec.OPEN_POOL, SyncCodec.REQUEST_TABLE, SyncCodec.WAIVE -> SyncCodec.read(type, reader);
+            case SyncCodec.CALL, SyncCodec.CALL_5, SyncCodec.OPEN_POOL, SyncCodec.REQUEST_TABLE, SyncCodec.WAIVE ->
+                SyncCodec.read(type, reader);
             case FORESEE -> new Foresee(readAllocate(reader));
             case ReleaseCodec.RELEASE,
                     ReleaseCodec.RELEASE_UNUSED,

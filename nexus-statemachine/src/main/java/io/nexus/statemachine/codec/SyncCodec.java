@@ -30,7 +30,10 @@ public final class SyncCodec {
             SyncCommand.Page page = call.page();
             boolean isLevel4 = call.featureLevel() == FeatureLevel.LEVEL_4;
             ListCodec.write(
-                    out.u8(isLevel4 ? CALL : CALL_5).string(call.gateway()).u64(call.tenant()).u64(call.process()),
+                    out.u8(isLevel4 ? CALL : CALL_5)
+                            .string(call.gateway())
+                            .u64(call.tenant())
+                            .u64(call.process()),
                     call.pools(),
                     ByteWriter::vint31);
             out.bool(page != null);
@@ -118,8 +121,8 @@ public final class SyncCodec {
     public static UnplacedSessions readUnplaced(ByteReader in) {
         long count = in.vint();
         long served = in.vint();
-        List<UnplacedSessions.Range> ranges =
-                ListCodec.read(in, 2, each -> new UnplacedSessions.Range(each.string(Ids.SPACE_MAX), PrefixCodec.read(each)));
+        List<UnplacedSessions.Range> ranges = ListCodec.read(
+                in, 2, each -> new UnplacedSessions.Range(each.string(Ids.SPACE_MAX), PrefixCodec.read(each)));
         UnplacedSessions sessions = new UnplacedSessions(count, served, ranges);
         if (!sessions.ranges().equals(ranges)) {
             throw in.malformed("The ranges of unplaced sessions are too many, or not in ascending order");
@@ -162,7 +165,12 @@ public final class SyncCodec {
                 ListCodec.read(in, 1, PrefixCodec::read),
                 ListCodec.read(in, 1, SyncCodec::readEnding),
                 hasDetails
-                        ? new SyncCommand.Details(in.bool(), in.vint31(), in.vint31(), ListCodec.read(in, 1, ByteReader::vint31), ListCodec.read(in, 1, ByteReader::vint31))
+                        ? new SyncCommand.Details(
+                                in.bool(),
+                                in.vint31(),
+                                in.vint31(),
+                                ListCodec.read(in, 1, ByteReader::vint31),
+                                ListCodec.read(in, 1, ByteReader::vint31))
                         : null);
     }
 

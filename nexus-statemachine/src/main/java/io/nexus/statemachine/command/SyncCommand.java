@@ -17,7 +17,11 @@ import org.jspecify.annotations.Nullable;
 /** Commands for BNGs that <em>synchronize</em>: they call regularly, and state their session table when asked. */
 @Internal
 public sealed interface SyncCommand extends Command.Further
-        permits SyncCommand.Call, SyncCommand.OpenPoolAwaiting, SyncCommand.RequestTable, SyncCommand.Waive, ListingStep {
+        permits SyncCommand.Call,
+                SyncCommand.OpenPoolAwaiting,
+                SyncCommand.RequestTable,
+                SyncCommand.Waive,
+                ListingStep {
     long CALL_INTERVAL_MILLIS = 10_000;
 
     /** A BNG or process that has not called for this long has had an outage. */

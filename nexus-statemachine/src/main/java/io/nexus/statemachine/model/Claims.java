@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  *     level 5.
  */
 @Internal
-public record Claims(List<Claim> all, int firstGeneration, boolean isProvisioned, boolean overridesReservation, boolean isShared) {
+public record Claims(
+        List<Claim> all, int firstGeneration, boolean isProvisioned, boolean overridesReservation, boolean isShared) {
     /** The most claims in a row. One of them stands for any further ones. */
     public static final int MAX = 8;
 
@@ -109,7 +110,9 @@ public record Claims(List<Claim> all, int firstGeneration, boolean isProvisioned
     public Claims notingSharing() {
         Predicate<Claim> isUnended = claim -> claim.otherHolder() == null && claim.end() == Claim.End.NONE;
         Claim newest = newest(isUnended);
-        return newest != null && has(isUnended.and(claim -> !claim.isAt(newest.gateway()))) ? new Claims(all, firstGeneration, isProvisioned, overridesReservation, true) : this;
+        return newest != null && has(isUnended.and(claim -> !claim.isAt(newest.gateway())))
+                ? new Claims(all, firstGeneration, isProvisioned, overridesReservation, true)
+                : this;
     }
 
     /** Returns the claims as they come from another log, whose positions mean nothing here. */

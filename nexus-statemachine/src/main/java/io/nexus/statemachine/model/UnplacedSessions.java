@@ -48,7 +48,8 @@ public record UnplacedSessions(long count, long served, List<Range> ranges) {
     /** Returns the prefixes that share an address with the pool. */
     public List<Prefix> overlapping(PoolSpec pool) {
         return ranges.stream()
-                .filter(range -> range.space.equals(pool.space()) && pool.addresses().overlaps(range.prefix))
+                .filter(range ->
+                        range.space.equals(pool.space()) && pool.addresses().overlaps(range.prefix))
                 .map(Range::prefix)
                 .toList();
     }
@@ -67,7 +68,8 @@ public record UnplacedSessions(long count, long served, List<Range> ranges) {
         for (int i = 1; i < sorted.size(); i++) {
             Range next = sorted.get(i);
             if (common[i - 1] >= threshold) {
-                next = new Range(next.space, result.remove(result.size() - 1).prefix.commonPrefix(next.prefix));
+                next = new Range(
+                        next.space, result.remove(result.size() - 1).prefix.commonPrefix(next.prefix));
             }
             result.add(next);
         }

@@ -60,7 +60,8 @@ public record AwaitedTablesRow(List<UnitRange> units, List<Awaited> bngs) {
         ByteWriter out = new ByteWriter().u8(VERSION);
         write(out, units);
         out.vint(bngs.size());
-        bngs.forEach(each -> write(out.string(each.bng.gateway()).u64(each.bng.tenant()).vint(each.sinceMillis), each.listed));
+        bngs.forEach(each ->
+                write(out.string(each.bng.gateway()).u64(each.bng.tenant()).vint(each.sinceMillis), each.listed));
         return out.toByteArray();
     }
 

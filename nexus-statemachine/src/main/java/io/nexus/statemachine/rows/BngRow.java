@@ -95,7 +95,17 @@ public record BngRow(
             long observedMillis,
             Heard heard,
             BngPaths paths) {
-        this(bng, alias, leases, conflicts, reportedAtMillis, requestedMillis, observedMillis, heard, paths, OnApi.NONE);
+        this(
+                bng,
+                alias,
+                leases,
+                conflicts,
+                reportedAtMillis,
+                requestedMillis,
+                observedMillis,
+                heard,
+                paths,
+                OnApi.NONE);
     }
 
     public BngRow withPaths(BngPaths next) {
@@ -141,7 +151,8 @@ public record BngRow(
     }
 
     public byte[] encode() {
-        int version = !onApi.equals(OnApi.NONE) ? VERSION_ON_API : !paths.equals(BngPaths.NONE) ? VERSION_PATHS : VERSION;
+        int version =
+                !onApi.equals(OnApi.NONE) ? VERSION_ON_API : !paths.equals(BngPaths.NONE) ? VERSION_PATHS : VERSION;
         ByteWriter out = new ByteWriter().u8(version);
         LeaseUsageCodec.writeBng(out, bng);
         out.bool(alias != null);

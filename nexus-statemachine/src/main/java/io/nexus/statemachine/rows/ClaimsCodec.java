@@ -39,7 +39,8 @@ final class ClaimsCodec {
         Claims claims = row.claims();
         out.vint(claims.firstGeneration())
                 .u8((claims.isProvisioned() ? IS_PROVISIONED : 0)
-                        | (claims.overridesReservation() ? OVERRIDES_RESERVATION : 0) | (claims.isShared() ? IS_SHARED : 0))
+                        | (claims.overridesReservation() ? OVERRIDES_RESERVATION : 0)
+                        | (claims.isShared() ? IS_SHARED : 0))
                 .vint(claims.all().size());
         for (Claim claim : claims.all()) {
             Claim.Grant grant = claim.grant();
@@ -77,7 +78,11 @@ final class ClaimsCodec {
         Claim[] all = new Claim[in.vint(Claims.MAX)];
         Arrays.setAll(all, i -> readClaim(in, row));
         return new Claims(
-                List.of(all), firstGeneration, (flags & IS_PROVISIONED) != 0, (flags & OVERRIDES_RESERVATION) != 0, (flags & IS_SHARED) != 0);
+                List.of(all),
+                firstGeneration,
+                (flags & IS_PROVISIONED) != 0,
+                (flags & OVERRIDES_RESERVATION) != 0,
+                (flags & IS_SHARED) != 0);
     }
 
     private static Claim readClaim(ByteReader in, AllocationRow row) {

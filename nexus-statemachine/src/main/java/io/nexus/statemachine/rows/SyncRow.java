@@ -35,7 +35,8 @@ public record SyncRow(
 
     /** Identifies a BNG. Two tenants may use the same gateway id. */
     public record Key(String gateway, long tenant) {
-        public static final Comparator<Key> ORDER = Comparator.comparing(Key::gateway).thenComparingLong(Key::tenant);
+        public static final Comparator<Key> ORDER =
+                Comparator.comparing(Key::gateway).thenComparingLong(Key::tenant);
 
         public byte[] ofRow() {
             return begin(RowKeys.SYNC).toByteArray();
@@ -97,7 +98,13 @@ public record SyncRow(
      * @param cursor the pool instance and, in the lower 32 bits, the unit at which the phase continues
      */
     public record Table(
-            long id, TableToken token, Phase phase, int pages, long cursor, Differences differences, TableContent content) {
+            long id,
+            TableToken token,
+            Phase phase,
+            int pages,
+            long cursor,
+            Differences differences,
+            TableContent content) {
         /** Returns a table without pages. */
         public static Table begin(long id, TableToken token, Phase phase) {
             return new Table(id, token, phase, 0, 0, Differences.NONE, TableContent.NONE);
@@ -141,14 +148,19 @@ public record SyncRow(
     /** Counts how many of the last two complete tables speak for the pool and were read after this time. */
     public long tablesAfter(int instance, long millis) {
         return Stream.of(complete, checks.previous())
-                .filter(table -> table != null && table.token.atMillis() > millis && table.content.pools().contains(instance))
+                .filter(table -> table != null
+                        && table.token.atMillis() > millis
+                        && table.content.pools().contains(instance))
                 .count();
     }
 
     /** Returns the ranges of the sessions that the latest tables could not place. One table may be wrong, so it erases none. */
     public UnplacedSessions unplacedRanges() {
         return new UnplacedSessions(
-                0, 0, tables().flatMap(table -> table.content.unplaced().ranges().stream()).toList());
+                0,
+                0,
+                tables().flatMap(table -> table.content.unplaced().ranges().stream())
+                        .toList());
     }
 
     private Stream<Table> tables() {
@@ -156,8 +168,8 @@ public record SyncRow(
     }
 
     public byte[] encode() {
-        boolean hasChecks =
-                !checks.equals(TableChecks.NONE) || tables().anyMatch(table -> !table.content.equals(TableContent.NONE));
+        boolean hasChecks = !checks.equals(TableChecks.NONE)
+                || tables().anyMatch(table -> !table.content.equals(TableContent.NONE));
         int version = hasChecks ? VERSION_CHECKS : VERSION;
         ByteWriter out = new ByteWriter().u8(version).string(key.gateway).u64(key.tenant);
         out.u64(caller.process)
@@ -168,7 +180,9 @@ public record SyncRow(
         writeOptional(out, complete, version);
         if (hasChecks) {
             TablePageRow.write(out, checks.pools());
-            out.vint(checks.askedAtMillis()).vint31(checks.denial().incarnation()).vint(checks.denial().seq());
+            out.vint(checks.askedAtMillis())
+                    .vint31(checks.denial().incarnation())
+                    .vint(checks.denial().seq());
             writeOptional(out, checks.previous(), version);
             out.vint(checks.shrinkage().atMillis()).vint(checks.shrinkage().removed());
         }

@@ -15,7 +15,11 @@ import org.roaringbitmap.RoaringBitmap;
  */
 @Internal
 public record TableChecks(
-        RoaringBitmap pools, long askedAtMillis, Position denial, SyncRow.@Nullable Table previous, Shrinkage shrinkage) {
+        RoaringBitmap pools,
+        long askedAtMillis,
+        Position denial,
+        SyncRow.@Nullable Table previous,
+        Shrinkage shrinkage) {
     public static final TableChecks NONE =
             new TableChecks(new RoaringBitmap(), 0, new Position(0, 0), null, Shrinkage.NONE);
 

@@ -56,8 +56,8 @@ public final class ClaimSegment {
     private ClaimSegment(TestSegment segment, PoolSpec pool, int featureLevel) {
         this.segment = segment;
         segment.with(POOL, pool);
-        segment.accepted(new ExpiryCommand.SetLimits(
-                new ExpiryLimits(SILENCE * 1_000L, 60_000).at(featureLevel, false)));
+        segment.accepted(
+                new ExpiryCommand.SetLimits(new ExpiryLimits(SILENCE * 1_000L, 60_000).at(featureLevel, false)));
     }
 
     /** Returns a pool in which every address of the network can be allocated. */

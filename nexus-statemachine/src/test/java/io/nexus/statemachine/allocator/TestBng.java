@@ -42,7 +42,9 @@ public record TestBng(TestSegment segment, String gateway, long process, long te
     /** The BNG's commands do not raise the segment above level 4 unless a leader has done so. */
     private int level() {
         byte[] guard = segment.rows.get(RowKeys.expiryGuard());
-        return Math.max(FeatureLevel.LEVEL_4, guard == null ? 0 : ExpiryGuardRow.decode(guard).limits().featureLevel());
+        return Math.max(
+                FeatureLevel.LEVEL_4,
+                guard == null ? 0 : ExpiryGuardRow.decode(guard).limits().featureLevel());
     }
 
     public Attachment attachment() {
@@ -52,7 +54,8 @@ public record TestBng(TestSegment segment, String gateway, long process, long te
     /* --------------- requests --------------- */
 
     public Outcome send(Command request) {
-        return segment.apply(new LastResort(new ClaimCommand.Call(request, ClaimCommand.Caller.of(tenant, false, level()))));
+        return segment.apply(
+                new LastResort(new ClaimCommand.Call(request, ClaimCommand.Caller.of(tenant, false, level()))));
     }
 
     /** Returns the one allocation of an outcome, which must be a success. */
@@ -114,7 +117,8 @@ public record TestBng(TestSegment segment, String gateway, long process, long te
         segment.rows.scan(RowKeys.allOf(RowKeys.POOL), (key, value) -> {
             pools.add(RowKeys.instance(key));
         });
-        return (Outcome.Synchronized) segment.apply(new SyncCommand.Call(gateway, tenant, process, pools, page, level()));
+        return (Outcome.Synchronized)
+                segment.apply(new SyncCommand.Call(gateway, tenant, process, pools, page, level()));
     }
 
     /** Returns a token that follows all requests so far. */
@@ -142,7 +146,8 @@ public record TestBng(TestSegment segment, String gateway, long process, long te
 
     /** Returns the only page of a new table, or of an answer if it names the addresses about which Nexus has asked. */
     public SyncCommand.Page page(TableToken token, List<Reclaim> sessions, List<Prefix> asked) {
-        return new SyncCommand.Page(token, segment.newId(), 0, true, 0, sessions, List.of(), asked, SyncCommand.Outside.NONE);
+        return new SyncCommand.Page(
+                token, segment.newId(), 0, true, 0, sessions, List.of(), asked, SyncCommand.Outside.NONE);
     }
 
     /** Returns the session of this lease, as a table lists it and as a renewal with {@code in_use} states it. */

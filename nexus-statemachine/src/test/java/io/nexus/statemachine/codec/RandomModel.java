@@ -130,7 +130,8 @@ public final class RandomModel {
             case 36 -> syncCall();
             case 40 ->
                 new SyncCommand.OpenPoolAwaiting(
-                        poolEntry(), List.of(new SyncCommand.Lister("bng-" + count(), random.nextLong(), List.of(prefix()))));
+                        poolEntry(),
+                        List.of(new SyncCommand.Lister("bng-" + count(), random.nextLong(), List.of(prefix()))));
             case 37 -> new SyncCommand.RequestTable(text(), random.nextLong());
             case 39 ->
                 new ListingStep(

@@ -180,7 +180,8 @@ final class ApiSession implements Cloneable {
 
     private ApiSession call(Command step) {
         Token quoted = quotesToken && step instanceof Command.Release ? token : null;
-        Command call = new ClaimCommand.Call(step, false, quoted, ClaimCommand.Caller.of(0, synchronizes, HighestLevels.CLUSTER));
+        Command call = new ClaimCommand.Call(
+                step, false, quoted, ClaimCommand.Caller.of(0, synchronizes, HighestLevels.CLUSTER));
         send(isLastResort ? new LastResort(call) : call);
         return this;
     }

@@ -170,7 +170,8 @@ final class ClaimEvents implements EventSource {
             default -> new Command.Release(instance, holder, null, generation, at.gateway());
         };
         Token token = choose.oneIn(3) ? new Token(SegmentWorkload.SEGMENT, grant.incarnation(), grant.seq()) : null;
-        Command call = new ClaimCommand.Call(step, choose.oneIn(5), token, ClaimCommand.Caller.of(0, false, HighestLevels.CLUSTER));
+        Command call = new ClaimCommand.Call(
+                step, choose.oneIn(5), token, ClaimCommand.Caller.of(0, false, HighestLevels.CLUSTER));
         boolean needsReceipt = step instanceof Reclaim || step instanceof Command.Renew || step instanceof SeatCommand;
         send(needsReceipt && choose.oneIn(2) ? new DedupCommand.Once(call, 7) : call);
     }

@@ -51,8 +51,10 @@ class CommandLogGeneratorTest {
     void discovery_findsTheFormsOfAbsentFieldsAndOfWrappers() throws Exception {
         List<Command> older = ReleasedLogs.all().stream()
                 .flatMap(ReleasedLogs::acceptedCommands)
-                .filter(command ->
-                        command.requiredFeatureLevel() < FeatureLevel.LEVEL_3 || command instanceof LastResort || command instanceof ClaimCommand.Call || command instanceof SyncCommand.Call)
+                .filter(command -> command.requiredFeatureLevel() < FeatureLevel.LEVEL_3
+                        || command instanceof LastResort
+                        || command instanceof ClaimCommand.Call
+                        || command instanceof SyncCommand.Call)
                 .toList();
 
         assertThat(CommandForm.discover(older))

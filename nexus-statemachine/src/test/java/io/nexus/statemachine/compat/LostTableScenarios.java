@@ -170,7 +170,9 @@ final class LostTableScenarios {
     private static void besideRadiusDevice(Scenario s) {
         ScenarioPool pool = ScenarioPool.open(s);
         ApiSession session = pool.syncingSession();
-        s.maybeOneOf(() -> session.on(OTHER_ADDRESS).allocate(), () -> session.at("bng-3").allocate());
+        s.maybeOneOf(
+                () -> session.on(OTHER_ADDRESS).allocate(),
+                () -> session.at("bng-3").allocate());
         RadiusSession radius = pool.radiusSession();
         radius.bng = BNG_2;
         s.maybe(() -> radius.line = AccessLine.UNKNOWN);

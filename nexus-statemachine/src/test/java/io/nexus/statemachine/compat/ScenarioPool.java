@@ -153,7 +153,8 @@ final class ScenarioPool {
     /** Widens the pool. The listers are the BNGs of whose unplaced sessions the node knows. */
     void grow(String cidr, List<SyncCommand.Lister> listers) {
         entry = entry.changed(spec(cidr, TTL_SECONDS).after(entry.spec()));
-        script.apply(listers.isEmpty() ? new Command.OpenPool(entry) : new SyncCommand.OpenPoolAwaiting(entry, listers));
+        script.apply(
+                listers.isEmpty() ? new Command.OpenPool(entry) : new SyncCommand.OpenPoolAwaiting(entry, listers));
     }
 
     void seal() {

@@ -65,13 +65,20 @@ final class SyncingBng {
         pool.script()
                 .acceptMany(
                         2 * turns,
-                        i -> new SyncCommand.Call(gateway, tenant, i % 2 == 0 ? process + 1 : process, pools(), null, HighestLevels.CLUSTER));
+                        i -> new SyncCommand.Call(
+                                gateway,
+                                tenant,
+                                i % 2 == 0 ? process + 1 : process,
+                                pools(),
+                                null,
+                                HighestLevels.CLUSTER));
     }
 
     private void send(int number, boolean isLast, List<Prefix> asked, ApiSession... sessions) {
         List<Reclaim> listed = Stream.of(sessions).map(ApiSession::asReclaim).toList();
         pool.script()
-                .apply(command(new SyncCommand.Page(token, table, number, isLast, digest, listed, pending, asked, outside)));
+                .apply(command(
+                        new SyncCommand.Page(token, table, number, isLast, digest, listed, pending, asked, outside)));
     }
 
     private Command command(SyncCommand.Page page) {

@@ -66,11 +66,14 @@ final class TableCheckScenarios {
         ApiSession john = pool.syncingSession().of("john").on(OUTSIDE);
         String space = s.oneOf(List.of(PoolSpec.DEFAULT_SPACE, "other"));
         SyncCommand.Outside outside = new SyncCommand.Outside(
-                new UnplacedSessions(1, 1, List.of(new UnplacedSessions.Range(space, OUTSIDE))), Map.of(pool.instance(), 0));
+                new UnplacedSessions(1, 1, List.of(new UnplacedSessions.Range(space, OUTSIDE))),
+                Map.of(pool.instance(), 0));
         bng.outside = outside;
         s.oneStepOf(bng::sendTable, bng::call);
         bng.outside = SyncCommand.Outside.NONE;
-        pool.grow("10.0.0.48/28", s.oneOf(List.of(List.of(), List.of(new SyncCommand.Lister("bng-7", 5, List.of(OUTSIDE))))));
+        pool.grow(
+                "10.0.0.48/28",
+                s.oneOf(List.of(List.of(), List.of(new SyncCommand.Lister("bng-7", 5, List.of(OUTSIDE))))));
         s.pauseMillis(1, 0);
         s.maybeOneOf(
                 () -> bng.sendTable(john),
@@ -83,13 +86,18 @@ final class TableCheckScenarios {
                 () -> pool.expireAfter(ScenarioPool.SILENCE_SECONDS + 10),
                 pool::seal);
         s.maybe(bng::sendTable);
-        john.of("newcomer").at("bng-2").on(s.oneOf(List.of(PoolSpecs.prefix("10.0.0.59"), ScenarioPool.ADDRESS))).allocate();
+        john.of("newcomer")
+                .at("bng-2")
+                .on(s.oneOf(List.of(PoolSpecs.prefix("10.0.0.59"), ScenarioPool.ADDRESS)))
+                .allocate();
     }
 
     /** Four BNGs are sending their tables when a fifth calls. After a minute, the silent ones lose their rows. */
     private static void turns(Scenario s) {
         ScenarioPool pool = ScenarioPool.open(s);
-        List<SyncingBng> bngs = IntStream.range(0, 4).mapToObj(i -> new SyncingBng(pool, "bng-" + i)).toList();
+        List<SyncingBng> bngs = IntStream.range(0, 4)
+                .mapToObj(i -> new SyncingBng(pool, "bng-" + i))
+                .toList();
         bngs.forEach(SyncingBng::beginTable);
         s.maybe(bngs.get(0)::finishTable);
         s.pauseMillis(0, 1_999, 2_000, 65_000);

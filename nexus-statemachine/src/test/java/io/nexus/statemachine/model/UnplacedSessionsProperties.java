@@ -18,7 +18,8 @@ final class UnplacedSessionsProperties {
             for (int page = 0; page < 3; page++) {
                 List<UnplacedSessions.Range> listed = Stream.generate(() -> {
                             long address = (10L + 2 * random.nextInt(3)) << 24 | random.nextInt(1 << 12);
-                            return new UnplacedSessions.Range("s" + random.nextInt(2), new Prefix(Family.IPV4, 0, address, 32));
+                            return new UnplacedSessions.Range(
+                                    "s" + random.nextInt(2), new Prefix(Family.IPV4, 0, address, 32));
                         })
                         .limit(random.nextInt(200))
                         .toList();
@@ -28,10 +29,13 @@ final class UnplacedSessionsProperties {
             List<UnplacedSessions.Range> ranges = sum.ranges();
 
             assertThat(sum.count()).isEqualTo(all.size());
-            assertThat(ranges).hasSizeLessThanOrEqualTo(UnplacedSessions.RANGES_MAX).allMatch(range -> range.prefix().length() >= 20);
+            assertThat(ranges)
+                    .hasSizeLessThanOrEqualTo(UnplacedSessions.RANGES_MAX)
+                    .allMatch(range -> range.prefix().length() >= 20);
             assertThat(all)
                     .allMatch(each -> ranges.stream()
-                            .anyMatch(range -> range.space().equals(each.space()) && range.prefix().contains(each.prefix())));
+                            .anyMatch(range -> range.space().equals(each.space())
+                                    && range.prefix().contains(each.prefix())));
         });
     }
 }

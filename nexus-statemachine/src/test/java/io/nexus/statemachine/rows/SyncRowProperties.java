@@ -55,7 +55,8 @@ final class SyncRowProperties {
             List<UnitRange> units = List.of(new UnitRange(first, first + random.nextLong(1L << 31)));
             AwaitedTablesRow row = new AwaitedTablesRow(
                     units,
-                    List.of(new AwaitedTablesRow.Awaited(new SyncRow.Key("bng-1", random.nextLong()), number(random), units)));
+                    List.of(new AwaitedTablesRow.Awaited(
+                            new SyncRow.Key("bng-1", random.nextLong()), number(random), units)));
             assertDecodes(row, row.encode(), AwaitedTablesRow::decode, random);
         });
     }
@@ -78,7 +79,12 @@ final class SyncRowProperties {
                         endings.subList(0, random.nextInt(3)),
                         random.nextBoolean()
                                 ? null
-                                : new SyncCommand.Details(random.nextBoolean(), random.nextInt(999), random.nextInt(999), List.of(1, 7), List.of(2)));
+                                : new SyncCommand.Details(
+                                        random.nextBoolean(),
+                                        random.nextInt(999),
+                                        random.nextInt(999),
+                                        List.of(1, 7),
+                                        List.of(2)));
                 assertDecodes(
                         outcome,
                         OutcomeCodec.encode(outcome),
@@ -113,7 +119,12 @@ final class SyncRowProperties {
                 number(random),
                 new SyncRow.Differences(number(random), number(random), number(random)),
                 isLevel5
-                        ? new TableContent(set(random), random.nextLong(), number(random), number(random), new RandomModel(random).unplacedSessions())
+                        ? new TableContent(
+                                set(random),
+                                random.nextLong(),
+                                number(random),
+                                number(random),
+                                new RandomModel(random).unplacedSessions())
                         : TableContent.NONE);
     }
 

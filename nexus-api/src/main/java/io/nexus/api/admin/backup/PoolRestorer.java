@@ -238,8 +238,9 @@ public final class PoolRestorer {
                 ? FeatureLevel.BASE
                 : rows.stream().mapToInt(PoolRestorer::unstatedLevel).max().orElse(FeatureLevel.BASE);
         if (required > router.featureLevel()) {
-            return CompletableFuture.failedFuture(Problem.upgradeRequired("This backup", required, router.featureLevel())
-                    .exception());
+            return CompletableFuture.failedFuture(
+                    Problem.upgradeRequired("This backup", required, router.featureLevel())
+                            .exception());
         }
         PoolEntry target = mapping.target();
         RowTranslator translator = new RowTranslator(mapping.source(), target);

@@ -167,7 +167,12 @@ final class SyncLoop {
             LOG.log(
                     Level.WARNING,
                     "Nexus could not place %d of the sessions in a page of %s, such as that of %s on %s (%s), so the table does not keep their addresses."
-                            .formatted(result.getUnplaced(), plainCall.getGatewayId(), first.getSubscriberId(), first.getIp(), first.getReason()));
+                            .formatted(
+                                    result.getUnplaced(),
+                                    plainCall.getGatewayId(),
+                                    first.getSubscriberId(),
+                                    first.getIp(),
+                                    first.getReason()));
         }
     }
 

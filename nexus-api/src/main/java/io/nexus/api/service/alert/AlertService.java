@@ -97,8 +97,8 @@ public final class AlertService {
                 .toList();
         List<BngStatus> bngs = isUnlimited || caller.mayRead ? sources.bngs.recent(context.scope()) : List.of();
 
-        List<Alert> alerts = new ArrayList<>(CapacityAlerts.of(
-                context, groups, sources.reservedRoom, sources.overdueLeases, bngs, response));
+        List<Alert> alerts = new ArrayList<>(
+                CapacityAlerts.of(context, groups, sources.reservedRoom, sources.overdueLeases, bngs, response));
         FullOldShares.find(
                         Capacity.all(context.directory(), groups),
                         sources.reservedRoom.oldShares(),

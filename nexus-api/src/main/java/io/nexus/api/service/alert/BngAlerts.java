@@ -107,11 +107,11 @@ final class BngAlerts {
                     .build();
         }
         if (bng.isOnApi()) {
-            return alert.setAdvice(
-                            advice + " Another BNG has the same id, so release this one pool by pool." + caution)
+            return alert.setAdvice(advice + " Another BNG has the same id, so release this one pool by pool." + caution)
                     .addAllCommands(bng.pools().stream()
                             .limit(COMMANDS_MAX)
-                            .map(part -> releaseIfSilent(label, part.pool().spec().id()))
+                            .map(part ->
+                                    releaseIfSilent(label, part.pool().spec().id()))
                             .toList())
                     .build();
         }

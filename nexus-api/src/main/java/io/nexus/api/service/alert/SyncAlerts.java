@@ -37,7 +37,8 @@ final class SyncAlerts {
         }
         if (bng.sync().isTableOverdue()) {
             alerts.add(warning(AlertKind.BNG_TABLE_OVERDUE, label, name + " calls, but completes no session table")
-                    .setAdvice("Nexus has been asking for its table since " + time(bng.sync().overdueSinceMillis())
+                    .setAdvice("Nexus has been asking for its table since "
+                            + time(bng.sync().overdueSinceMillis())
                             + ". Until one is complete, the BNG gets no order to end a session, lost releases are not"
                             + " repaired, and pools may wait for it. If Nexus refuses a page, the node that the BNG"
                             + " calls logs the error as \"Refused a page\". Otherwise, look at the BNG's own log.")
@@ -57,7 +58,10 @@ final class SyncAlerts {
 
     private static Alert poolWithoutCalls(BngStatus.InPool part, String name, String label) {
         String pool = part.pool().spec().id();
-        return warning(AlertKind.BNG_SESSIONS_UNPROTECTED, label, "The calls of " + name + " no longer reach pool " + pool)
+        return warning(
+                        AlertKind.BNG_SESSIONS_UNPROTECTED,
+                        label,
+                        "The calls of " + name + " no longer reach pool " + pool)
                 .setAdvice("The BNG keeps " + BngAlerts.holdings(part.leases(), part.kept())
                         + " there. After silent_bng_max without a call, other subscribers can get these addresses. If the"
                         + " pool has left the scope of the BNG's key, put it back on its ISP or pool group, and drain it"

@@ -51,7 +51,8 @@ final class WithheldAddresses {
             }
         }
         if (causes.size() > waits) {
-            causes.add("Release a BNG only if its sessions have ended: the release also frees addresses that are in use.");
+            causes.add(
+                    "Release a BNG only if its sessions have ended: the release also frees addresses that are in use.");
         }
         return causes.isEmpty()
                 ? alert

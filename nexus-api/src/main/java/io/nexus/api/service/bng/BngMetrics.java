@@ -35,7 +35,9 @@ final class BngMetrics {
     private void registerAll() {
         meters.family(MetricNames.BNGS, samples -> {
             for (State state : State.values()) {
-                long count = survey.get().stream().filter(bng -> bng.state() == state).count();
+                long count = survey.get().stream()
+                        .filter(bng -> bng.state() == state)
+                        .count();
                 samples.add((double) count, "state", state.name().toLowerCase(Locale.ROOT));
             }
         });
@@ -48,7 +50,9 @@ final class BngMetrics {
         count(MetricNames.BNG_LEASES, BngStatus::leases);
         count(MetricNames.BNG_KEPT, BngStatus::kept);
         count(MetricNames.BNG_UNPLACED, bng -> bng.sync().table().unplacedServed());
-        count(MetricNames.BNG_POOLS_WITHOUT_CALLS, bng -> bng.api().poolsWithoutCalls().size());
+        count(
+                MetricNames.BNG_POOLS_WITHOUT_CALLS,
+                bng -> bng.api().poolsWithoutCalls().size());
         family(MetricNames.BNG_LAST_REPORT, bng -> bng.reportedAtMillis() / 1e3, Math::min);
     }
 

@@ -79,7 +79,9 @@ public final class BngSurvey {
         BngSurvey survey = new BngSurvey();
         Map<Bng, GatewayIdSurvey> gatewayIds = new HashMap<>();
         for (SyncCaller caller : callers) {
-            gatewayIds.computeIfAbsent(Bng.ofApi(caller.key().gateway()), absent -> new GatewayIdSurvey()).add(caller);
+            gatewayIds
+                    .computeIfAbsent(Bng.ofApi(caller.key().gateway()), absent -> new GatewayIdSurvey())
+                    .add(caller);
         }
         List<PoolEntry> byId = pools.stream()
                 .sorted(Comparator.comparing(pool -> pool.spec().id()))
@@ -90,7 +92,9 @@ public final class BngSurvey {
             for (BngRow row : directory.bngsIn(pool.instance())) {
                 Row found = new Row(pool, rank, row, asOfMillis);
                 if (found.isOnApi()) {
-                    gatewayIds.computeIfAbsent(row.bng(), absent -> new GatewayIdSurvey()).add(found);
+                    gatewayIds
+                            .computeIfAbsent(row.bng(), absent -> new GatewayIdSurvey())
+                            .add(found);
                 } else {
                     survey.add(found);
                 }

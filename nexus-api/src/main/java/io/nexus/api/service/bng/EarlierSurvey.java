@@ -14,7 +14,9 @@ public final class EarlierSurvey {
     public EarlierSurvey(List<BngStatus> bngs) {
         for (BngStatus bng : bngs) {
             bng.identities()
-                    .forEach(identity -> byIdentity.computeIfAbsent(identity, absent -> new ArrayList<>()).add(bng));
+                    .forEach(identity -> byIdentity
+                            .computeIfAbsent(identity, absent -> new ArrayList<>())
+                            .add(bng));
         }
     }
 
@@ -27,7 +29,8 @@ public final class EarlierSurvey {
                 .flatMap(identity -> byIdentity.getOrDefault(identity, List.of()).stream())
                 .toList();
         return named.stream()
-                .filter(earlier -> !bng.isOnApi() || earlier.api().tenant() == bng.api().tenant())
+                .filter(earlier ->
+                        !bng.isOnApi() || earlier.api().tenant() == bng.api().tenant())
                 .findFirst()
                 .or(() -> named.stream()
                         .filter(earlier -> earlier.pools().stream().anyMatch(part -> bng.in(part.pool()) != null))

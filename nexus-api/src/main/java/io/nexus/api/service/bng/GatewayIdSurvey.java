@@ -43,7 +43,8 @@ final class GatewayIdSurvey {
     List<Member> members(List<PoolEntry> pools, Scope reader) {
         callers.sort(Comparator.comparingLong(caller -> -caller.status().calledAtMillis()));
         Map<Long, List<Row>> byTenant = new TreeMap<>();
-        rows.forEach(row -> byTenant.computeIfAbsent(tenantOf(row), absent -> new ArrayList<>()).add(row));
+        rows.forEach(row -> byTenant.computeIfAbsent(tenantOf(row), absent -> new ArrayList<>())
+                .add(row));
         for (SyncCaller caller : callers) {
             if (caller.status().isCalling() && isVisible(caller, reader)) {
                 byTenant.putIfAbsent(caller.key().tenant(), List.of());
@@ -85,7 +86,9 @@ final class GatewayIdSurvey {
         Stream<PoolEntry> foreign = rows.stream()
                 .filter(row -> callers.stream()
                         .anyMatch(caller -> caller.reaches(row.pool())
-                                && row.value().onApi().belongsToOtherThan(caller.key().tenant())))
+                                && row.value()
+                                        .onApi()
+                                        .belongsToOtherThan(caller.key().tenant())))
                 .map(Row::pool);
         return Stream.concat(foreign, callers.size() > 1 ? pools.stream().filter(this::hasRivals) : Stream.empty())
                 .distinct()
@@ -93,9 +96,11 @@ final class GatewayIdSurvey {
     }
 
     private boolean hasRivals(PoolEntry pool) {
-        List<SyncCaller> reaching = callers.stream().filter(caller -> caller.reaches(pool)).toList();
+        List<SyncCaller> reaching =
+                callers.stream().filter(caller -> caller.reaches(pool)).toList();
         return reaching.stream()
-                .anyMatch(one -> reaching.stream().anyMatch(other -> !other.key().equals(one.key()) && one.overlaps(other)));
+                .anyMatch(one ->
+                        reaching.stream().anyMatch(other -> !other.key().equals(one.key()) && one.overlaps(other)));
     }
 
     private Member member(long tenant, List<Row> own, List<PoolEntry> duplicated, Scope reader) {
@@ -122,7 +127,9 @@ final class GatewayIdSurvey {
         long calledAtMillis = Math.min(sync.calledAtMillis(), row.asOfMillis());
         return sync.isCalling()
                 && value.leases() + value.onApi().kept() > 0
-                && calledAtMillis - Math.max(value.reportedAtMillis(), value.heard().untilMillis())
+                && calledAtMillis
+                                - Math.max(
+                                        value.reportedAtMillis(), value.heard().untilMillis())
                         > SyncStatus.SILENCE_MILLIS;
     }
 

@@ -417,7 +417,8 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
                 case RowKeys.LEARNING ->
                     learning.compute(instance, (same, before) -> value == null ? null : LearningRow.decode(value));
                 case RowKeys.AWAITED_TABLES ->
-                    awaitedTables.compute(instance, (same, before) -> value == null ? null : AwaitedTablesRow.decode(value));
+                    awaitedTables.compute(
+                            instance, (same, before) -> value == null ? null : AwaitedTablesRow.decode(value));
                 case RowKeys.SYNC -> unplaced.apply(segment, key, value);
                 case RowKeys.RESERVATION -> reservations.apply(key, value);
                 case RowKeys.BNG -> bngs.apply(key, value);

@@ -40,7 +40,9 @@ final class UnplacedDirectory {
         rows.values().forEach(each -> byBng.merge(each.bng, each.sessions, UnplacedSessions::plus));
         return byBng.entrySet().stream()
                 .map(each -> new SyncCommand.Lister(
-                        each.getKey().gateway(), each.getKey().tenant(), each.getValue().overlapping(pool)))
+                        each.getKey().gateway(),
+                        each.getKey().tenant(),
+                        each.getValue().overlapping(pool)))
                 .filter(lister -> !lister.prefixes().isEmpty())
                 .limit(SyncCommand.OpenPoolAwaiting.LISTERS_MAX)
                 .toList();

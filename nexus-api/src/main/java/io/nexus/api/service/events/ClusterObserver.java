@@ -204,7 +204,8 @@ public final class ClusterObserver {
                         isSilent ? " is silent, so " + bng.effectOfSilence() + "." : " reports again.");
             }
             if (before != null && bng.sync().hasShrunkSince(before.sync())) {
-                // The BNG may have no pool left. The message has no count, because tenants that share the BNG see it too.
+                // The BNG may have no pool left. The message has no count, because tenants that share the BNG see it
+                // too.
                 addAboutBng(
                         EventKind.BNG_TABLE_SHRANK,
                         before,

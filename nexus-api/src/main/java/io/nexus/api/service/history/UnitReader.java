@@ -243,7 +243,11 @@ public final class UnitReader {
                 claimant,
                 description.sinceMillis,
                 description.untilMillis,
-                description.explanation + block + overridden + describeStatic(reservation) + describeWait(pool, unit, effective),
+                description.explanation
+                        + block
+                        + overridden
+                        + describeStatic(reservation)
+                        + describeWait(pool, unit, effective),
                 description.suspect);
     }
 
@@ -391,7 +395,8 @@ public final class UnitReader {
                 + (bng.isEmpty() ? "" : " at " + bng)
                 + "; the lease ended because " + inference;
         if (reservedUntil == Claim.SYNCHRONIZED) {
-            List<Claim> keeping = former.claims().all().stream().filter(Claim::isSynchronized).toList();
+            List<Claim> keeping =
+                    former.claims().all().stream().filter(Claim::isSynchronized).toList();
             return new Description(
                     State.SUSPECT,
                     former.holder(),

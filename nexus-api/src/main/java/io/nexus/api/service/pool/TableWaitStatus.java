@@ -40,7 +40,10 @@ public final class TableWaitStatus {
                 .sum();
         return TableWait.newBuilder()
                 .setAddresses(addresses)
-                .setSinceMs(row.bngs().stream().mapToLong(Awaited::sinceMillis).min().orElseThrow())
+                .setSinceMs(row.bngs().stream()
+                        .mapToLong(Awaited::sinceMillis)
+                        .min()
+                        .orElseThrow())
                 .addAllBngs(names)
                 .setSummary((addresses == 1 ? "1 new address waits" : addresses + " new addresses wait")
                         + " for the session table of " + describe(names) + ", whose sessions may use some of them.")
@@ -72,7 +75,10 @@ public final class TableWaitStatus {
             for (PoolEntry pool : pools.all()) {
                 TableWait wait = of(pool, pools, Scope.ALL);
                 if (wait != null) {
-                    samples.add(Math.max(0, clock.millis() - wait.getSinceMs()) / 1e3, "pool", pool.spec().id());
+                    samples.add(
+                            Math.max(0, clock.millis() - wait.getSinceMs()) / 1e3,
+                            "pool",
+                            pool.spec().id());
                 }
             }
         });

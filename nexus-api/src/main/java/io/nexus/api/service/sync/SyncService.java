@@ -125,7 +125,8 @@ public final class SyncService {
                         SyncGatewayResponse.Builder response = merge(answers, context);
                         if (page != null && level == FeatureLevel.LEVEL_5) {
                             response.setResult(page.results()
-                                    .complete(answers.stream().collect(Collectors.toMap(Answer::segment, Answer::outcome))));
+                                    .complete(answers.stream()
+                                            .collect(Collectors.toMap(Answer::segment, Answer::outcome))));
                         }
                         return response.build();
                     });

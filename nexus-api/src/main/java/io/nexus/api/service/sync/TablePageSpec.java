@@ -119,7 +119,10 @@ final class TablePageSpec {
             possible.forEach(each -> outside.add(new UnplacedSessions.Range(each, address)));
             boolean wasServed = namesKnownPool
                     || session.getGeneration() != 0
-                    || possible.stream().anyMatch(each -> !context.directory().everOverlapping(each, address).isEmpty());
+                    || possible.stream()
+                            .anyMatch(each -> !context.directory()
+                                    .everOverlapping(each, address)
+                                    .isEmpty());
             leaveUnplaced(session, holder, PageResults.Reason.NO_POOL, wasServed);
             return;
         } else if (!context.scope().allowsRealm(Ids.realm(holder.subscriber()))) {

@@ -132,7 +132,9 @@ final class SyncingGatewayTest {
                     .answer(response()
                             .setResult(TablePageResult.newBuilder()
                                     .setUnplaced(2)
-                                    .addUnplacedSessions(UnplacedSession.newBuilder().setIp("10.0.0.2").setReason("NO_POOL")))
+                                    .addUnplacedSessions(UnplacedSession.newBuilder()
+                                            .setIp("10.0.0.2")
+                                            .setReason("NO_POOL")))
                             .build());
 
             assertThat(messages.take()).contains("could not place 2 ", "10.0.0.2 (NO_POOL)");

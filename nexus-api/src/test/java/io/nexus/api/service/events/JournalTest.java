@@ -184,7 +184,12 @@ final class JournalTest {
         List<BngStatus.InPool> pools =
                 List.of(new BngStatus.InPool(Objects.requireNonNull(local.directory.byId("a")), 1, 0, 0, 0, 0, 0));
         world.bngs = List.of(new BngStatus(
-                List.of(Bng.named("edge")), BngStatus.State.SILENT, pools, BngEvidence.NONE, SyncStatus.NONE, ApiUse.NONE));
+                List.of(Bng.named("edge")),
+                BngStatus.State.SILENT,
+                pools,
+                BngEvidence.NONE,
+                SyncStatus.NONE,
+                ApiUse.NONE));
         world.writeObstacles = List.of("cut off");
         assertThat(observe()).isEmpty();
         world.writeObstacles = List.of();
@@ -192,7 +197,12 @@ final class JournalTest {
         restart(new EventFile(directory.resolve("events")));
         assertThat(observe()).singleElement().asString().startsWith("Node n1 started");
         world.bngs = List.of(new BngStatus(
-                List.of(Bng.named("edge")), BngStatus.State.REPORTING, pools, BngEvidence.NONE, SyncStatus.NONE, ApiUse.NONE));
+                List.of(Bng.named("edge")),
+                BngStatus.State.REPORTING,
+                pools,
+                BngEvidence.NONE,
+                SyncStatus.NONE,
+                ApiUse.NONE));
         assertThat(observe()).containsExactly("BNG edge reports again.");
     }
 

@@ -182,7 +182,8 @@ final class InboundLimitsTest extends GrpcFixture {
         CompletableFuture<Boolean> preparing = new CompletableFuture<>();
         CompletableFuture<Boolean> resume = new CompletableFuture<>();
         opened.add(() -> resume.complete(false));
-        cluster.router.fail(command -> // runs on the thread that submits the command
+        cluster.router.fail(
+                command -> // runs on the thread that submits the command
                 command instanceof SyncCommand.Call && preparing.complete(true) && resume.join());
         Future<SyncGatewayResponse> waiting =
                 SyncServiceGrpc.newFutureStub(channel).syncGateway(page);

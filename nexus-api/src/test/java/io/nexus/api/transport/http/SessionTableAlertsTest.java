@@ -61,7 +61,9 @@ final class SessionTableAlertsTest {
         own.sendTable(BOB);
         nexus.pass(20, tenant, own);
         assertThat(nexus.alert("BNG_DUPLICATE_ID")).contains("in pool homes", "its own gateway id");
-        assertThat(nexus.getAsTenant("homes", "alerts")).contains("BNG_DUPLICATE_ID").doesNotContain("flats");
+        assertThat(nexus.getAsTenant("homes", "alerts"))
+                .contains("BNG_DUPLICATE_ID")
+                .doesNotContain("flats");
         assertThat(nexus.getAsTenant("flats", "alerts")).doesNotContain("BNG_DUPLICATE_ID");
 
         nexus.pass(70, own);

@@ -24,7 +24,9 @@ record SyncCaller(LocalCluster cluster, String gateway, String process, Scope sc
 
     private SyncGatewayResponse send(SyncGatewayRequest.Builder request) {
         return cluster.sync
-                .sync(request.setGatewayId(gateway).setProcessId(process).build(), cluster.contexts.create(scope, LocalCluster.deadlineNanos()))
+                .sync(
+                        request.setGatewayId(gateway).setProcessId(process).build(),
+                        cluster.contexts.create(scope, LocalCluster.deadlineNanos()))
                 .join();
     }
 

@@ -58,7 +58,8 @@ final class SyncOperator implements AutoCloseable {
     /** Returns a BNG whose key has these pools or groups, or no scope if there are none. */
     Caller bng(String id, String... pools) {
         LocalCluster cluster = http.cluster;
-        return new Caller(id, Scope.of(limits(pools), cluster.directory, cluster.catalogueDirectory.catalogueDirectory()));
+        return new Caller(
+                id, Scope.of(limits(pools), cluster.directory, cluster.catalogueDirectory.catalogueDirectory()));
     }
 
     private static Limits limits(String... pools) {

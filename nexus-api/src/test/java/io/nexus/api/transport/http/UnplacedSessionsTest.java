@@ -64,7 +64,8 @@ final class UnplacedSessionsTest {
         node.create(ClaimFixture.Layout.POOL, FeatureLevel.LEVEL_5);
         node.http.pool("own", "10.5.0.0/28");
 
-        TablePageResult result = scopedTo("own").list(session("ann", "p", "10.0.0.3")).getResult();
+        TablePageResult result =
+                scopedTo("own").list(session("ann", "p", "10.0.0.3")).getResult();
 
         assertThat(result.getUnplacedSessions(0).getReason()).isEqualTo("NO_POOL");
         assertThat(node.fill(16)).hasSize(16);
@@ -84,7 +85,8 @@ final class UnplacedSessionsTest {
             return;
         }
         assertThat(login("p")).isEqualTo("SEGMENT_RECOVERING");
-        assertThat(ClaimFixture.result(() -> node.anonymous.allocate(node.anonymous.request("joe").setIp("10.0.0.20"))))
+        assertThat(ClaimFixture.result(() ->
+                        node.anonymous.allocate(node.anonymous.request("joe").setIp("10.0.0.20"))))
                 .isEqualTo("SEGMENT_RECOVERING");
         assertThat(bng.call().getTableWanted()).isTrue();
         assertThat(bng.list(OUTSIDE).getResult().getAdded()).isOne();
@@ -94,14 +96,20 @@ final class UnplacedSessionsTest {
     @Test
     void grownPool_keepsServingItsEarlierAddresses_andImports() {
         node.create(ClaimFixture.Layout.POOL, FeatureLevel.LEVEL_5);
-        List<Allocation> all = IntStream.range(0, 16).mapToObj(i -> node.second.allocate("s" + i)).toList();
+        List<Allocation> all = IntStream.range(0, 16)
+                .mapToObj(i -> node.second.allocate("s" + i))
+                .toList();
         bng.list(OUTSIDE);
         change("{\"cidr\":\"10.0.0.0/27\"}");
 
         node.second.release(all.get(3));
 
-        assertThat(node.second.allocate("newcomer").getIp()).isEqualTo(all.get(3).getIp());
-        assertThat(node.anonymous.allocate(node.anonymous.request("joe").setIp("10.0.0.20").setImported(true)).getIp())
+        assertThat(node.second.allocate("newcomer").getIp())
+                .isEqualTo(all.get(3).getIp());
+        assertThat(node.anonymous
+                        .allocate(
+                                node.anonymous.request("joe").setIp("10.0.0.20").setImported(true))
+                        .getIp())
                 .isEqualTo("10.0.0.20");
     }
 
@@ -138,20 +146,27 @@ final class UnplacedSessionsTest {
     @Test
     void newPoolInAnySegment_waitsEvenBeforeTheBngsKeyReachesIt() {
         node.create(ClaimFixture.Layout.POOL, FeatureLevel.LEVEL_5);
-        List<Allocation> sessions =
-                IntStream.range(0, 6).mapToObj(i -> session("s" + i, "new" + i, "10.7." + i + ".5")).toList();
+        List<Allocation> sessions = IntStream.range(0, 6)
+                .mapToObj(i -> session("s" + i, "new" + i, "10.7." + i + ".5"))
+                .toList();
         scopedTo("p").list(sessions.toArray(Allocation[]::new));
 
         IntStream.range(0, 6).forEach(i -> node.http.pool("new" + i, "10.7." + i + ".0/28"));
 
         assertThat(sessions).allMatch(each -> login(each.getPoolId()).equals("SEGMENT_RECOVERING"));
-        assertThat(node.cluster.directory.all().stream().map(PoolEntry::segment).distinct()).hasSizeGreaterThan(1);
+        assertThat(node.cluster.directory.all().stream().map(PoolEntry::segment).distinct())
+                .hasSizeGreaterThan(1);
     }
 
     @Test
     void newPoolOfAnotherRangeOrSpace_doesNotWait() {
         node.create(ClaimFixture.Layout.POOL, FeatureLevel.LEVEL_5);
-        scopedTo("p").list(session("ann", "lost", "10.7.0.5").toBuilder().setSpace("blue").build(), OUTSIDE);
+        scopedTo("p")
+                .list(
+                        session("ann", "lost", "10.7.0.5").toBuilder()
+                                .setSpace("blue")
+                                .build(),
+                        OUTSIDE);
 
         node.http.pool("elsewhere", "10.8.0.0/28");
         node.http.pool("blue", "10.7.0.0/28", "\"space\":\"blue\"");
@@ -181,7 +196,8 @@ final class UnplacedSessionsTest {
     }
 
     private String login(String pool) {
-        return ClaimFixture.result(() -> node.second.allocate(node.second.request("bob").setPoolId(pool)));
+        return ClaimFixture.result(
+                () -> node.second.allocate(node.second.request("bob").setPoolId(pool)));
     }
 
     private void change(String fields) {
@@ -189,6 +205,11 @@ final class UnplacedSessionsTest {
     }
 
     private static Allocation session(String subscriber, String pool, String ip) {
-        return Allocation.newBuilder().setSubscriberId(subscriber).setPoolId(pool).setIp(ip).setGeneration(1).build();
+        return Allocation.newBuilder()
+                .setSubscriberId(subscriber)
+                .setPoolId(pool)
+                .setIp(ip)
+                .setGeneration(1)
+                .build();
     }
 }

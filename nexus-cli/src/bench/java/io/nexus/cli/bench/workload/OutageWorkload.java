@@ -28,7 +28,8 @@ final class OutageWorkload implements Workload {
     private static final LoadModel.Open DEFAULT_LOGINS = new LoadModel.Open(200, 1_024);
 
     /** Long enough for every segment to ask every BNG for its table. */
-    private static final Duration OUTAGE = Duration.ofMillis(SyncCommand.OUTAGE_MILLIS).plusSeconds(5);
+    private static final Duration OUTAGE =
+            Duration.ofMillis(SyncCommand.OUTAGE_MILLIS).plusSeconds(5);
 
     private static final Duration TABLES_TIMEOUT = Duration.ofMinutes(10);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);

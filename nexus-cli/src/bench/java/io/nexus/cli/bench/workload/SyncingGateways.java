@@ -66,22 +66,23 @@ final class SyncingGateways implements AutoCloseable {
                 .setSubscriberId(ledger.markUsed(subscriber))
                 .setPoolId(ledger.pool())
                 .build();
-        var unused = gateways.get((subscriber + pool) % size()).allocate(request).whenComplete((outcome, thrown) -> {
-            String failure = thrown == null ? failureOf(outcome) : FailureReason.of(thrown);
-            if (failure == null) {
-                ledger.recordAllocation(subscriber, outcome.value().allocation());
-                ticket.succeeded(0);
-            } else {
-                ticket.failed(0, failure.isEmpty() ? "NO_RESPONSE" : failure);
-            }
-        });
+        var unused = gateways.get((subscriber + pool) % size())
+                .allocate(request)
+                .whenComplete((outcome, thrown) -> {
+                    String failure = thrown == null ? failureOf(outcome) : FailureReason.of(thrown);
+                    if (failure == null) {
+                        ledger.recordAllocation(subscriber, outcome.value().allocation());
+                        ticket.succeeded(0);
+                    } else {
+                        ticket.failed(0, failure.isEmpty() ? "NO_RESPONSE" : failure);
+                    }
+                });
     }
 
     private static @Nullable String failureOf(Outcome<?> outcome) {
         return outcome instanceof Outcome.Success
                 ? null
-                : outcome.fold(
-                        value -> "", Outcome.Rejected::reason, Outcome.NotDone::reason, Outcome.Unknown::reason);
+                : outcome.fold(value -> "", Outcome.Rejected::reason, Outcome.NotDone::reason, Outcome.Unknown::reason);
     }
 
     /**

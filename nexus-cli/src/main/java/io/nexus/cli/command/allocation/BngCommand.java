@@ -61,7 +61,8 @@ public final class BngCommand {
                 return response.getTotal();
             }
             print(response.getBngsList());
-            if (response.getExpirySuspended() && !response.getBngsList().stream().allMatch(BngMapper::isOnApi)) {
+            if (response.getExpirySuspended()
+                    && !response.getBngsList().stream().allMatch(BngMapper::isOnApi)) {
                 server.print(
                         "warning: a node is down or drops reports, so silence ends no session until a lease time after its recovery or removal.");
             }

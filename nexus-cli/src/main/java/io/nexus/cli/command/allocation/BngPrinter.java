@@ -171,12 +171,11 @@ record BngPrinter(ServerOptions server) {
         bng.getIdentitiesList().stream().skip(1).forEach(identity -> table.row("also known as", describe(identity)));
         table.row("state", state(bng)).row(isOnApi(bng) ? "last call" : "last report", time(bng.getLastReportMs()));
         if (!isOnApi(bng)) {
-            table.row(
-                            "expected interval",
-                            interval(bng.getRequestedIntervalSeconds()) + " (a third of the lease time)")
+            table.row("expected interval", interval(bng.getRequestedIntervalSeconds()) + " (a third of the lease time)")
                     .row("observed interval", interval(bng.getObservedIntervalSeconds()));
         } else if (!synchronizes(bng) && bng.getRequestedIntervalSeconds() > 0) {
-            table.row("renewals due", "every " + interval(bng.getRequestedIntervalSeconds()) + " (half the lease time)");
+            table.row(
+                    "renewals due", "every " + interval(bng.getRequestedIntervalSeconds()) + " (half the lease time)");
         }
         table.row("sessions", "about " + bng.getSessions())
                 .row("leases", bng.getLeases() + " in all pools")
@@ -232,7 +231,8 @@ record BngPrinter(ServerOptions server) {
     }
 
     private static Table apiPools(BngStatus bng) {
-        Table table = new Table("POOL", "LEASES", "CONFLICTS", "LAST CALL", synchronizes(bng) ? "KEPT" : "RENEWALS DUE");
+        Table table =
+                new Table("POOL", "LEASES", "CONFLICTS", "LAST CALL", synchronizes(bng) ? "KEPT" : "RENEWALS DUE");
         for (BngPool pool : bng.getPoolsList()) {
             table.row(
                     pool.getPoolId(),
@@ -278,7 +278,9 @@ record BngPrinter(ServerOptions server) {
             warnings.add(name(bng) + " has completed no table since Nexus asked for one at "
                     + time(sync.getOverdueSinceMs()) + "; see `nexus alerts`.");
         }
-        return warnings.stream().map(text -> "warning: " + TerminalText.escape(text)).toList();
+        return warnings.stream()
+                .map(text -> "warning: " + TerminalText.escape(text))
+                .toList();
     }
 
     private static String name(BngStatus bng) {

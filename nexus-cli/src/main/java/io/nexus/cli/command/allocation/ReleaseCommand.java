@@ -170,7 +170,8 @@ public final class ReleaseCommand implements Callable<Integer> {
         }
         // Another BNG with the same id does not matter to the release of a pool in which it has no address.
         List<BngStatus> inPool = found.getBngsList().stream()
-                .filter(bng -> bng.getPoolsList().stream().anyMatch(each -> each.getPoolId().equals(pool)))
+                .filter(bng -> bng.getPoolsList().stream()
+                        .anyMatch(each -> each.getPoolId().equals(pool)))
                 .toList();
         List<BngStatus> meant = inPool.isEmpty() ? found.getBngsList() : inPool;
         if (found.getTotal() > found.getBngsCount()
@@ -224,7 +225,9 @@ public final class ReleaseCommand implements Callable<Integer> {
             server.show(poolTable(response));
         }
         server.print("Released " + Plurals.count(response.getReleased(), "allocation") + " of BNG " + bngId
-                + (kept == 0 ? "" : ", and " + kept + (kept == 1 ? " address" : " addresses") + " that it kept without a lease")
+                + (kept == 0
+                        ? ""
+                        : ", and " + kept + (kept == 1 ? " address" : " addresses") + " that it kept without a lease")
                 + ".");
         if (response.getReleased() + kept > 0) {
             server.print("warning: a session that is still up keeps using its address, which Nexus may give to another"
@@ -235,7 +238,9 @@ public final class ReleaseCommand implements Callable<Integer> {
 
     private static Table poolTable(ReleaseGatewayResponse response) {
         boolean hasKept = response.getKeptReleased() > 0;
-        Table table = hasKept ? new Table("POOL", "RELEASED", "WITHOUT LEASE", "TOKEN") : new Table("POOL", "RELEASED", "TOKEN");
+        Table table = hasKept
+                ? new Table("POOL", "RELEASED", "WITHOUT LEASE", "TOKEN")
+                : new Table("POOL", "RELEASED", "TOKEN");
         for (PoolRelease result : response.getPoolsList()) {
             if (hasKept) {
                 table.row(result.getPoolId(), result.getReleased(), result.getKeptReleased(), result.getToken());

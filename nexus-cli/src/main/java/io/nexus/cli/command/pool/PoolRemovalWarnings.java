@@ -33,10 +33,14 @@ final class PoolRemovalWarnings {
      * @param remaining the pools and pool groups that the ISP will have
      */
     static List<String> ofIsp(ServerOptions server, String id, List<String> remaining) {
-        return read(server, "ISP " + id, remaining, client -> await(client.catalogue().listIsps()).getIspsList().stream()
-                .filter(isp -> isp.getId().equals(id))
-                .flatMap(isp -> isp.getPoolsList().stream())
-                .toList());
+        return read(
+                server,
+                "ISP " + id,
+                remaining,
+                client -> await(client.catalogue().listIsps()).getIspsList().stream()
+                        .filter(isp -> isp.getId().equals(id))
+                        .flatMap(isp -> isp.getPoolsList().stream())
+                        .toList());
     }
 
     /** Like {@link #ofIsp}, for a pool group. */
@@ -54,11 +58,14 @@ final class PoolRemovalWarnings {
                 return List.of();
             }
             List<String> warnings = new ArrayList<>();
-            synchronizingBngs(client, removed).forEach((pool, names) -> warnings.add("pool " + pool + " has left "
-                    + owner + ", but has sessions of BNGs that synchronize: " + TerminalText.escape(String.join(", ", names))
-                    + ". If their keys had the pool only through " + owner + ", their calls no longer keep those"
-                    + " addresses, which other subscribers can get after silent_bng_max. In that case, put the pool back"
-                    + " and drain it first."));
+            synchronizingBngs(client, removed)
+                    .forEach((pool, names) -> warnings.add("pool " + pool + " has left "
+                            + owner + ", but has sessions of BNGs that synchronize: "
+                            + TerminalText.escape(String.join(", ", names))
+                            + ". If their keys had the pool only through " + owner
+                            + ", their calls no longer keep those"
+                            + " addresses, which other subscribers can get after silent_bng_max. In that case, put the pool back"
+                            + " and drain it first."));
             return warnings;
         } catch (NexusClientException | CommandException e) {
             return List.of(); // the change itself reports a fault of the cluster, and an older node lacks these lists
@@ -83,13 +90,15 @@ final class PoolRemovalWarnings {
             synchronizing(client, name).stream()
                     .flatMap(bng -> bng.getPoolsList().stream())
                     .filter(part -> pools.contains(part.getPoolId()) && part.getLeases() + part.getKept() > 0)
-                    .forEach(part -> byPool.computeIfAbsent(part.getPoolId(), absent -> new TreeSet<>()).add(name));
+                    .forEach(part -> byPool.computeIfAbsent(part.getPoolId(), absent -> new TreeSet<>())
+                            .add(name));
         }
         return byPool;
     }
 
     private static List<BngStatus> synchronizing(NexusClient client, String name) {
-        ListBngsRequest request = ListBngsRequest.newBuilder().setNameOrAddress(name).build();
+        ListBngsRequest request =
+                ListBngsRequest.newBuilder().setNameOrAddress(name).build();
         return await(client.listBngs(request)).getBngsList().stream()
                 .filter(bng -> bng.getSynchronizes() || bng.hasSync())
                 .toList();

@@ -92,8 +92,9 @@ final class PoolRepairCommands {
                 names = "--waive",
                 paramLabel = "BNG",
                 converter = NonEmptyConverter.class,
-                description = "Stop waiting only for the BNG with this name or NAS address. This also applies to new addresses"
-                        + " that wait for its table.")
+                description =
+                        "Stop waiting only for the BNG with this name or NAS address. This also applies to new addresses"
+                                + " that wait for its table.")
         String waived = "";
 
         @Option(names = "--accept-risk", description = "Accept that two sessions may get one address.")

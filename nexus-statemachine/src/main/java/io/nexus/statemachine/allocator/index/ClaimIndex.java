@@ -43,7 +43,9 @@ public final class ClaimIndex {
 
     /** True if the claim depends on its BNG's calls. The others only wait for {@code silent_bng_max}. */
     public static boolean isIndexed(Claim claim) {
-        return (claim.end() == Claim.End.NONE || claim.end() == Claim.End.UNPROVEN_RELEASE || claim.end() == Claim.End.UNLISTED_ONCE)
+        return (claim.end() == Claim.End.NONE
+                        || claim.end() == Claim.End.UNPROVEN_RELEASE
+                        || claim.end() == Claim.End.UNLISTED_ONCE)
                 && !claim.gateway().isEmpty();
     }
 

@@ -237,8 +237,8 @@ public final class RestoreHandler {
                 : row.sinceMillis();
         ReservationRow restored =
                 new ReservationRow(row.claimant(), Math.min(since, now), row.origin(), Math.min(row.usedMillis(), now));
-        boolean isRefused = !write
-                || reserveHandler.restore(pool.plan().prefix(unit), pool, restored) instanceof Rejected;
+        boolean isRefused =
+                !write || reserveHandler.restore(pool.plan().prefix(unit), pool, restored) instanceof Rejected;
         return isRefused ? new Conflict(Why.RESERVED, existing == null ? "" : existing.toString()) : null;
     }
 

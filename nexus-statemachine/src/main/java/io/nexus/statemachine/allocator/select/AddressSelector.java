@@ -135,13 +135,15 @@ public final class AddressSelector {
         if (!lost.isLearning() && !(isFromBng && lost.row().awaitsFirstTables(transaction.clockMillis()))) {
             return false;
         }
-        // A BNG passes on what its client wishes for, as in a DHCPDISCOVER. It has other ways to state a running session.
+        // A BNG passes on what its client wishes for, as in a DHCPDISCOVER. It has other ways to state a running
+        // session.
         boolean isWish = request.isOffer || (isFromBng && transaction.rules().delaysNamedAddresses());
         // The LoginHandler has checked the lease that a login finds.
         boolean isInUse = suspects.isForLogin()
                 ? selected.prospect == Prospect.HELD_ALREADY
                 : request.requestedUnit != UnitBitmap.NONE && !isWish;
-        return !isInUse && lost.isUnverified(transaction.unit(pool, selected.unit).currentRow());
+        return !isInUse
+                && lost.isUnverified(transaction.unit(pool, selected.unit).currentRow());
     }
 
     private Selection selectByRules(PoolState pool, Request request) {

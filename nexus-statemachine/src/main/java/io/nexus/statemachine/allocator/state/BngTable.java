@@ -305,9 +305,13 @@ public final class BngTable {
                             bng.isOnApi() ? index.claims().renewalMillis(bng.name()) : row.requestedMillis(),
                             row.observedMillis(),
                             row.heard(),
-                            rules.tracksPaths() ? row.paths().counted(path -> index.sessionsOn(bng, path)) : row.paths(),
+                            rules.tracksPaths()
+                                    ? row.paths().counted(path -> index.sessionsOn(bng, path))
+                                    : row.paths(),
                             bng.isOnApi() && rules.checksTables()
-                                    ? new BngRow.OnApi(index.claims().countKept(bng.name()), row.onApi().tenants())
+                                    ? new BngRow.OnApi(
+                                            index.claims().countKept(bng.name()),
+                                            row.onApi().tenants())
                                     : row.onApi());
             if (next != null) {
                 load(next);

@@ -272,7 +272,9 @@ public final class ExpiryGuard {
 
     /** Returns how long a BNG that synchronizes has been silent if it last called at this time. */
     public long silentMillis(long calledAtMillis) {
-        return nowMillis - calledAtMillis - (rules().creditsStepsToSilence() ? clockSteps.skippedSince(calledAtMillis) : 0);
+        return nowMillis
+                - calledAtMillis
+                - (rules().creditsStepsToSilence() ? clockSteps.skippedSince(calledAtMillis) : 0);
     }
 
     /** True if a request must leave alone a lease that has passed its deadline. */

@@ -67,8 +67,10 @@ record AwaitedTables(RowOverlay rows, long nowMillis) {
         List<UnitRange> found = new ArrayList<>();
         for (Prefix prefix : filter(prefixes, cidr::overlaps)) {
             for (UnitRange range : pool.plan().units(AddressRange.of(prefix).within(cidr))) {
-                for (UnitRange other : filter(gained, each -> each.first() <= range.last() && range.first() <= each.last())) {
-                    found.add(new UnitRange(Math.max(range.first(), other.first()), Math.min(range.last(), other.last())));
+                for (UnitRange other :
+                        filter(gained, each -> each.first() <= range.last() && range.first() <= each.last())) {
+                    found.add(new UnitRange(
+                            Math.max(range.first(), other.first()), Math.min(range.last(), other.last())));
                 }
             }
         }
@@ -86,7 +88,8 @@ record AwaitedTables(RowOverlay rows, long nowMillis) {
     void onTable(PoolState pool, SyncRow row, RoaringBitmap units) {
         stopAwaiting(pool, each -> {
             boolean hasAll = all(each.listed(), range -> units.contains(range.first(), range.last() + 1));
-            return each.bng().equals(row.key()) && row.tablesAfter(pool.instance(), each.sinceMillis()) >= (hasAll ? 1 : 2);
+            return each.bng().equals(row.key())
+                    && row.tablesAfter(pool.instance(), each.sinceMillis()) >= (hasAll ? 1 : 2);
         });
     }
 

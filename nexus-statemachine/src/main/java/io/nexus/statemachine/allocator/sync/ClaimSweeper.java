@@ -87,7 +87,8 @@ final class ClaimSweeper {
                 pools,
                 cursor,
                 pool -> RoaringBitmap.andNot(
-                        pool.bngs().claims().unitsOf(table.gateway), table.listed.units().get(pool.instance())),
+                        pool.bngs().claims().unitsOf(table.gateway),
+                        table.listed.units().get(pool.instance())),
                 unit -> endUnlisted(unit, table));
     }
 
@@ -145,7 +146,11 @@ final class ClaimSweeper {
                         List.of(pool),
                         0,
                         any -> pool.bngs().claims().synchronizedOf(gateway).clone(),
-                        unit -> end(unit, gateway, Claim::isSynchronized, claim -> transaction.claims().ended(claim, Claim.End.NONE)));
+                        unit -> end(
+                                unit,
+                                gateway,
+                                Claim::isSynchronized,
+                                claim -> transaction.claims().ended(claim, Claim.End.NONE)));
             }
         }
     }
@@ -154,16 +159,17 @@ final class ClaimSweeper {
         long now = transaction.clockMillis();
         Claims claims = transaction.claims().ofAny(unit);
         Claims rest = claims.changing(
-                test.and(claim -> claim.gateway().equals(gateway) && claim.state() != Claim.State.OFFERED),
-                ending);
+                test.and(claim -> claim.gateway().equals(gateway) && claim.state() != Claim.State.OFFERED), ending);
         if (rest.equals(claims)) {
             return;
         }
         // A second denial ends the same session as the first, so it does not count again.
-        if (claims.has(claim -> claim.end() != Claim.End.UNLISTED_ONCE && !rest.all().contains(claim))) {
+        if (claims.has(
+                claim -> claim.end() != Claim.End.UNLISTED_ONCE && !rest.all().contains(claim))) {
             removed++;
         }
-        if (!unit.isAllocated() || rest.has(claim -> claim.isAt(gateway) && claim.isSynchronized() && !claim.isUnlisted())) {
+        if (!unit.isAllocated()
+                || rest.has(claim -> claim.isAt(gateway) && claim.isSynchronized() && !claim.isUnlisted())) {
             transaction.claims().writeAny(unit, rest);
         } else if (!new ClaimReleases(transaction).stays(unit, rest, gateway)) {
             context.deduplicator().rememberEnd(unit, now);

@@ -65,10 +65,7 @@ final class ListedSessionWriter {
             rule = session.judgeNewLease(other);
         }
         switch (rule) {
-            case ANSWER_WITHOUT_CLAIM,
-                    GRANTED_AFTER_TOKEN,
-                    RELEASED_AFTER_TOKEN,
-                    EXCLUDED_ADDRESS -> {}
+            case ANSWER_WITHOUT_CLAIM, GRANTED_AFTER_TOKEN, RELEASED_AFTER_TOKEN, EXCLUDED_ADDRESS -> {}
             case CHANGED_WITH_CLAIM -> {
                 if (own().isUnlisted()) { // only two denials in a row free an address
                     protect(own().inQuestion());
@@ -164,7 +161,8 @@ final class ListedSessionWriter {
                             ofRow.all(),
                             Math.max(1, next.firstGeneration()),
                             next.isProvisioned(),
-                            next.overridesReservation(), next.isShared()));
+                            next.overridesReservation(),
+                            next.isShared()));
         } else if (pool.hasCausalLengthLeft() && !ReleasePolicy.isStrictQuarantine(target.former())) {
             // Only the end of a lease makes an address suspect, so the session gets a lease of no duration.
             AllocationRow lease = lease(transaction.clockMillis());

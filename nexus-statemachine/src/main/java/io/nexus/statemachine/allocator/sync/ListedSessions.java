@@ -61,13 +61,15 @@ final class ListedSessions {
     }
 
     SyncCommand.Details details(boolean waitsForTurn) {
-        return new SyncCommand.Details(
-                waitsForTurn, agreed, added, List.copyOf(excluded.keySet()), skipped);
+        return new SyncCommand.Details(waitsForTurn, agreed, added, List.copyOf(excluded.keySet()), skipped);
     }
 
     /** Returns the content of a table with that of this page. */
     TableContent addTo(TableContent content, SyncCommand.Page page) {
-        return content.plus(agreed, excluded.size(), page.outside().sessions().plus(new UnplacedSessions(0, 0, List.copyOf(excluded.values()))));
+        return content.plus(
+                agreed,
+                excluded.size(),
+                page.outside().sessions().plus(new UnplacedSessions(0, 0, List.copyOf(excluded.values()))));
     }
 
     /** Notes the retry of a page whose table is complete. The segment has applied its sessions, so they count as agreed. */
@@ -114,14 +116,18 @@ final class ListedSessions {
         }
         listed.units().forEach((instance, units) -> {
             if (!units.isEmpty()) {
-                transaction.guard().usedBy(Objects.requireNonNull(byInstance.get(instance)), Bng.ofApi(gateway), tenant, false);
+                transaction
+                        .guard()
+                        .usedBy(Objects.requireNonNull(byInstance.get(instance)), Bng.ofApi(gateway), tenant, false);
             }
         });
         return listed;
     }
 
     private void exclude(int position, PoolState pool, Command.Allocate use) {
-        excluded.put(position, new UnplacedSessions.Range(pool.entry().spec().space(), Objects.requireNonNull(use.requested())));
+        excluded.put(
+                position,
+                new UnplacedSessions.Range(pool.entry().spec().space(), Objects.requireNonNull(use.requested())));
     }
 
     private void apply(int position, ListedSession session, boolean isAnswer) {
@@ -129,7 +135,8 @@ final class ListedSessions {
         UnitRow before = target.currentRow();
         TableRule rule = new ListedSessionWriter(context, session, () -> nextLeaseId++).apply(isAnswer);
         Prefix address = Objects.requireNonNull(session.listed.inUse().requested());
-        boolean isUnchanged = Objects.equals(before, transaction.unit(target.pool(), target.unit()).currentRow());
+        boolean isUnchanged = Objects.equals(
+                before, transaction.unit(target.pool(), target.unit()).currentRow());
         if (rule == TableRule.TAKES_LEASE || rule == TableRule.RESERVED_ADDRESS || rule == TableRule.NEW_LEASE) {
             added++;
         } else if (rule == TableRule.EXCLUDED_ADDRESS) {

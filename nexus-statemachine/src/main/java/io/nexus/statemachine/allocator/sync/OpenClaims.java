@@ -27,7 +27,10 @@ final class OpenClaims {
                 asked.add(address);
                 for (Claim claim : filter(
                         row.claims().all(),
-                        claim -> claim.gateway().equals(gateway) && claim.isSynchronized() && claim.hasToEnd() && !claim.isUnlisted())) {
+                        claim -> claim.gateway().equals(gateway)
+                                && claim.isSynchronized()
+                                && claim.hasToEnd()
+                                && !claim.isUnlisted())) {
                     SyncCommand.Why why = claim.state() == Claim.State.DISCONNECTED
                             ? SyncCommand.Why.OPERATOR
                             : claim.otherHolder() == null ? SyncCommand.Why.MOVED : SyncCommand.Why.CONFLICT;

@@ -100,13 +100,15 @@ public final class SyncHandler {
         for (SyncRow row : List.copyOf(rows.all())) {
             if (row.current().pages() > 0 && now - row.current().token().atMillis() > TableReceiver.TOKEN_MILLIS_MAX) {
                 rows.close(row, Phase.VOID);
-            } else if (row.current().pages() == 0 && (guard.silentMillis(row.caller().calledAtMillis()) > silenceMillis || isUnneeded(row))) {
+            } else if (row.current().pages() == 0
+                    && (guard.silentMillis(row.caller().calledAtMillis()) > silenceMillis || isUnneeded(row))) {
                 rows.remove(row);
             }
         }
         for (PoolState pool : state.pools.values()) {
             parts.sweeper.endSilent(pool);
-            parts.awaited.stopAwaiting(pool, each -> pool.isSealed() || guard.silentMillis(each.sinceMillis()) > silenceMillis);
+            parts.awaited.stopAwaiting(
+                    pool, each -> pool.isSealed() || guard.silentMillis(each.sinceMillis()) > silenceMillis);
         }
         guard.endCommand();
     }
@@ -116,7 +118,9 @@ public final class SyncHandler {
         return transaction.rules().checksTables()
                 && now - row.caller().calledAtMillis() > 2 * SyncCommand.OUTAGE_MILLIS
                 && row.unplacedRanges().ranges().isEmpty()
-                && !any(state.pools.values(), pool -> pool.bngs().claims().contains(row.key().gateway()));
+                && !any(
+                        state.pools.values(),
+                        pool -> pool.bngs().claims().contains(row.key().gateway()));
     }
 
     /** Notes any other request of a BNG. Returns true if the BNG synchronizes, so that a grant gets no deadline. */
@@ -142,9 +146,11 @@ public final class SyncHandler {
     public void onPoolChanged(PoolState pool, @Nullable AddressPlan earlier, List<SyncCommand.Lister> elsewhere) {
         List<SyncCommand.Lister> listers = new ArrayList<>(elsewhere);
         for (SyncRow row : rows.all()) {
-            List<Prefix> prefixes = row.unplacedRanges().overlapping(pool.entry().spec());
+            List<Prefix> prefixes =
+                    row.unplacedRanges().overlapping(pool.entry().spec());
             if (!prefixes.isEmpty()) {
-                listers.add(new SyncCommand.Lister(row.key().gateway(), row.key().tenant(), prefixes));
+                listers.add(
+                        new SyncCommand.Lister(row.key().gateway(), row.key().tenant(), prefixes));
             }
         }
         if (!listers.isEmpty()) {
@@ -182,7 +188,8 @@ public final class SyncHandler {
                 return Rejections.unknownPool(waive.instance());
             }
             boolean wasLearning = learning.stopAwaiting(pool, bng -> bng.hasLabel(waive.bng()));
-            boolean hadGained = parts.awaited.stopAwaiting(pool, each -> each.bng().gateway().equals(waive.bng()));
+            boolean hadGained = parts.awaited.stopAwaiting(
+                    pool, each -> each.bng().gateway().equals(waive.bng()));
             return wasLearning || hadGained ? Outcome.Accepted.CHANGED : Outcome.Accepted.UNCHANGED;
         }
         SyncCommand.RequestTable request = (SyncCommand.RequestTable) command;
@@ -191,7 +198,8 @@ public final class SyncHandler {
 
     /** Returns the number of BNGs whose table is now due. A caller without limits reaches the BNGs of all scopes. */
     private int requestTable(String gateway, long tenant) {
-        List<SyncRow> named = filter(rows.named(gateway), row -> tenant == 0 || tenant == row.key().tenant());
+        List<SyncRow> named = filter(
+                rows.named(gateway), row -> tenant == 0 || tenant == row.key().tenant());
         named.forEach(row -> rows.put(row.wantingTable(now)));
         return named.size();
     }
@@ -199,7 +207,10 @@ public final class SyncHandler {
     private Outcome call(long commandId, SyncCommand.Call call) {
         SyncRow.Key key = new SyncRow.Key(call.gateway(), call.tenant());
         if (rows.find(key) == null
-                && rows.all().stream().filter(other -> other.key().tenant() == key.tenant()).count() >= BNGS_MAX) {
+                && rows.all().stream()
+                                .filter(other -> other.key().tenant() == key.tenant())
+                                .count()
+                        >= BNGS_MAX) {
             return Rejections.invalid(
                     "gateway_id", "is new, and the limit of " + BNGS_MAX + " BNGs that synchronize has been reached");
         }
@@ -245,7 +256,8 @@ public final class SyncHandler {
                 row.caller().hasRival() ? page != null && page.isLast() && result == PageResult.TAKEN : hasListed(row);
         TableSchedule.Request request = isSweeping
                 ? TableSchedule.Request.NONE
-                : new TableSchedule(rows, learning, transaction.rules(), now).request(row, pools, namesakes, page != null);
+                : new TableSchedule(rows, learning, transaction.rules(), now)
+                        .request(row, pools, namesakes, page != null);
         return new Outcome.Synchronized(
                 token(row.current().token().epoch()),
                 request == TableSchedule.Request.NOW,
@@ -287,7 +299,9 @@ public final class SyncHandler {
             }
         }
         SyncRow next = row.with(row.checks().reaching(instancesOf(pools)));
-        boolean mayPlaceMore = any(further, pool -> !row.unplacedRanges().overlapping(pool.entry().spec()).isEmpty());
+        boolean mayPlaceMore = any(
+                further,
+                pool -> !row.unplacedRanges().overlapping(pool.entry().spec()).isEmpty());
         return mayPlaceMore ? next.wantingTable(now) : next;
     }
 
@@ -302,7 +316,8 @@ public final class SyncHandler {
     }
 
     static RoaringBitmap instancesOf(List<PoolState> pools) {
-        return RoaringBitmap.bitmapOf(pools.stream().mapToInt(PoolState::instance).toArray());
+        return RoaringBitmap.bitmapOf(
+                pools.stream().mapToInt(PoolState::instance).toArray());
     }
 
     /** The token ends before this batch, because a batch that changes nothing leaves its number to the next. */

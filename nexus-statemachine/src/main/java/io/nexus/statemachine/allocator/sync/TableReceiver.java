@@ -62,7 +62,8 @@ final class TableReceiver {
         // A node that had not heard of a pool's growth has taken the sessions on its new addresses for unplaced.
         List<PoolState> covered = filter(
                 covered(token),
-                pool -> page.outside().revisions().getOrDefault(pool.instance(), Integer.MAX_VALUE) >= pool.entry().revision());
+                pool -> page.outside().revisions().getOrDefault(pool.instance(), Integer.MAX_VALUE)
+                        >= pool.entry().revision());
         if (!page.asked().isEmpty()) {
             TablePageRow answer = listed.apply(page, covered);
             if (before.caller().isAloneAt(token.atMillis())) {
@@ -126,7 +127,8 @@ final class TableReceiver {
 
     private ClaimSweeper.Reading reading(SyncRow row, TableToken token, TablePageRow listed) {
         TableChecks.Position denial = row.checks().denial();
-        return new ClaimSweeper.Reading(key.gateway(), token, listed, !token.precedes(denial.incarnation(), denial.seq()));
+        return new ClaimSweeper.Reading(
+                key.gateway(), token, listed, !token.precedes(denial.incarnation(), denial.seq()));
     }
 
     /** Continues the opt-in or the sweep of a complete table. Returns false if work remains. */
@@ -134,7 +136,8 @@ final class TableReceiver {
         boolean isOver = continueSweep(rows.get(key));
         if (hasDenied()) {
             SyncRow row = rows.get(key);
-            rows.put(row.with(row.checks().deniedAt(new TableChecks.Position(transaction.incarnation(), transaction.seq()))));
+            rows.put(row.with(
+                    row.checks().deniedAt(new TableChecks.Position(transaction.incarnation(), transaction.seq()))));
         }
         return isOver;
     }
@@ -153,9 +156,11 @@ final class TableReceiver {
             return true;
         }
         TablePageRow whole = rows.merge(row);
-        List<PoolState> covered = filter(covered(table.token()), pool -> whole.units().containsKey(pool.instance()));
+        List<PoolState> covered =
+                filter(covered(table.token()), pool -> whole.units().containsKey(pool.instance()));
         long before = sweeper.removed();
-        long next = sweeper.endUnlisted(freeable(covered, table.token()), reading(row, table.token(), whole), table.cursor());
+        long next = sweeper.endUnlisted(
+                freeable(covered, table.token()), reading(row, table.token(), whole), table.cursor());
         Table swept = table.in(Phase.SWEEPING, table.pages(), next, new Differences(0, sweeper.removed() - before, 0));
         if (next == 0) {
             complete(row, swept, covered, whole);
@@ -172,11 +177,16 @@ final class TableReceiver {
             covered.forEach(pool -> parts.learning().stopAwaiting(pool, Bng.ofApi(key.gateway())::equals));
             return;
         }
-        Table table = swept.with(swept.content().completed(SyncHandler.instancesOf(covered), row.caller().process()));
+        Table table = swept.with(swept.content()
+                .completed(SyncHandler.instancesOf(covered), row.caller().process()));
         TableChecks checks = row.checks().askedAt(0).after(row.complete(), shrinkage(row, table));
         SyncRow completed = rows.close(new SyncRow(key, row.caller(), wantedAt, table, table, checks), Phase.DONE);
         for (PoolState pool : covered) {
-            parts.awaited().onTable(pool, completed, Objects.requireNonNull(whole.units().get(pool.instance())));
+            parts.awaited()
+                    .onTable(
+                            pool,
+                            completed,
+                            Objects.requireNonNull(whole.units().get(pool.instance())));
         }
         freeable(covered, table.token())
                 .forEach(pool -> transaction.guard().usedBy(pool, Bng.ofApi(key.gateway()), key.tenant(), true));
@@ -186,8 +196,12 @@ final class TableReceiver {
     private TableChecks.Shrinkage shrinkage(SyncRow row, Table table) {
         Table last = row.complete();
         long removed = table.differences().removed();
-        boolean isSameProcess = last != null && last.content().process() == table.content().process();
-        return isSameProcess && removed >= SHRINKAGE_MIN && removed > table.content().agreed() + table.differences().added()
+        boolean isSameProcess =
+                last != null && last.content().process() == table.content().process();
+        return isSameProcess
+                        && removed >= SHRINKAGE_MIN
+                        && removed
+                                > table.content().agreed() + table.differences().added()
                 ? new TableChecks.Shrinkage(transaction.clockMillis(), removed)
                 : row.checks().shrinkage();
     }

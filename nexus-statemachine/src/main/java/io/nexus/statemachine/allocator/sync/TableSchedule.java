@@ -70,10 +70,12 @@ record TableSchedule(SyncRows rows, LearningHandler learning, SegmentRules rules
             dueAt = Math.max(dueAt, pool.lostWrites().endedMillis() + 1);
         }
         if (!row.caller().isAloneAt(nowMillis)) { // such a table only adds claims, so one is enough
-            return row.current().phase() != SyncRow.Phase.DONE || row.current().token().atMillis() < dueAt;
+            return row.current().phase() != SyncRow.Phase.DONE
+                    || row.current().token().atMillis() < dueAt;
         }
         long aloneSince = Math.max(
-                row.caller().otherCalledAtMillis(), namesakes.aloneSinceMillis(row.checks().pools(), nowMillis));
+                row.caller().otherCalledAtMillis(),
+                namesakes.aloneSinceMillis(row.checks().pools(), nowMillis));
         return row.completeAtMillis() < Math.max(dueAt, aloneSince)
                 || any(
                         pools,

@@ -91,6 +91,7 @@ final class SessionRulesTest {
             STANDBY_TAKEOVER    | up id=s; update id=s bng=b
             NO_PROOF            | up; update bng=b
             """;
+
     private static final String ADDRESS = "10.0.0.2";
     private static final long LEASE_SECONDS = 180;
 

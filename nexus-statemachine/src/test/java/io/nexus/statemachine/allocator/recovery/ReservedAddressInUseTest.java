@@ -232,7 +232,8 @@ final class ReservedAddressInUseTest {
 
         segment.audit();
         assertThat(UnitRow.decode(segment.rows.get(KEY))).isInstanceOf(AllocationRow.class);
-        return AllocationRow.decode(segment.rows.get(KEY)).toAllocation(segment.engine.pool(POOL).entry(), 0);
+        return AllocationRow.decode(segment.rows.get(KEY))
+                .toAllocation(segment.engine.pool(POOL).entry(), 0);
     }
 
     /** No release proves the end of a session that a table has added, so the BNG also answers Nexus' questions. */

@@ -87,7 +87,13 @@ final class SyncHandlerTest {
 
         Outcome ofBng = second.send(second.request(Identity.of("bob"), ClaimSegment.address(2), 0));
         Outcome ofBilling = pool.segment.apply(new Command.Allocate(
-                ClaimSegment.POOL, Identity.of("joe"), TestSegment.NO_MAC, ClaimSegment.address(3), null, 0, Attachment.NONE));
+                ClaimSegment.POOL,
+                Identity.of("joe"),
+                TestSegment.NO_MAC,
+                ClaimSegment.address(3),
+                null,
+                0,
+                Attachment.NONE));
 
         assertThat(ofBng instanceof Outcome.Rejected refusal && refusal.reason() == Reason.SEGMENT_RECOVERING)
                 .isEqualTo(level == FeatureLevel.LEVEL_5);
@@ -169,7 +175,8 @@ final class SyncHandlerTest {
         assertThat(bng.call().endings()).isEmpty();
         bng.list(first, ann);
 
-        SyncCommand.Page page = new SyncCommand.Page(bng.token(), 99, 0, false, 0, List.of(), List.of(), List.of(), SyncCommand.Outside.NONE);
+        SyncCommand.Page page = new SyncCommand.Page(
+                bng.token(), 99, 0, false, 0, List.of(), List.of(), List.of(), SyncCommand.Outside.NONE);
 
         assertThat(bng.call(page).endings())
                 .extracting(SyncCommand.Ending::address)
@@ -192,7 +199,7 @@ final class SyncHandlerTest {
     }
 
     private Outcome.Synchronized callWithoutPools(SyncCommand.Page page) {
-        return (Outcome.Synchronized)
-                segment.apply(new SyncCommand.Call(bng.gateway(), 0, bng.process(), List.of(), page, FeatureLevel.HIGHEST));
+        return (Outcome.Synchronized) segment.apply(
+                new SyncCommand.Call(bng.gateway(), 0, bng.process(), List.of(), page, FeatureLevel.HIGHEST));
     }
 }

@@ -24,7 +24,8 @@ final class TableScheduleTest {
         List<Outcome.Synchronized> first = bngs.stream().map(TestBng::call).toList();
 
         assertThat(first.subList(0, 4)).allMatch(Outcome.Synchronized::wantsTable);
-        assertThat(first.subList(4, 10)).allMatch(each -> !each.wantsTable() && each.details().waitsForTurn());
+        assertThat(first.subList(4, 10))
+                .allMatch(each -> !each.wantsTable() && each.details().waitsForTurn());
 
         bngs.get(0).list(first.get(0).token());
 
@@ -53,6 +54,7 @@ final class TableScheduleTest {
         pool.run(90);
 
         assertThat(pool.segment.rows.get(new SyncRow.Key("busy", 0).ofRow())).isNotNull();
-        assertThat(pool.segment.rows.get(new SyncRow.Key("idle", 0).ofRow()) == null).isEqualTo(level == FeatureLevel.LEVEL_5);
+        assertThat(pool.segment.rows.get(new SyncRow.Key("idle", 0).ofRow()) == null)
+                .isEqualTo(level == FeatureLevel.LEVEL_5);
     }
 }
