@@ -11,6 +11,7 @@ node=$!
 follow prepare
 # The guide's key is limited to one BNG and one pool, but this tour plays several BNGs.
 KEY=$(nexus key create tour --role bng)
+export KEY
 PYTHONPATH=. python "$ROOT/nexus-cli/src/test/manual/guides/bng_test.py"
 nexus backup backup
 nexus pool create short --cidr 203.0.113.0/24 --ttl 10

@@ -17,7 +17,7 @@ final class UnplacedSessionsProperties {
             UnplacedSessions sum = UnplacedSessions.NONE;
             for (int page = 0; page < 3; page++) {
                 List<UnplacedSessions.Range> listed = Stream.generate(() -> {
-                            long address = (10L + 2 * random.nextInt(3)) << 24 | random.nextInt(1 << 12);
+                            long address = (10L + 2L * random.nextInt(3)) << 24 | random.nextInt(1 << 12);
                             return new UnplacedSessions.Range(
                                     "s" + random.nextInt(2), new Prefix(Family.IPV4, 0, address, 32));
                         })

@@ -42,6 +42,7 @@ public final class SyncEndpoint extends SyncServiceGrpc.SyncServiceImplBase impl
         UnaryCalls.respond(observer, context -> start(request, context), response -> response);
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // thenCompose flattens the nested future
     private CompletableFuture<SyncGatewayResponse> start(SyncGatewayRequest request, CallContext context) {
         if (request.getSerializedSize() <= LargeRequestLimit.SMALL_SYNC_BYTES_MAX) {
             return sync.sync(request, context);
