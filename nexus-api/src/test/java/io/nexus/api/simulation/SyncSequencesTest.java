@@ -68,15 +68,16 @@ class SyncSequencesTest {
         assertThat(newcomer()).isEqualTo(Reason.POOL_EXHAUSTED);
     }
 
-    /** This is the result of level 4, and a limit of the guarantee; see {@link Exemption#RESTART_BEFORE_STANDBY_TABLE}. */
+    /** This is a limit of the guarantee; see {@link Exemption#RESTART_BEFORE_STANDBY_TABLE}. */
     @Test
-    void level4Limit_failedBngThatRestartsBeforeItsStandbysTable_freesAnAddressInUse() {
+    void limit_failedBngThatRestartsBeforeItsStandbysTable_freesAnAddressInUse() {
         ApiReply onStandby = allocate("a");
         table("b");
 
         processes.put("a", "after restart");
         table("a");
         cluster.run(40_000);
+        table("a");
         table("a");
 
         assertThat(call(ApiRequest.allocate("bob", pool, "c", true)).address()).isEqualTo(onStandby.address());
@@ -91,6 +92,7 @@ class SyncSequencesTest {
         processes.put("a", "after restart");
         table("a");
         cluster.run(40_000);
+        table("a");
         table("a");
 
         assertThat(newcomer()).isEqualTo(Reason.POOL_EXHAUSTED);
@@ -116,6 +118,7 @@ class SyncSequencesTest {
         release("a", call(ApiRequest.offer("ann", pool, "a", true)));
 
         assertThat(newcomer()).isEqualTo(Reason.POOL_EXHAUSTED);
+        table("a");
         table("a");
         assertThat(newcomer()).isNull();
     }
@@ -228,8 +231,10 @@ class SyncSequencesTest {
         ApiReply running = allocate("b");
         repairs.recover(survivor, survivor);
 
-        table("a", stale);
-        table("b", running);
+        for (int round = 0; round < 2; round++) {
+            table("a", stale);
+            table("b", running);
+        }
         cluster.run(40_000);
 
         assertThat(table("a", stale)).hasSize(1);
@@ -282,6 +287,7 @@ class SyncSequencesTest {
         report("eve", "Stop", address);
 
         assertThat(newcomer()).isEqualTo(Reason.POOL_EXHAUSTED);
+        table("a");
         table("a");
         assertThat(newcomer()).isNull();
     }
