@@ -60,6 +60,12 @@ public final class LocalDirectory implements PoolDirectory {
         }
     }
 
+    /** Forgets all pools but these, as after the restore of a catalogue. */
+    public synchronized void replaceAll(List<PoolEntry> pools) {
+        byId.clear();
+        pools.forEach(pool -> byId.put(pool.spec().id(), pool));
+    }
+
     @Override
     public AllocationRateTracker allocationRates() {
         return pace;

@@ -24,7 +24,7 @@ final class AccountingLoop implements LeaseKeeper {
         return new ApiRequest(
                 "Access-Request " + sessionId,
                 ApiRequest.Type.BEGINS_SESSION,
-                (node, id, age) -> endpoint(node)
+                (node, context, id, age) -> endpoint(node)
                         .overHttp(attributes(subscriber.name, sessionId), true, 0)
                         .thenApply(accept -> {
                             String address = accept.getOrDefault(Answer.IPV4, accept.get(Answer.PREFIX))
@@ -45,7 +45,7 @@ final class AccountingLoop implements LeaseKeeper {
 
     ApiRequest report(String status, ApiReply grant) {
         long eventSeconds = run.loop().now() / 1_000;
-        return new ApiRequest(status + " " + grant.token(), ApiRequest.Type.OTHER, (node, id, age) -> {
+        return new ApiRequest(status + " " + grant.token(), ApiRequest.Type.OTHER, (node, context, id, age) -> {
             Map<String, List<String>> attributes = attributes(grant.allocation().getSubscriberId(), grant.token());
             attributes.put("Acct-Status-Type", List.of(status));
             attributes.put("Acct-Delay-Time", List.of(Integer.toString(age / 1_000)));

@@ -1,9 +1,12 @@
 package io.nexus.api.simulation;
 
 import io.nexus.api.v1.Allocation;
+import io.nexus.statemachine.model.Credential;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -35,11 +38,16 @@ final class ApiBng {
     }
 
     final Protocol protocol;
+
+    /** Tells the BNG from a namesake in traces. */
+    final String name;
+
     final String id;
+    final AddressSource source;
     final Profile profile;
     final ApiChannel channel;
     private final Run run;
-    private final String source;
+    private final SimulatedCluster cluster;
     private final List<ApiObserver> observers;
     private final LeaseKeeper keeper;
     private final Map<ApiSubscriber, ApiSession> table = new LinkedHashMap<>();
@@ -48,32 +56,39 @@ final class ApiBng {
     /** Tells for each subscriber's latest request whether the BNG still awaits the answer. */
     private final Map<ApiSubscriber, BooleanSupplier> awaited = new LinkedHashMap<>();
 
+    /** The scopes of all keys that the BNG has had, as a segment stores them. */
+    private final Set<Long> tenants = new HashSet<>();
+
     private boolean isUp = true;
 
     /** If set, the BNGs that would quote a token state the generation, and the others only the subscriber. */
     boolean releasesWithoutId;
 
-    /** @param source the id of the pool or pool group */
     ApiBng(
             Run run,
             SimulatedCluster cluster,
+            ApiTopology topology,
+            String name,
             String id,
-            String source,
-            List<ApiObserver> observers,
-            Protocol protocol,
-            @Nullable ClientMistake mistake) {
+            AddressSource source,
+            Protocol protocol) {
         this.protocol = protocol;
-        this.mistake = mistake;
+        this.mistake = topology.fleet.mistake();
         this.run = run;
+        this.cluster = cluster;
+        this.name = name;
         this.id = id;
         this.source = source;
-        this.observers = observers;
+        this.observers = topology.observers;
         Profile drawn = Profile.random(run.setupRandom());
         profile = protocol == Protocol.RENEWAL ? drawn : new Profile(false, true, true, drawn.namesGroup);
-        channel = new ApiChannel(run, cluster, id);
+        channel = new ApiChannel(run, cluster, name, id, topology.fleet.changesCatalogue());
+        if (source.equals(topology.source)) { // a namesake gets a limited key before its first call
+            useKey(channel.key);
+        }
         keeper = switch (protocol) {
             case RENEWAL -> new RenewalLoop(run, this);
-            case SYNC -> new SyncLoop(run, this, mistake);
+            case SYNC -> new SyncLoop(run, this, topology);
             case RADIUS -> new AccountingLoop(run, this);
         };
         keeper.start();
@@ -81,6 +96,23 @@ final class ApiBng {
 
     boolean synchronizes() {
         return protocol == Protocol.SYNC;
+    }
+
+    Credential.Limits key() {
+        return channel.key;
+    }
+
+    void useKey(Credential.Limits key) {
+        channel.key = key;
+        tenants.add(tenant());
+    }
+
+    long tenant() {
+        return cluster.nodes().get(0).context(key()).scope().tenant();
+    }
+
+    boolean hasHadScope(long tenant) {
+        return tenants.contains(tenant);
     }
 
     /** Returns the subscribers for whom the BNG awaits an answer. */
@@ -108,17 +140,21 @@ final class ApiBng {
     }
 
     String poolIdOf(Allocation stored) {
-        return profile.namesGroup ? source : stored.getPoolId();
+        return profile.namesGroup ? source.id : stored.getPoolId();
     }
 
-    /** Serves a PPP client for as long as it waits. */
-    void allocate(ApiSubscriber subscriber, BooleanSupplier waits) {
+    /**
+     * Serves a PPP client, or a DHCP client with Rapid Commit, for as long as it waits.
+     *
+     * @param wish the address for which the client asks; empty for none
+     */
+    void allocate(ApiSubscriber subscriber, String wish, BooleanSupplier waits) {
         noteDial(subscriber);
         begin(
                 subscriber,
                 keeper instanceof AccountingLoop radius
                         ? radius.login(subscriber)
-                        : ApiRequest.allocate(subscriber.name, source, id, synchronizes()),
+                        : ApiRequest.allocate(subscriber.name, source.target(run.random(name)), id, synchronizes(), wish),
                 waits);
     }
 
@@ -126,17 +162,18 @@ final class ApiBng {
     void offer(ApiSubscriber subscriber, BooleanSupplier waits, BooleanSupplier accepts) {
         if (protocol == Protocol.RADIUS) {
             if (accepts.getAsBoolean()) {
-                allocate(subscriber, waits);
+                allocate(subscriber, "", waits);
             }
             return;
         }
         noteDial(subscriber);
-        ask(subscriber, ApiRequest.offer(subscriber.name, source, id, synchronizes()), waits, offer -> {
+        String target = source.target(run.random(name));
+        ask(subscriber, ApiRequest.offer(subscriber.name, target, id, synchronizes()), waits, offer -> {
             if (offer.refusal() != null) {
                 subscriber.refused(offer.refusal());
             } else if (accepts.getAsBoolean()) {
-                begin(subscriber, ApiRequest.confirm(offer.allocation(), source, id, synchronizes()), waits);
-            } else if (run.random(id).chance(0.7)) {
+                begin(subscriber, ApiRequest.confirm(offer.allocation(), target, id, synchronizes()), waits);
+            } else if (run.random(name).chance(0.7)) {
                 release(subscriber, offer);
             }
         });
@@ -144,7 +181,7 @@ final class ApiBng {
 
     /** A new dial shows that the subscriber's session here is stale. A BNG that synchronizes may keep it until the grant. */
     private void noteDial(ApiSubscriber subscriber) {
-        if (!synchronizes() || run.random(id).chance(0.5)) {
+        if (!synchronizes() || run.random(name).chance(0.5)) {
             endStale(subscriber);
         }
         observers.forEach(observer -> observer.dialled(subscriber, this));
@@ -152,7 +189,7 @@ final class ApiBng {
 
     private void endStale(ApiSubscriber subscriber) {
         ApiSession stale = table.get(subscriber);
-        if (stale != null && run.random(id).chance(0.5)) {
+        if (stale != null && run.random(name).chance(0.5)) {
             hangUp(stale);
         } else if (stale != null) {
             drop(stale);
@@ -162,6 +199,9 @@ final class ApiBng {
     private void begin(ApiSubscriber subscriber, ApiRequest request, BooleanSupplier waits) {
         long sentMillis = run.loop().now();
         ask(subscriber, request, waits, reply -> {
+            if (request.type() == ApiRequest.Type.NAMES_ADDRESS && reply.refusal() == null) {
+                run.trace().reached(SyncScenario.NAMED_ADDRESS_GRANTED);
+            }
             if (reply.refusal() != null) {
                 subscriber.refused(reply.refusal());
                 return;
@@ -169,7 +209,7 @@ final class ApiBng {
             endStale(subscriber);
             ApiSession session = new ApiSession(subscriber, this, reply, sentMillis);
             table.put(subscriber, session);
-            run.trace().log(subscriber, () -> "session begins on " + session.address + " at " + id);
+            run.trace().log(subscriber, () -> "session begins on " + session.address + " at " + name);
             subscriber.connected(session);
             observers.forEach(observer -> observer.began(session));
             keeper.keep(session);
@@ -185,7 +225,7 @@ final class ApiBng {
 
     void endOnRefusal(ApiSession session, ApiReply reply) {
         observers.forEach(observer -> observer.refused(session, reply));
-        if (run.random(id).chance(0.5)) {
+        if (run.random(name).chance(0.5)) {
             hangUp(session);
         } else {
             drop(session);
@@ -194,7 +234,7 @@ final class ApiBng {
 
     /** Ends the session, and releases its address. */
     void hangUp(ApiSession session) {
-        if (synchronizes() && !run.isHealed() && run.random(id).chance(0.1)) {
+        if (synchronizes() && !run.isHealed() && run.random(name).chance(0.1)) {
             run.trace().reached(SyncScenario.RELEASE_OMITTED);
         } else if (isUp && !session.hasEnded) {
             release(session.subscriber, session.stored);
@@ -221,7 +261,7 @@ final class ApiBng {
     void drop(ApiSession session) {
         if (table.remove(session.subscriber, session)) {
             session.hasEnded = true;
-            run.trace().log(session.subscriber, () -> "session ends on " + session.address + " at " + id);
+            run.trace().log(session.subscriber, () -> "session ends on " + session.address + " at " + name);
             observers.forEach(observer -> observer.ended(session));
             session.subscriber.disconnected(session);
         }
@@ -247,7 +287,7 @@ final class ApiBng {
             restartWithTable();
             return;
         }
-        channel.send(null, ApiRequest.releaseGateway(id, source), RELEASE_MILLIS, () -> true, reply -> {
+        channel.send(null, ApiRequest.releaseGateway(id, source.id), RELEASE_MILLIS, () -> true, reply -> {
             if (reply.refusal() == null) {
                 isUp = true;
             } else {
@@ -268,7 +308,7 @@ final class ApiBng {
                 failed.table.remove(session.subscriber);
                 table.put(session.subscriber, session);
                 session.bng = this;
-                session.gateways.add(id);
+                session.bngs.add(this);
                 observers.forEach(observer -> observer.tookOver(session, failed));
                 keeper.verify(session);
             }
@@ -282,6 +322,6 @@ final class ApiBng {
 
     @Override
     public String toString() {
-        return id + " " + protocol + " " + profile;
+        return name + " " + protocol + " " + profile;
     }
 }

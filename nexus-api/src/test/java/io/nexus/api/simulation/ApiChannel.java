@@ -1,6 +1,7 @@
 package io.nexus.api.simulation;
 
 import io.nexus.api.simulation.Violation.Kind;
+import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.Reason;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -27,18 +28,25 @@ final class ApiChannel {
     private final Run run;
     private final EventLoop loop;
     private final SimulatedCluster cluster;
+    private final String name;
     private final String gateway;
     private final RandomStream random;
+    private final boolean poolsChange;
     private int requests;
     private int lastAbandoned;
     private long cutOffUntilMillis;
 
-    ApiChannel(Run run, SimulatedCluster cluster, String gateway) {
+    /** The scope of the credential with which the next attempts are sent. */
+    Credential.Limits key = Credential.Limits.NONE;
+
+    ApiChannel(Run run, SimulatedCluster cluster, String name, String gateway, boolean poolsChange) {
+        this.poolsChange = poolsChange;
         this.run = run;
         this.loop = run.loop();
         this.cluster = cluster;
+        this.name = name;
         this.gateway = gateway;
-        this.random = run.random("network of " + gateway);
+        this.random = run.random("network of " + name);
     }
 
     void cutOff(long millis) {
@@ -64,7 +72,7 @@ final class ApiChannel {
             Consumer<ApiReply> then) {
         int number = ++requests;
         attempt(
-                new Attempt(gateway, line, request, gateway + "-" + number, loop.now(), 0),
+                new Attempt(gateway, line, request, name + "-" + number, loop.now(), 0),
                 patienceMillis,
                 () -> number > lastAbandoned && isWanted.getAsBoolean(),
                 then);
@@ -73,7 +81,8 @@ final class ApiChannel {
     private void attempt(Attempt attempt, int patienceMillis, BooleanSupplier isWanted, Consumer<ApiReply> then) {
         long timeoutMillis = loop.now() + ATTEMPT_MILLIS;
         boolean[] isAnswered = {false};
-        Runnable serve = () -> serve(attempt, reply -> {
+        Credential.Limits sentKey = key;
+        Runnable serve = () -> serve(attempt, sentKey, reply -> {
             if (!isAnswered[0] && loop.now() < timeoutMillis && isWanted.getAsBoolean()) {
                 isAnswered[0] = true;
                 then.accept(reply);
@@ -100,10 +109,14 @@ final class ApiChannel {
         });
     }
 
-    private void serve(Attempt attempt, Consumer<ApiReply> bng) {
+    private void serve(Attempt attempt, Credential.Limits sentKey, Consumer<ApiReply> bng) {
         var unused = attempt.request
-                .serve(random.oneOf(cluster.nodes()), attempt.id, attempt.ageMillis)
+                .serve(random.oneOf(cluster.nodes()), sentKey, attempt.id, attempt.ageMillis)
                 .thenAccept(reply -> {
+                    if (attempt.request.type() == ApiRequest.Type.NAMES_ADDRESS
+                            && reply.refusal() == Reason.SEGMENT_RECOVERING) {
+                        run.trace().reached(SyncScenario.NAMED_ADDRESS_WHILE_LEARNING);
+                    }
                     if (reply.isTransient()) {
                         return;
                     }
@@ -112,7 +125,10 @@ final class ApiChannel {
                     } else { // a trace shows only the calls that name its address
                         run.trace().logRow(null, () -> attempt + " => " + reply);
                     }
-                    if (reply.refusal() == Reason.INVARIANT_BROKEN || reply.refusal() == Reason.INVALID_FIELD) {
+                    // The address that a request names may have been excluded, or have left the pools.
+                    boolean mayBeInvalid = poolsChange && attempt.request.namesAddress();
+                    if (reply.refusal() == Reason.INVARIANT_BROKEN
+                            || (reply.refusal() == Reason.INVALID_FIELD && !mayBeInvalid)) {
                         run.finding(Kind.UNEXPECTED_ANSWER, attempt.line, null).report(attempt + " got " + reply);
                     }
                     transmit(attempt, Scenario.ANSWER_LOST, () -> loop.after(0, null, () -> bng.accept(reply)));

@@ -21,11 +21,26 @@ interface ApiObserver {
     /** The BNG's process has started again, and may call Nexus from now on. */
     default void restarted(ApiBng bng) {}
 
+    /** The BNG sends a table that lacks running sessions, with the token of the call that it began at this time. */
+    default void readWrongly(ApiBng bng, long calledMillis) {}
+
     /** The writes that follow will be lost. */
     default void backedUp() {}
 
+    /** The outage begins that ends with a restore or a forced recovery. */
+    default void clusterFailed() {}
+
     /** A restore or a forced recovery begins. */
     default void writesLost() {}
+
+    /** A restore has returned the pools, groups and ISPs to the state of the backup. */
+    default void catalogueRestored() {}
+
+    /** The operator is about to create a pool that the restore has lost. No client names it yet. */
+    default void createdAgain(String pool) {}
+
+    /** The operator lets clients use a new pool, and has told it to learn if {@code learns} is true. */
+    default void admitted(String pool, boolean learns) {}
 
     /** The restore or recovery is complete. */
     default void repaired() {}

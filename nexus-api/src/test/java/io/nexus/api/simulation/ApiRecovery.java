@@ -15,6 +15,7 @@ record ApiRecovery(Run run, SimulatedCluster cluster, ApiTopology topology, Spar
 
     void check() {
         run.heal();
+        spare.resize(cluster.capacities());
         run.trace().log(null, () -> "the faults end");
         cluster.run(REDIAL_MILLIS); // each session renews once
         topology.sessions().filter(ApiSession::isStale).toList().forEach(stale -> stale.bng.hangUp(stale));
@@ -27,13 +28,14 @@ record ApiRecovery(Run run, SimulatedCluster cluster, ApiTopology topology, Spar
         resumeStalledPools();
 
         // A lease whose release was lost has to expire, and a strict hold and a quarantine may follow.
-        runWhile(() -> !offline().isEmpty() && hasRoom(loop().now()), 6 * LEASE_MILLIS);
+        runWhile(() -> offline().stream().anyMatch(each -> hasRoom(each.source, loop().now())), 6 * LEASE_MILLIS);
         for (ApiSubscriber subscriber : offline()) {
-            if (hasRoom(loop().now() - REDIAL_MILLIS)) {
+            if (hasRoom(subscriber.source, loop().now() - REDIAL_MILLIS)) {
                 run.finding(
                                 Kind.LOCKED_OUT,
                                 subscriber,
                                 spare.unavailable()
+                                        .filter(subscriber.source::contains)
                                         .filter(address -> topology.sessions()
                                                 .noneMatch(session -> session.address.equals(address)))
                                         .findFirst()
@@ -58,14 +60,13 @@ record ApiRecovery(Run run, SimulatedCluster cluster, ApiTopology topology, Spar
     }
 
     /** The tables decide. Without a lease time, or at a silent RADIUS BNG, a lost release keeps its address, so the rows decide there. */
-    private boolean hasRoom(long sinceMillis) {
+    private boolean hasRoom(AddressSource source, long sinceMillis) {
         PoolEntry pool = cluster.pools().iterator().next();
-        String family = Answer.attributeOf(pool.spec().cidr().toString());
         boolean rowsDecide = pool.spec().defaultTtlSeconds() == 0 || topology.hasRadius();
-        return offline().stream().anyMatch(subscriber -> subscriber.permanentAddress != null)
+        return offline().stream().anyMatch(each -> each.permanentAddress != null && each.source.equals(source))
                 || (rowsDecide
-                        ? spare.hasAvailableSince(family, sinceMillis, Set.of())
-                        : spare.exceeds(family, topology.sessions().map(session -> session.address)));
+                        ? spare.hasAvailableSince(source.family, sinceMillis, Set.of())
+                        : spare.exceeds(source.family, topology.sessions().map(session -> session.address)));
     }
 
     private List<ApiSubscriber> offline() {

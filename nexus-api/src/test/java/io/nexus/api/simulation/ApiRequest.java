@@ -1,6 +1,7 @@
 package io.nexus.api.simulation;
 
 import io.nexus.api.error.Problems;
+import io.nexus.api.service.access.CallContext;
 import io.nexus.api.v1.AllocType;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.Allocation;
@@ -9,6 +10,7 @@ import io.nexus.api.v1.ReleaseRequest;
 import io.nexus.api.v1.RenewRequest;
 import io.nexus.api.v1.SyncGatewayRequest;
 import io.nexus.api.v1.TablePage;
+import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.Reason;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -19,10 +21,14 @@ import org.jspecify.annotations.Nullable;
  * @param name describes the request in a trace
  */
 record ApiRequest(String name, Type type, Call call) {
+    private static final String CONFIRM = "Confirm";
+
     /** The kinds of request that the exemptions distinguish. */
     enum Type {
         /** An Allocate, a Confirm or an Access-Request. */
         BEGINS_SESSION,
+        /** An Allocate of a given address, which may lie outside the pools. Only BNGs that synchronize send one. */
+        NAMES_ADDRESS,
         RELEASE_WITH_TOKEN,
         RELEASE_WITHOUT_TOKEN,
         RELEASE_WITHOUT_ID,
@@ -32,7 +38,7 @@ record ApiRequest(String name, Type type, Call call) {
 
     /** Serves one attempt. */
     interface Call {
-        CompletableFuture<ApiReply> at(SimulatedNode node, String requestId, int ageMillis);
+        CompletableFuture<ApiReply> at(SimulatedNode node, CallContext context, String requestId, int ageMillis);
     }
 
     static ApiRequest allocate(String subscriber, String pool, String gateway) {
@@ -40,15 +46,20 @@ record ApiRequest(String name, Type type, Call call) {
     }
 
     static ApiRequest allocate(String subscriber, String pool, String gateway, boolean synchronizes) {
-        return allocate(allocation(subscriber, pool, gateway).setSynchronizes(synchronizes));
+        return allocate(subscriber, pool, gateway, synchronizes, "");
+    }
+
+    /** @param ip the address that the request names; empty for none */
+    static ApiRequest allocate(String subscriber, String pool, String gateway, boolean synchronizes, String ip) {
+        return allocate(allocation(subscriber, pool, gateway).setSynchronizes(synchronizes).setIp(ip));
     }
 
     private static ApiRequest allocate(AllocateRequest.Builder request) {
         return new ApiRequest(
-                "Allocate",
-                Type.BEGINS_SESSION,
-                (node, id, age) -> node.allocations
-                        .allocate(request.setRequestId(id).setRetryAgeMs(age).build(), node.context())
+                ("Allocate " + request.getIp()).strip(),
+                request.getIp().isEmpty() ? Type.BEGINS_SESSION : Type.NAMES_ADDRESS,
+                (node, context, id, age) -> node.allocations
+                        .allocate(request.setRequestId(id).setRetryAgeMs(age).build(), context)
                         .thenApply(granted -> ApiReply.of(granted.view(), granted.token())));
     }
 
@@ -66,8 +77,8 @@ record ApiRequest(String name, Type type, Call call) {
         return new ApiRequest(
                 "Offer",
                 Type.OTHER,
-                (node, id, age) -> node.allocations
-                        .offer(request.setRequestId(id).setRetryAgeMs(age).build(), node.context())
+                (node, context, id, age) -> node.allocations
+                        .offer(request.setRequestId(id).setRetryAgeMs(age).build(), context)
                         .thenApply(granted -> ApiReply.of(granted.view(), granted.token())));
     }
 
@@ -86,10 +97,10 @@ record ApiRequest(String name, Type type, Call call) {
                 .setSynchronizes(synchronizes)
                 .setGatewayId(gateway);
         return new ApiRequest(
-                "Confirm",
+                CONFIRM,
                 Type.BEGINS_SESSION,
-                (node, id, age) -> node.allocations
-                        .confirm(request.setRequestId(id).setRetryAgeMs(age).build(), node.context())
+                (node, context, id, age) -> node.allocations
+                        .confirm(request.setRequestId(id).setRetryAgeMs(age).build(), context)
                         .thenApply(renewed -> ApiReply.of(renewed.view(), renewed.token())));
     }
 
@@ -112,8 +123,8 @@ record ApiRequest(String name, Type type, Call call) {
         return new ApiRequest(
                 name + " g" + stored.getGeneration() + (gateway.isEmpty() ? " unnamed" : ""),
                 Type.OTHER,
-                (node, id, age) -> node.allocations
-                        .renew(request.setRequestId(id).setRetryAgeMs(age).build(), node.context())
+                (node, context, id, age) -> node.allocations
+                        .renew(request.setRequestId(id).setRetryAgeMs(age).build(), context)
                         .thenApply(renewed -> ApiReply.of(renewed.view(), renewed.token())));
     }
 
@@ -127,8 +138,8 @@ record ApiRequest(String name, Type type, Call call) {
         return new ApiRequest(
                 "Release g" + stored.getGeneration() + (token.isEmpty() ? "" : " with token"),
                 token.isEmpty() ? Type.RELEASE_WITHOUT_TOKEN : Type.RELEASE_WITH_TOKEN,
-                (node, id, age) -> node.allocations
-                        .release(request.setRequestId(id).setRetryAgeMs(age).build(), node.context())
+                (node, context, id, age) -> node.allocations
+                        .release(request.setRequestId(id).setRetryAgeMs(age).build(), context)
                         .thenApply(released -> ApiReply.DONE));
     }
 
@@ -150,8 +161,8 @@ record ApiRequest(String name, Type type, Call call) {
         return new ApiRequest(
                 "ReleaseGateway",
                 Type.RELEASE_OF_BNG,
-                (node, id, age) -> node.gateways
-                        .release(gateway, pool, id, age, node.context())
+                (node, context, id, age) -> node.gateways
+                        .release(gateway, pool, id, age, context)
                         .thenApply(released -> ApiReply.DONE));
     }
 
@@ -165,8 +176,8 @@ record ApiRequest(String name, Type type, Call call) {
         return new ApiRequest(
                 page == null ? "Sync" : describe(page),
                 Type.OTHER,
-                (node, id, age) -> node.sync
-                        .sync(request.build(), node.context())
+                (node, context, id, age) -> node.sync
+                        .sync(request.build(), context)
                         .handle((response, thrown) -> thrown == null
                                 ? new ApiReply(null, "", null, response)
                                 : ApiReply.refused(
@@ -184,9 +195,18 @@ record ApiRequest(String name, Type type, Call call) {
                 + (page.getPendingCount() > 0 ? " pending " + page.getPendingList() : "");
     }
 
-    /** Serves one attempt, and turns its failure into a refusal. */
+    boolean namesAddress() {
+        return type == Type.NAMES_ADDRESS || name.equals(CONFIRM);
+    }
+
+    /** Serves one attempt of a caller without limits. */
     CompletableFuture<ApiReply> serve(SimulatedNode node, String requestId, int ageMillis) {
-        return call.at(node, requestId, ageMillis)
+        return serve(node, Credential.Limits.NONE, requestId, ageMillis);
+    }
+
+    /** Serves one attempt, and turns its failure into a refusal. */
+    CompletableFuture<ApiReply> serve(SimulatedNode node, Credential.Limits key, String requestId, int ageMillis) {
+        return call.at(node, node.context(key), requestId, ageMillis)
                 .exceptionally(thrown -> ApiReply.refused(Problems.of(thrown).reason()));
     }
 }

@@ -39,7 +39,7 @@ final class ApiSchedule {
         for (int left = random.between(1, 4); left > 0; left--) {
             planBngFault(random.oneOf(topology.bngs), this::duration);
         }
-        if (topology.bngs.stream().allMatch(ApiBng::synchronizes)
+        if (topology.allSynchronize()
                 && random.chance(0.5)) { // many short ones meet more requests under way
             for (int left = 12; left > 0; left--) {
                 planBngFault(random.oneOf(topology.bngs), () -> random.between(100, 10_000));
@@ -61,7 +61,7 @@ final class ApiSchedule {
     private void planBngFault(ApiBng bng, Supplier<Integer> duration) {
         int from = random.between(10_000, 3 * LEASE_MILLIS);
         int millis = duration.get();
-        ApiBng standby = random.oneOf(topology.bngs);
+        ApiBng standby = random.oneOf(topology.bngsOf(bng.source));
         endMillis = Math.max(endMillis, loop.now() + from + millis);
         Runnable fault = switch (random.between(0, 4)) {
             case 0, 1 -> () -> partition(bng, millis);
@@ -80,7 +80,7 @@ final class ApiSchedule {
     }
 
     private void partition(ApiBng bng, int millis) {
-        log(bng.id + " is cut off for " + millis + " ms");
+        log(bng.name + " is cut off for " + millis + " ms");
         if (millis > LEASE_MILLIS) {
             run.trace().reached(ApiScenario.PARTITION_LONGER_THAN_LEASE);
         }
@@ -89,7 +89,7 @@ final class ApiSchedule {
     }
 
     private void restartWithTable(ApiBng bng, int millis) {
-        log(bng.id + " is down with its table for " + millis + " ms");
+        log(bng.name + " is down with its table for " + millis + " ms");
         run.trace().reached(ApiScenario.RESTART_WITH_TABLE);
         bng.fail();
         loop.after(millis, bng::restartWithTable);
@@ -99,7 +99,7 @@ final class ApiSchedule {
     private void loseTable(ApiBng bng, ApiBng standby, int millis) {
         bng.fail();
         if (bng.synchronizes() && standby.equals(bng) && random.chance(0.5)) {
-            log(bng.id + " fails over to a standby with its id, which lacks some sessions");
+            log(bng.name + " fails over to a standby with its id, which lacks some sessions");
             run.trace().reached(SyncScenario.STANDBY_WITH_SHARED_ID);
             bng.sessions().stream().filter(session -> random.chance(0.2)).forEach(bng::drop);
             bng.restartWithTable();
@@ -107,7 +107,7 @@ final class ApiSchedule {
         }
         boolean hasStandby =
                 standby.isUp() && standby.protocol == bng.protocol && bng.protocol != ApiBng.Protocol.RADIUS;
-        log(bng.id + " fails for " + millis + " ms" + (hasStandby ? ", and " + standby.id + " takes over" : ""));
+        log(bng.name + " fails for " + millis + " ms" + (hasStandby ? ", and " + standby.id + " takes over" : ""));
         run.trace().reached(ApiScenario.RESTART_WITHOUT_TABLE);
         if (hasStandby) {
             standby.takeOver(bng);
@@ -130,16 +130,26 @@ final class ApiSchedule {
     private void loseWrites() {
         Map<Integer, SegmentImage> backup = new TreeMap<>();
         SEGMENTS.forEach(segment -> backup.put(segment, cluster.image(segment)));
+        SegmentImage catalogue = cluster.image(0);
         log("writes will be lost from now on");
         topology.observers.forEach(ApiObserver::backedUp);
         cluster.run(random.between(1_000, 2 * LEASE_MILLIS));
+        topology.observers.forEach(ApiObserver::clusterFailed);
         loseQuorum(SEGMENTS);
         cluster.clocks.restart();
+        cluster.nodes().forEach(SimulatedNode::clearCaches);
         topology.observers.forEach(ApiObserver::writesLost);
+        if (!topology.fleet.variations().isEmpty() && random.chance(0.4)) { // most variations matter while a table is missing
+            partition(random.oneOf(topology.bngs), random.between(10_000, LEASE_MILLIS));
+        }
         Repairs repairs = new Repairs(run, cluster);
         if (random.chance(0.7)) {
             log("restore begins");
-            repairs.restore(backup);
+            if (topology.fleet.changesCatalogue()) {
+                repairs.restore(backup, catalogue, () -> topology.observers.forEach(ApiObserver::catalogueRestored));
+            } else {
+                repairs.restore(backup);
+            }
         } else {
             log("forced recovery begins");
             repairs.recover(backup, backup);

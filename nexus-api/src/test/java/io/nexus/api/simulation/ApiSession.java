@@ -14,8 +14,8 @@ final class ApiSession {
     /** When the BNG first sent the Allocate or Confirm. */
     final long requestedMillis;
 
-    /** The ids of the BNGs that have had the session. */
-    final List<String> gateways = new ArrayList<>();
+    /** The BNGs that have had the session. */
+    final List<ApiBng> bngs = new ArrayList<>();
 
     /** Changes when a standby takes the session over. */
     ApiBng bng;
@@ -31,7 +31,7 @@ final class ApiSession {
     ApiSession(ApiSubscriber subscriber, ApiBng bng, ApiReply granted, long requestedMillis) {
         this.subscriber = subscriber;
         this.bng = bng;
-        gateways.add(bng.id);
+        bngs.add(bng);
         this.address = granted.address();
         this.stored = granted;
         this.requestedMillis = requestedMillis;
@@ -60,6 +60,6 @@ final class ApiSession {
 
     @Override
     public String toString() {
-        return subscriber + " on " + address + " at " + bng.id;
+        return subscriber + " on " + address + " at " + bng.name;
     }
 }

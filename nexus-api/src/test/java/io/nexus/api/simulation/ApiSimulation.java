@@ -21,10 +21,14 @@ final class ApiSimulation {
     }
 
     static Setup setup(long seed, int featureLevel, PoolSize size) {
-        boolean losesWrites = seed % 4 == 0;
+        boolean losesWrites = losesWrites(seed);
         // Both of these models spare the nodes the session records of RADIUS.
         Model model = new Model(true, !losesWrites, losesWrites, Set.of(), false, false);
         return new Setup(seed, featureLevel, Population.IDENTIFIED, size, random -> model, Faults::random);
+    }
+
+    static boolean losesWrites(long seed) {
+        return seed % 4 == 0;
     }
 
     static RadiusSimulation.Result run(Setup setup) {
@@ -37,11 +41,13 @@ final class ApiSimulation {
         PoolSettings settings = PoolSettings.random(run.setupRandom());
         try (SimulatedCluster cluster = new SimulatedCluster(run, outages)) {
             cluster.detectFailures();
-            String source = createPools(run, cluster, settings);
+            AddressSource source = createPools(run, cluster, settings, fleet);
             if (fleet.has(ApiBng.Protocol.RADIUS)) {
-                cluster.await(RadiusEndpoint.putIsp(cluster.nodes().get(0), run.isp(), List.of(source)));
+                cluster.await(RadiusEndpoint.putIsp(cluster.nodes().get(0), run.isp(), List.of(source.id)));
             }
             ApiTopology topology = new ApiTopology(run, cluster, source, fleet);
+            SyncProgress progress = new SyncProgress(run.loop(), cluster, topology);
+            Provisioning provisioning = new Provisioning(run, cluster, topology, progress, settings);
             SpareAddresses spare = new SpareAddresses(run.loop(), cluster.capacities());
             ApiLimits limits = new ApiLimits(run, cluster, topology, spare);
             ApiSafetyChecker safety = new ApiSafetyChecker(run, cluster, topology, spare, limits);
@@ -49,20 +55,21 @@ final class ApiSimulation {
             cluster.listenToRows(limits::rowChanged);
             cluster.listenToRows(spare::rowChanged);
             cluster.listenToRows(safety::rowChanged);
-            // A release without a gateway id would end billing's allocation.
-            if (run.setupRandom().chance(0.5) && !fleet.releasesWithoutId()) {
+            // A release without a gateway id would end billing's allocation. Its address would be out of its subscriber's
+            // reach while its pool is outside the group.
+            if (run.setupRandom().chance(0.5) && !fleet.releasesWithoutId() && !fleet.changesCatalogue()) {
                 ApiSubscriber customer = topology.subscribers.get(0);
-                customer.permanentAddress = cluster.await(ApiRequest.provision(customer.name, source)
+                customer.permanentAddress = cluster.await(ApiRequest.provision(customer.name, source.id)
                                 .serve(cluster.nodes().get(0), "billing", 0))
                         .address();
             }
 
-            SyncProgress progress = new SyncProgress(run.loop(), cluster);
             ApiSchedule schedule = new ApiSchedule(run, cluster, outages, topology);
             ApiRecovery recovery = new ApiRecovery(run, cluster, topology, spare);
             if (fleet.has(ApiBng.Protocol.SYNC)) {
-                SyncRecovery tables = watchSynchronization(run, cluster, topology, progress, source);
+                SyncRecovery tables = watchSynchronization(run, cluster, topology, progress);
                 schedule.run();
+                provisioning.finish();
                 tables.settle();
                 recovery.check();
                 tables.compare();
@@ -77,7 +84,7 @@ final class ApiSimulation {
                     .toList();
             Verdict verdict = run.verdict();
             return new RadiusSimulation.Result(
-                    pools + "\n" + run.faults() + "\n" + settings + "\n" + topology.bngs,
+                    pools + "\n" + run.faults() + "\n" + settings + "\n" + topology.bngs + " " + fleet.variations(),
                     verdict.failures,
                     verdict.counts,
                     verdict.excused,
@@ -89,21 +96,22 @@ final class ApiSimulation {
     }
 
     private static SyncRecovery watchSynchronization(
-            Run run, SimulatedCluster cluster, ApiTopology topology, SyncProgress progress, String source) {
+            Run run, SimulatedCluster cluster, ApiTopology topology, SyncProgress progress) {
         Map<String, UnitRow> rows = new TreeMap<>();
         SyncLimits limits = new SyncLimits(run, cluster, topology, progress, rows);
         SyncSafetyChecker safety = new SyncSafetyChecker(run, cluster, topology, limits, rows);
-        topology.observers.addAll(List.of(limits, safety));
+        SyncRecovery recovery = new SyncRecovery(run, cluster, topology, progress, rows);
+        topology.observers.addAll(List.of(progress, limits, safety, recovery));
         cluster.listenToRows((address, row) -> rows.compute(address, (key, before) -> row));
         cluster.listenToRows(safety::rowChanged);
-        if (topology.bngs.stream().allMatch(ApiBng::synchronizes)) {
-            limits.provoke(source);
+        if (topology.allSynchronize()) {
+            limits.provoke();
         }
-        return new SyncRecovery(run, cluster, topology, rows);
+        return recovery;
     }
 
-    /** The API serves each address family by itself, so a run has one. Returns the id of the pool or pool group. */
-    private static String createPools(Run run, SimulatedCluster cluster, PoolSettings settings) {
+    /** The API serves each address family by itself, so a source has one. */
+    private static AddressSource createPools(Run run, SimulatedCluster cluster, PoolSettings settings, Fleet fleet) {
         int ttlSeconds = run.setupRandom().chance(0.2) ? 0 : LEASE_SECONDS;
         if (ttlSeconds == 0) {
             run.trace().reached(ApiScenario.POOL_WITHOUT_TTL);
@@ -111,10 +119,13 @@ final class ApiSimulation {
         if (settings.hasBlocks()) {
             run.trace().reached(ApiScenario.BLOCKS);
         }
+        boolean changes = fleet.has(Variation.POOL_CHANGES);
         if (run.isp().ipv6().isEmpty() || run.setupRandom().chance(0.5)) {
-            return Isp.source(run, cluster, settings, "v4", run.isp().ipv4(), 0, ttlSeconds);
+            List<String> cidrs = changes ? PoolChanges.Layout.IPV4.initial() : run.isp().ipv4();
+            return new AddressSource(Isp.source(run, cluster, settings, "v4", cidrs, 0, ttlSeconds), cidrs.get(0));
         }
         run.trace().reached(ApiScenario.PREFIXES);
-        return Isp.source(run, cluster, settings, "v6", run.isp().ipv6(), 56, ttlSeconds);
+        List<String> cidrs = changes ? PoolChanges.Layout.IPV6.initial() : run.isp().ipv6();
+        return new AddressSource(Isp.source(run, cluster, settings, "v6", cidrs, 56, ttlSeconds), cidrs.get(0));
     }
 }

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** A PPP or DHCP client that dials at the BNGs on the API, hangs up, moves, and may leave for good. */
 final class ApiSubscriber implements Line {
     final String name;
+    final AddressSource source;
     private final Run run;
     private final EventLoop loop;
     private final RandomStream random;
@@ -21,19 +22,21 @@ final class ApiSubscriber implements Line {
 
     private int dials;
     private boolean hasOffer;
+    private String lastIp = "";
 
     /** The address that billing has allocated; null for a dynamic subscriber. */
     @Nullable
     String permanentAddress;
 
-    ApiSubscriber(Run run, ApiTopology topology, String name) {
+    ApiSubscriber(Run run, ApiTopology topology, String name, AddressSource source) {
         this.run = run;
         this.loop = run.loop();
         this.topology = topology;
         this.name = name;
+        this.source = source;
         random = run.random(name);
         usesDhcp = random.chance(0.5);
-        home = random.oneOf(topology.bngs);
+        home = random.oneOf(topology.bngsOf(source));
     }
 
     /** Returns the running session, or null. */
@@ -52,19 +55,19 @@ final class ApiSubscriber implements Line {
 
     private void dial() {
         if (random.chance(0.35)) {
-            home = random.oneOf(topology.bngs);
+            home = random.oneOf(topology.bngsOf(source));
         }
         int number = ++dials;
         dial = number;
         hasOffer = false;
         if (usesDhcp) {
-            List<ApiBng> hearing = Stream.of(home, random.oneOf(topology.bngs))
+            List<ApiBng> hearing = Stream.of(home, random.oneOf(topology.bngsOf(source)))
                     .distinct()
                     .filter(ApiBng::isUp)
                     .toList();
             hearing.forEach(bng -> bng.offer(this, () -> dial == number, this::acceptOffer));
         } else if (home.isUp()) {
-            home.allocate(this, () -> dial == number);
+            home.allocate(this, wish(), () -> dial == number);
         }
         loop.after(random.between(2_000, ApiBng.DIAL_MILLIS), () -> {
             if (dial == number) {
@@ -72,6 +75,18 @@ final class ApiSubscriber implements Line {
                 loop.after(upToOneOf(1, 60, 60), this::dial);
             }
         });
+    }
+
+    /** Returns the address for which the client asks, or an empty text. That is its last one, or one that a BNG is using. */
+    private String wish() {
+        if (!topology.fleet.has(Variation.NAMED_ADDRESSES) || run.isHealed() || random.chance(0.4)) {
+            return "";
+        }
+        List<String> inUse = topology.sessions()
+                .filter(other -> source.contains(other.address))
+                .map(other -> other.allocation().getIp())
+                .toList();
+        return inUse.isEmpty() || random.chance(0.3) ? lastIp : random.oneOf(inUse);
     }
 
     private boolean acceptOffer() {
@@ -92,6 +107,7 @@ final class ApiSubscriber implements Line {
     void connected(ApiSession begun) {
         dial = 0;
         session = begun;
+        lastIp = begun.allocation().getIp();
         home = begun.bng;
         loop.after(upToOneOf(5, 60, 300, 1_200), () -> {
             if (begun.equals(session) && !run.isHealed()) {

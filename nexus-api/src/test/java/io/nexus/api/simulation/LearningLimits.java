@@ -20,7 +20,7 @@ record LearningLimits(EventLoop loop, SimulatedCluster cluster, ApiTopology topo
     /** Returns null if the pool should have resumed, or plans to wait for longer than the manual states. */
     @Nullable
     Exemption ofWait(PoolEntry pool) {
-        if (topology.bngs.stream().allMatch(ApiBng::synchronizes)) {
+        if (topology.allSynchronize()) {
             return null;
         }
         LearningRow row = cluster.learning(pool);

@@ -2,6 +2,7 @@ package io.nexus.api.simulation;
 
 import io.nexus.api.local.LocalCluster;
 import io.nexus.crdt.RowChange;
+import io.nexus.statemachine.codec.PoolEntryCodec;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.RestoreCommand;
@@ -12,12 +13,17 @@ import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Restoration;
 import io.nexus.statemachine.rows.CountersRow;
 import io.nexus.statemachine.rows.LearningRow;
+import io.nexus.statemachine.rows.PoolRow;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.rows.UnitRow;
+import io.nexus.statemachine.storage.RowUpdate;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.UnaryOperator;
 
 /** Sends the Raft commands of {@code nexus restore} and {@code nexus segment recover}. Packets arrive between the commands. */
 final class Repairs {
@@ -32,14 +38,43 @@ final class Repairs {
 
     /** Empties the segments and restores their pools. The catalogue stays, so each pool keeps its instance and gets a higher revision. */
     void restore(Map<Integer, SegmentImage> backup) {
+        empty(backup.keySet());
+        fill(backup, Repairs::placed);
+    }
+
+    /** Restores the pools, groups and ISPs too. The task runs once the catalogue is back. */
+    void restore(Map<Integer, SegmentImage> backup, SegmentImage catalogue, Runnable onCatalogue) {
+        empty(backup.keySet());
+        List<PoolEntry> pools = new ArrayList<>();
+        List<RowUpdate> updates = new ArrayList<>();
+        for (Map.Entry<byte[], byte[]> row : catalogue.rows().entrySet()) {
+            if (RowKeys.kind(row.getKey()) == RowKeys.ENTRY) {
+                PoolEntry pool = placed(PoolEntryCodec.decode(ByteBuffer.wrap(row.getValue())));
+                updates.add(new RowUpdate(row.getKey(), row.getValue(), PoolEntryCodec.encode(pool)));
+                pools.add(pool);
+            }
+        }
+        cluster.installCatalogue(catalogue.with(updates).inIncarnation(incarnation), pools);
+        onCatalogue.run();
+        fill(backup, pool -> pool);
+    }
+
+    private static PoolEntry placed(PoolEntry pool) {
+        return new PoolEntry(pool.spec(), pool.instance(), pool.segment(), pool.revision() + 1, true);
+    }
+
+    private void empty(Set<Integer> segments) {
         run.trace().reached(Scenario.RESTORE);
         incarnation++;
-        backup.keySet()
-                .forEach(segment -> cluster.install(SegmentImage.empty(segment).inIncarnation(incarnation)));
+        segments.forEach(segment -> cluster.install(SegmentImage.empty(segment).inIncarnation(incarnation)));
+    }
+
+    private void fill(Map<Integer, SegmentImage> backup, UnaryOperator<PoolEntry> placing) {
         for (PoolEntry pool : cluster.pools()) {
-            CountersRow counters =
-                    CountersRow.decode(backup.get(pool.segment()).rows().get(RowKeys.counters(pool.instance())));
-            PoolEntry placed = new PoolEntry(pool.spec(), pool.instance(), pool.segment(), pool.revision() + 1, true);
+            byte[] row = backup.get(pool.segment()).rows().get(RowKeys.counters(pool.instance()));
+            // The backup may have been taken just before the segment opened a new pool.
+            CountersRow counters = row == null ? new CountersRow(0, 0, 0, 0, 0, 0, 0, 0) : CountersRow.decode(row);
+            PoolEntry placed = placing.apply(pool);
             cluster.commit(
                     pool.segment(),
                     new RestoreCommand.BeginRestore(
@@ -82,6 +117,7 @@ final class Repairs {
             List<Orphan> orphans = new ArrayList<>();
             for (PoolEntry pool : cluster.pools()) {
                 if (pool.segment() == segment) {
+                    openIfChanged(pool, image);
                     beginLearning(pool, image);
                     orphans.addAll(orphans(pool, image, newer.get(segment)));
                 }
@@ -91,6 +127,14 @@ final class Repairs {
             }
             send(segment, new Command.AdoptOrphans(incarnation, orphans, true));
         });
+    }
+
+    /** The catalogue has survived, so it may have a pool or a revision that the stale replica lacks. */
+    private void openIfChanged(PoolEntry pool, SegmentImage survivor) {
+        byte[] row = survivor.rows().get(RowKeys.pool(pool.instance()));
+        if (row == null || PoolRow.decode(row).entry().revision() < pool.revision()) {
+            cluster.commit(pool.segment(), new Command.OpenPool(pool));
+        }
     }
 
     private static List<Orphan> orphans(PoolEntry pool, SegmentImage survivor, SegmentImage newer) {

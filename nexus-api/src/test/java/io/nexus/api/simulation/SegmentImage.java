@@ -5,6 +5,7 @@ import io.nexus.crdt.RowChange;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.storage.NodeStore;
+import io.nexus.statemachine.storage.RowUpdate;
 import io.nexus.statemachine.storage.SegmentStore;
 import java.util.Arrays;
 import java.util.List;
@@ -37,6 +38,26 @@ record SegmentImage(Position position, NavigableMap<byte[], byte[]> rows) {
                         position.digest(),
                         position.live()),
                 rows);
+    }
+
+    /** Returns the image with these changes, and with the digest that they lead to. */
+    SegmentImage with(List<RowUpdate> updates) {
+        NodeStore scratch = SimulatedCluster.emptyStore();
+        installInto(scratch);
+        SegmentStore segment = scratch.segment(position.stream());
+        segment.commit(
+                new Position(
+                        position.stream(),
+                        position.incarnation(),
+                        position.nonce(),
+                        position.seq() + 1,
+                        position.term(),
+                        position.index() + 1,
+                        position.clockMillis(),
+                        position.digest(),
+                        position.live()),
+                updates);
+        return of(segment);
     }
 
     List<RowChange> rowsOf(PoolEntry pool, Byte... kinds) {

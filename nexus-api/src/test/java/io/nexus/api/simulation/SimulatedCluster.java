@@ -10,11 +10,14 @@ import io.nexus.api.service.record.RecordService;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
+import io.nexus.statemachine.rows.AwaitedTablesRow;
+import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.CollisionRow;
 import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.NexusIndexRule;
@@ -54,7 +57,6 @@ final class SimulatedCluster implements AutoCloseable {
     private final List<LockstepRecords> records = new ArrayList<>();
     private final List<SimulatedNode> nodes = new ArrayList<>();
     private final List<BiConsumer<String, @Nullable UnitRow>> rowListeners = new ArrayList<>();
-    private BiConsumer<Integer, SyncRow> syncListener = (segment, row) -> {};
     private ExpiryLimits limits = ExpiryLimits.DEFAULT;
     private boolean isInstalling;
     private boolean isNodeDown;
@@ -70,12 +72,7 @@ final class SimulatedCluster implements AutoCloseable {
         leaders.timestamps(clocks::timestamp, clocks::stamp);
         leaders.featureLevel(featureLevel);
         leaders.listen(directory::learn);
-        store.listen((position, updates) -> updates.forEach(update -> {
-            rowChanged(update.key(), update.after());
-            if (update.key()[0] == RowKeys.SYNC && update.after() != null) {
-                syncListener.accept(position.stream(), SyncRow.decode(update.after()));
-            }
-        }));
+        store.listen((position, updates) -> updates.forEach(update -> rowChanged(update.key(), update.after())));
         Lookups atLeaders = new ScanningLookups(store, directory, leaders, LocalCluster.SEGMENTS);
         boolean hasRecords = !run.model().isImpatient() && !run.model().hasDisasters();
         for (int node = 0; node < NODES; node++) {
@@ -146,9 +143,14 @@ final class SimulatedCluster implements AutoCloseable {
         rowListeners.add(listener);
     }
 
-    /** Tells the listener the segment and the new row whenever the row of a BNG that synchronizes changes. */
-    void listenToSyncRows(BiConsumer<Integer, SyncRow> listener) {
-        syncListener = listener;
+    /** Tells the listener of each {@code SyncGateway} call that a segment has applied, and of the caller's row after it. */
+    void listenToSyncCalls(BiConsumer<SyncCommand.Call, SyncRow> listener) {
+        leaders.log(entry -> {
+            if (entry.envelope().command() instanceof SyncCommand.Call call) {
+                byte[] row = store.segment(entry.segment()).get(new SyncRow.Key(call.gateway(), call.tenant()).ofRow());
+                listener.accept(call, SyncRow.decode(row));
+            }
+        });
     }
 
     private void rowChanged(byte[] key, byte @Nullable [] value) {
@@ -161,6 +163,32 @@ final class SimulatedCluster implements AutoCloseable {
 
     Collection<PoolEntry> pools() {
         return directory.all();
+    }
+
+    /** Returns null if the catalogue has no such pool. */
+    @Nullable
+    PoolEntry pool(String id) {
+        return directory.byId(id);
+    }
+
+    /** True if the address lies in a pool of the catalogue, and its segment knows that and does not exclude it. */
+    boolean isAllocatable(String address) {
+        PoolEntry listed = poolOf(address);
+        PoolEntry opened = listed == null ? null : directory.byInstance(listed.instance());
+        if (opened == null) {
+            return false;
+        }
+        AddressPlan plan = AddressPlan.of(opened.spec());
+        return plan.unit(prefix(address)).stream().anyMatch(unit -> !plan.isWithheld(unit));
+    }
+
+    /** True if the pool has gained this allocatable address, and gives it to nobody until a BNG's table has arrived. */
+    boolean awaitsTable(String address) {
+        PoolEntry pool = poolOf(address);
+        byte[] row = store.segment(pool.segment()).get(RowKeys.awaitedTables(pool.instance()));
+        return row != null
+                && AwaitedTablesRow.decode(row)
+                        .covers(AddressPlan.unitContaining(pool.spec(), prefix(address)).orElseThrow());
     }
 
     /** Runs until an operator's call is done and every replica has its result. */
@@ -267,6 +295,14 @@ final class SimulatedCluster implements AutoCloseable {
         nodes.forEach(node -> node.install(image));
     }
 
+    /** Replaces the catalogue at its leader and at every node. */
+    void installCatalogue(SegmentImage image, List<PoolEntry> pools) {
+        image.installInto(store);
+        leaders.reload();
+        directory.replaceAll(pools);
+        nodes.forEach(node -> node.install(image));
+    }
+
     /** True while rows change because of {@link #install}, and not by a command. */
     boolean isInstalling() {
         return isInstalling;
@@ -316,7 +352,12 @@ final class SimulatedCluster implements AutoCloseable {
 
     /** Commits an operator's command without a fault. */
     void commit(int segment, Command command) {
-        Outcome outcome = leaders.submit(segment, 0, command, LocalCluster.deadlineNanos())
+        commit(segment, 0, command);
+    }
+
+    /** @param id tells a command that the segment deduplicates from earlier ones */
+    void commit(int segment, long id, Command command) {
+        Outcome outcome = leaders.submit(segment, id, command, LocalCluster.deadlineNanos())
                 .join()
                 .outcome();
         if (outcome instanceof Outcome.Rejected rejected) {
@@ -329,6 +370,12 @@ final class SimulatedCluster implements AutoCloseable {
     LearningRow learning(PoolEntry pool) {
         byte[] row = store.segment(pool.segment()).get(RowKeys.learning(pool.instance()));
         return row == null ? null : LearningRow.decode(row);
+    }
+
+    /** Returns the pool's row for a BNG on the API, or null. */
+    @Nullable
+    BngRow bngRow(PoolEntry pool, String gateway) {
+        return directory.poolsOf(io.nexus.statemachine.model.Bng.ofApi(gateway)).get(pool.instance());
     }
 
     HistoryReader.StoredHistory whoHad(String address, long fromMillis, long toMillis) {

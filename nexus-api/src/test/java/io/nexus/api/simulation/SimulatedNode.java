@@ -35,6 +35,7 @@ import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.api.service.record.RecordService;
 import io.nexus.api.service.sync.SyncService;
 import io.nexus.crdt.Step;
+import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.storage.InMemoryNodeStore;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
@@ -52,7 +53,6 @@ import java.util.function.LongSupplier;
 /** One Nexus node: its own instances of the real services, over its own replica of the leaders' rows. */
 final class SimulatedNode {
     final AllocationService allocations;
-    private final CallContextFactory contexts;
     final LookupService lookups;
     final PoolService pools;
     final CatalogueServices catalogue;
@@ -72,6 +72,9 @@ final class SimulatedNode {
     private final StorePoolDirectory directory = new StorePoolDirectory(replica, LocalCluster.SEGMENTS);
     private final Map<Integer, Queue<Step>> unapplied = new HashMap<>();
     private final List<Step> missed = new ArrayList<>();
+    private final CommandIds ids;
+    private final LongSupplier nanoClock;
+    private CallContextFactory contexts;
     private long cutOffMillis = Long.MAX_VALUE;
 
     SimulatedNode(
@@ -103,16 +106,15 @@ final class SimulatedNode {
                 atLeaders,
                 isUnreachable,
                 this::catchUp);
-        LongSupplier nanoClock = () -> TimeUnit.MILLISECONDS.toNanos(run.loop().now());
+        nanoClock = () -> TimeUnit.MILLISECONDS.toNanos(run.loop().now());
         dropped = new DroppedReports(nanoClock);
         dropped.watchCluster(() -> false); // until the cluster exchanges heartbeats
         SteadyCluster view = new SteadyCluster(
                 LocalCluster.NODE,
                 LocalCluster.plan(),
                 () -> Math.max(0, run.loop().now() - cutOffMillis));
-        CommandIds ids = new CommandIds((number + 1L) << 48);
-        PoolResolver poolResolver = new PoolResolver(directory, directory.catalogueDirectory(), router, ids, nanoClock);
-        contexts = new CallContextFactory(directory, poolResolver, ids);
+        ids = new CommandIds((number + 1L) << 48);
+        contexts = newContexts();
         access = new TestAccess().control(directory, contexts, meters);
         ReplicaFreshness ages = new ReplicaFreshness(replica, view, new RemoteLeaders(), lagging);
         allocations = new AllocationService(
@@ -131,6 +133,21 @@ final class SimulatedNode {
                 ages);
         gateways = new BngReleaseService(router, ages, InstantSource.system());
         sync = new SyncService(router, ages, allocations.reclaimConflicts(), clock);
+    }
+
+    private CallContextFactory newContexts() {
+        return new CallContextFactory(
+                directory, new PoolResolver(directory, directory.catalogueDirectory(), router, ids, nanoClock), ids);
+    }
+
+    /** Forgets what the node has cached about the pools, as a restart does. */
+    void clearCaches() {
+        contexts = newContexts();
+    }
+
+    /** Returns the context of a call whose credential has these limits. */
+    CallContext context(Credential.Limits key) {
+        return contexts.create(Scope.of(key, directory, directory.catalogueDirectory()), LocalCluster.deadlineNanos());
     }
 
     /** Returns the context of an unlimited call. */

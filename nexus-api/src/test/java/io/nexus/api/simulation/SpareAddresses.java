@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SpareAddresses {
     private final EventLoop loop;
-    private final Map<String, Long> capacities;
+    private Map<String, Long> capacities;
     private final Map<String, Long> spareFromMillis = new HashMap<>();
     private final Map<String, Long> availableFromMillis = new HashMap<>();
 
@@ -23,6 +23,11 @@ final class SpareAddresses {
     SpareAddresses(EventLoop loop, Map<String, Long> capacities) {
         this.loop = loop;
         this.capacities = capacities;
+    }
+
+    /** Notes that the operator has changed the pools. */
+    void resize(Map<String, Long> changed) {
+        capacities = changed;
     }
 
     void rowChanged(String address, @Nullable UnitRow row) {

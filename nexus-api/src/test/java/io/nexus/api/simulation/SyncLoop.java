@@ -14,7 +14,9 @@ final class SyncLoop implements LeaseKeeper {
     private final Run run;
     private final ApiBng bng;
     private final RandomStream random;
+    private final ApiTopology topology;
     private final @Nullable ClientMistake mistake;
+    private final @Nullable WrongTable wrongTable;
 
     /** False if the BNG sends its whole table when Nexus asks about single addresses. */
     private final boolean answers;
@@ -27,11 +29,16 @@ final class SyncLoop implements LeaseKeeper {
     /** The sessions and pending subscribers of one instant. */
     private record Reading(List<Allocation> sessions, List<String> pending) {}
 
-    SyncLoop(Run run, ApiBng bng, @Nullable ClientMistake mistake) {
+    SyncLoop(Run run, ApiBng bng, ApiTopology topology) {
         this.run = run;
         this.bng = bng;
-        this.mistake = mistake;
-        random = run.random("calls of " + bng.id);
+        this.topology = topology;
+        mistake = topology.fleet.mistake();
+        wrongTable = topology.fleet.has(Variation.WRONG_TABLE) ? new WrongTable(run, bng.name) : null;
+        if (wrongTable != null) {
+            topology.observers.add(wrongTable);
+        }
+        random = run.random("calls of " + bng.name);
         answers = random.chance(0.7);
         eagerness = random.oneOf(List.of(0.0, 0.1, 0.7));
     }
@@ -59,15 +66,20 @@ final class SyncLoop implements LeaseKeeper {
 
     private void call() {
         Reading early = mistake == ClientMistake.TOKEN_AFTER_READING ? read() : null;
+        long calledMillis = run.loop().now();
         send(null, response -> {
             boolean isAsked = response.getAskedCount() > 0;
             if (isAsked) {
                 run.trace().reached(answers ? SyncScenario.ANSWER : SyncScenario.TABLE_INSTEAD_OF_ANSWER);
             }
-            if (response.getTableWanted() || (isAsked && !answers) || (!run.isHealed() && random.chance(eagerness))) {
-                sendPages(pages(response.getTableToken(), early != null ? early : read()));
+            if (response.getTableWanted()
+                    || (isAsked && !answers)
+                    || (!run.isHealed() && random.chance(eagerness))
+                    || (wrongTable != null && wrongTable.isDueUnasked())) {
+                Reading table = early != null ? early : read();
+                sendPages(pages(response.getTableToken(), spoilIfDue(table, false, calledMillis)));
             } else if (isAsked) {
-                sendPages(List.of(answer(response, read())));
+                sendPages(List.of(answer(response, spoilIfDue(readAsked(response), true, calledMillis))));
             } else {
                 callAfter(response.getNextCallMs());
             }
@@ -78,6 +90,25 @@ final class SyncLoop implements LeaseKeeper {
         return new Reading(
                 bng.sessions().stream().map(ApiSession::allocation).toList(),
                 mistake == ClientMistake.NO_PENDING ? List.of() : bng.pending());
+    }
+
+    private Reading readAsked(SyncGatewayResponse question) {
+        Reading all = read();
+        return new Reading(
+                all.sessions.stream()
+                        .filter(session -> question.getAskedList().contains(session.getIp()))
+                        .toList(),
+                all.pending);
+    }
+
+    /** A reading without sessions cannot lack any, so the fault waits for a later one. */
+    private Reading spoilIfDue(Reading reading, boolean isAnswer, long calledMillis) {
+        if (wrongTable == null || !wrongTable.isDue() || reading.sessions.isEmpty()) {
+            return reading;
+        }
+        run.trace().log(null, () -> bng.name + " sends a wrong " + (isAnswer ? "answer" : "table"));
+        topology.observers.forEach(observer -> observer.readWrongly(bng, calledMillis));
+        return new Reading(wrongTable.cutShort(reading.sessions, isAnswer), List.of());
     }
 
     private List<TablePage> pages(String token, Reading reading) {
@@ -99,9 +130,7 @@ final class SyncLoop implements LeaseKeeper {
                 .setToken(question.getTableToken())
                 .setLast(true)
                 .addAllAsked(question.getAskedList())
-                .addAllSessions(reading.sessions.stream()
-                        .filter(session -> question.getAskedList().contains(session.getIp()))
-                        .toList())
+                .addAllSessions(reading.sessions)
                 .addAllPending(reading.pending)
                 .build();
     }

@@ -1,10 +1,16 @@
 package io.nexus.api.simulation;
 
 import io.nexus.api.simulation.Violation.Kind;
+import io.nexus.statemachine.command.ClaimCommand;
+import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.Claim;
+import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.BngRow;
+import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.UnitRow;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -14,7 +20,45 @@ import java.util.function.Predicate;
  *
  * @param rows the leaders' current rows by address
  */
-record SyncRecovery(Run run, SimulatedCluster cluster, ApiTopology topology, Map<String, UnitRow> rows) {
+record SyncRecovery(
+        Run run, SimulatedCluster cluster, ApiTopology topology, SyncProgress progress, Map<String, UnitRow> rows)
+        implements ApiObserver {
+    private static final int RESUME_MILLIS = 60_000;
+    private static final int RECLAIM_MILLIS = 150_000;
+
+    /** If all BNGs keep calling through a sound network, each pool with sessions must serve new logins a minute after the repair. */
+    @Override
+    public void repaired() {
+        Faults faults = run.faults();
+        if (!topology.allSynchronize() || faults.loss() + faults.delay() + faults.commandFailure() > 0) {
+            return;
+        }
+        long repairedMillis = run.loop().now();
+        // An empty pool begins its wait only at its first request, which may come at any time.
+        List<PoolEntry> restored = cluster.pools().stream()
+                .filter(pool -> cluster.learning(pool).phase() == LearningRow.Phase.LEARNING)
+                .toList();
+        run.loop().after(RESUME_MILLIS, null, () -> {
+            for (PoolEntry pool : restored) {
+                if (topology.bngs.stream().allMatch(bng -> progress.isSteady(bng, pool, repairedMillis))) {
+                    run.trace().reached(SyncScenario.RESUMED_WITHIN_A_MINUTE);
+                    if (cluster.isLearning(pool) && !awaitsReclaims(pool)) {
+                        run.finding(Kind.POOL_DID_NOT_RESUME, null, null)
+                                .report(pool.spec().cidr() + " learns after a minute: " + cluster.learning(pool));
+                    }
+                }
+            }
+        });
+    }
+
+    /** A restored offer does not show that its BNG synchronizes, so a pool without a lease time gives that BNG time to reclaim. */
+    private boolean awaitsReclaims(PoolEntry pool) {
+        LearningRow row = cluster.learning(pool);
+        return pool.spec().defaultTtlSeconds() == 0
+                && row.untilMillis() == row.loss().endedMillis() + RECLAIM_MILLIS
+                && row.bngs().stream().allMatch(LearningRow.BngProgress::isDone);
+    }
+
     /** Lets the last BNG restart, and the last retry arrive. */
     void settle() {
         run.heal();
@@ -22,7 +66,7 @@ record SyncRecovery(Run run, SimulatedCluster cluster, ApiTopology topology, Map
             cluster.run(10_000);
         }
         cluster.run(70_000);
-        if (topology.bngs.stream().allMatch(ApiBng::synchronizes)) {
+        if (topology.allSynchronize()) {
             // An empty pool begins its short wait only at its first request.
             cluster.learningPools().stream()
                     .filter(pool -> cluster.learning(pool).untilMillis() + SyncCommand.CALL_INTERVAL_MILLIS
@@ -31,7 +75,27 @@ record SyncRecovery(Run run, SimulatedCluster cluster, ApiTopology topology, Map
                             .report(pool.spec().cidr() + " still learns: " + cluster.learning(pool)));
         }
         topology.sessions().filter(ApiSession::isStale).toList().forEach(stale -> stale.bng.hangUp(stale));
+        topology.bngs.stream().filter(ApiBng::synchronizes).forEach(this::releaseWhatItsOldKeyHasLeft);
         awaitTables();
+    }
+
+    /**
+     * A BNG with a new key takes its claims over only in the pools that it goes on using, because elsewhere they may be those of a
+     * namesake that is cut off. The operator knows better, and releases the BNG in each such pool. That excuses no result.
+     */
+    private void releaseWhatItsOldKeyHasLeft(ApiBng bng) {
+        for (PoolEntry pool : cluster.pools()) {
+            BngRow row = cluster.bngRow(pool, bng.id);
+            if (row != null
+                    && bng.source.contains(pool.spec().cidr().toString())
+                    && row.onApi().belongsToOtherThan(bng.tenant())
+                    && bng.sessions().stream().noneMatch(session -> pool.equals(cluster.poolOf(session.address)))) {
+                run.trace().log(null, () -> "the operator releases " + bng.name + " in " + pool.spec().id());
+                Command release = new Command.ReleaseGateway(pool.instance(), bng.id, 0, Command.ReleaseGateway.UNDIVIDED);
+                long id = cluster.nodes().get(0).context().ids().next();
+                cluster.commit(pool.segment(), id, new ClaimCommand.Call(release, ClaimCommand.Caller.PLAIN));
+            }
+        }
     }
 
     /** Only a table shows a lost release. Few runs wait for the periodic one, because that doubles their time. */
@@ -64,7 +128,7 @@ record SyncRecovery(Run run, SimulatedCluster cluster, ApiTopology topology, Map
     /** A subscriber may just have moved, so its former BNG first gets time to call. */
     void compare() {
         // A mixed pool may have learnt until now. Its subscribers kept dialling, so each table spared them as pending.
-        if (run.model().hasDisasters() && !topology.bngs.stream().allMatch(ApiBng::synchronizes)) {
+        if (run.model().hasDisasters() && !topology.allSynchronize()) {
             requestTables();
         }
         cluster.run(SyncCommand.OUTAGE_MILLIS);
@@ -81,6 +145,9 @@ record SyncRecovery(Run run, SimulatedCluster cluster, ApiTopology topology, Map
         topology.bngs.stream()
                 .filter(ApiBng::synchronizes)
                 .forEach(bng -> rows.forEach((address, row) -> {
+                    if (!bng.source.contains(address)) {
+                        return;
+                    }
                     boolean isKept = row.claims()
                                     .has(claim -> claim.isSynchronized()
                                             && claim.gateway().equals(bng.id))
@@ -90,7 +157,7 @@ record SyncRecovery(Run run, SimulatedCluster cluster, ApiTopology topology, Map
                     if (isKept
                             && !bng.pending().contains(row.holder().subscriber())
                             && bng.sessions().stream().noneMatch(session -> session.address.equals(address))) {
-                        run.finding(Kind.TABLE_DIFFERS, null, address).report(bng.id + " has no session on " + address);
+                        run.finding(Kind.TABLE_DIFFERS, null, address).report(bng.name + " has no session on " + address);
                     }
                     row.claims().all().stream()
                             .filter(claim -> claim.isSynchronized()
@@ -102,7 +169,7 @@ record SyncRecovery(Run run, SimulatedCluster cluster, ApiTopology topology, Map
                                             .noneMatch(session -> session.address.equals(address)
                                                     && session.subscriber.name.equals(name)))
                             .forEach(name -> run.finding(Kind.TABLE_DIFFERS, null, address)
-                                    .report(bng.id + " has no session of " + name + " on " + address));
+                                    .report(bng.name + " has no session of " + name + " on " + address));
                 }));
     }
 }

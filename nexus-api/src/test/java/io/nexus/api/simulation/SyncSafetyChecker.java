@@ -8,6 +8,8 @@ import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.UnitRow;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -27,8 +29,14 @@ final class SyncSafetyChecker implements ApiObserver {
     /** The sessions that were given the address of such a session, or whose subscriber has one. */
     private final Map<ApiSession, Exemption> affected = new HashMap<>();
 
-    /** The pools that have lost writes, and have yet to resume. */
-    private final Set<PoolEntry> learning = new HashSet<>();
+    /** The pools that the operator has created again, and to which no client is admitted yet. */
+    private final Set<String> unadmitted = new HashSet<>();
+
+    /** The sessions without a claim whose address no pool may give out at present. */
+    private final Set<ApiSession> awaited = new LinkedHashSet<>();
+
+    private boolean hasLostWrites;
+    private boolean isRepairing;
 
     /** @param rows the leaders' current rows by address */
     SyncSafetyChecker(
@@ -78,17 +86,32 @@ final class SyncSafetyChecker implements ApiObserver {
 
     @Override
     public void writesLost() {
-        learning.addAll(cluster.pools());
+        hasLostWrites = true;
+        isRepairing = true;
     }
 
     @Override
     public void repaired() {
-        if (learning.removeIf(pool -> cluster.learning(pool).phase().compareTo(LearningRow.Phase.LEARNING) > 0)) {
-            sessions().forEach(this::requireClaim);
-        }
-        if (!learning.isEmpty()) {
-            run.loop().after(1_000, null, this::repaired);
-        }
+        isRepairing = false;
+        sessions().forEach(this::requireClaim);
+        checkAwaited();
+    }
+
+    private void checkAwaited() {
+        List<ApiSession> due = awaited.stream().filter(session -> !session.hasEnded).toList();
+        awaited.clear();
+        due.forEach(this::requireClaim);
+        run.loop().after(1_000, null, this::checkAwaited);
+    }
+
+    @Override
+    public void createdAgain(String pool) {
+        unadmitted.add(pool);
+    }
+
+    @Override
+    public void admitted(String pool, boolean learns) {
+        unadmitted.remove(pool);
     }
 
     void rowChanged(String address, @Nullable UnitRow row) {
@@ -126,14 +149,34 @@ final class SyncSafetyChecker implements ApiObserver {
     private void requireClaim(ApiSession session) {
         UnitRow row = rows.get(session.address);
         boolean hasClaim = row != null
-                && row.claims().has(claim -> claim.isSynchronized() && session.gateways.contains(claim.gateway()));
-        if (!hasClaim && !exposed.containsKey(session) && !learning.contains(cluster.poolOf(session.address))) {
+                && row.claims().has(claim -> claim.isSynchronized() && session.bngs.stream().anyMatch(bng -> bng.id.equals(claim.gateway())));
+        if (hasClaim || exposed.containsKey(session) || isRepairing) {
+            return;
+        }
+        if (hasLostWrites && isWithheld(session.address)) {
+            awaited.add(session);
+        } else {
             exposed.put(
                     session,
                     finding(Kind.LEASE_ENDED_IN_USE, session)
                             .unless(limits.ofUnprotected(session))
                             .report(session + " has no claim"));
         }
+    }
+
+    /** After lost writes, a session needs no claim while no pool has its address, or while the pool waits for the tables. */
+    private boolean isWithheld(String address) {
+        if (!cluster.isAllocatable(address)) {
+            return true;
+        }
+        if (cluster.awaitsTable(address)) {
+            run.trace().reached(SyncScenario.GAINED_ADDRESS_IN_USE);
+            return true;
+        }
+        PoolEntry pool = cluster.poolOf(address);
+        LearningRow learning = cluster.learning(pool);
+        return unadmitted.contains(pool.spec().id())
+                || (learning != null && learning.phase().compareTo(LearningRow.Phase.LEARNING) <= 0);
     }
 
     private @Nullable Exemption limitOf(ApiSession session) {

@@ -6,6 +6,7 @@ import io.nexus.api.simulation.Violation.Kind;
 import io.nexus.statemachine.model.FeatureLevel;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -75,7 +76,7 @@ class SyncSimulationProperties {
     @ParameterizedTest
     @EnumSource
     void bngThatBreaksARule_losesAClaim(ClientMistake mistake) {
-        assertThat(firstHarmfulSeed(new Fleet(List.of(ApiBng.Protocol.SYNC), mistake)))
+        assertThat(firstHarmfulSeed(new Fleet(List.of(ApiBng.Protocol.SYNC), mistake, Set.of())))
                 .isPresent();
     }
 
