@@ -3,6 +3,7 @@ package io.nexus.statemachine.allocator.sync;
 import static io.nexus.statemachine.allocator.session.Loops.filter;
 
 import io.nexus.crdt.Internal;
+import io.nexus.statemachine.allocator.session.SegmentRules;
 import io.nexus.statemachine.allocator.state.PoolState;
 import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.Bng;
@@ -20,6 +21,7 @@ import org.roaringbitmap.RoaringBitmap;
  *       address there. If a BNG has only changed its key, the calls with the old one stop, and that ends the rivalry.
  *   <li>A pool is <em>foreign</em> to a caller if only other scopes have used it under this id. Their BNG may be cut off, or may
  *       renew instead of calling. The caller neither frees nor keeps the claims there until it requests or lists an address.
+ *       After a restore, the pool has no record of the scopes. It is then foreign to all callers if the BNG with this id renews.
  * </ol>
  *
  * <p>Rows below feature level 5 record neither pools nor scopes, so no rule applies to them. Pure.
@@ -41,14 +43,26 @@ public record Namesakes(SyncRow.Key caller, List<SyncRow> others) {
                         && millis - other.caller().calledAtMillis() < SyncCommand.OUTAGE_MILLIS);
     }
 
-    boolean isForeign(PoolState pool) {
+    boolean isForeign(PoolState pool, SegmentRules rules) {
         BngRow row = pool.bngTable().get(Bng.ofApi(caller.gateway()));
-        return row != null && row.onApi().belongsToOtherThan(caller.tenant());
+        if (row == null || !rules.checksTables()) {
+            return false;
+        }
+        return row.onApi().tenants().isEmpty()
+                ? !pool.bngs().claims().synchronizes(caller.gateway())
+                : row.onApi().belongsToOtherThan(caller.tenant());
+    }
+
+    /** True if a namesake renews leases in the pool. A learning pool then has to await its renewals, and not the caller's tables. */
+    boolean isRenewedByOther(PoolState pool, SegmentRules rules) {
+        return isForeign(pool, rules)
+                && pool.bngs().hasReports(Bng.ofApi(caller.gateway()))
+                && !pool.bngs().claims().synchronizes(caller.gateway());
     }
 
     /** True if a table that the caller has read after this time may end claims in the pool. */
-    boolean mayFree(PoolState pool, long millis) {
-        return !isForeign(pool) && rivalsAt(pool.instance(), millis).isEmpty();
+    boolean mayFree(PoolState pool, SegmentRules rules, long millis) {
+        return !isForeign(pool, rules) && rivalsAt(pool.instance(), millis).isEmpty();
     }
 
     /** Returns when the last rivalry in these pools ended, or 0. An earlier table has freed nothing, so another one is due. */

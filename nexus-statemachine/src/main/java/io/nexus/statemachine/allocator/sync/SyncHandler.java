@@ -228,9 +228,9 @@ public final class SyncHandler {
         ListedSessions listed = new ListedSessions(context, key, commandId);
         TableReceiver receiver = new TableReceiver(parts, namesakes, pools);
         PageResult result = page == null ? PageResult.TAKEN : receiver.take(page, listed);
-        List<PoolState> own = filter(pools, pool -> !namesakes.isForeign(pool));
+        List<PoolState> own = filter(pools, pool -> !namesakes.isForeign(pool, transaction.rules()));
         own.forEach(pool -> transaction.guard().called(pool, Bng.ofApi(call.gateway()), 0));
-        for (PoolState pool : pools) {
+        for (PoolState pool : filter(pools, pool -> !namesakes.isRenewedByOther(pool, transaction.rules()))) {
             learning.onSync(pool, call.gateway(), pool.bngs().claims().synchronizes(call.gateway()));
         }
         boolean isSweeping = !receiver.sweep();
@@ -250,7 +250,7 @@ public final class SyncHandler {
         // The answers of a rival settle nothing, so hurrying them would never end.
         boolean hasMoreQuestions = open.isCutShort()
                 && (asks || (page != null && !page.asked().isEmpty()))
-                && all(own, pool -> namesakes.mayFree(pool, now));
+                && all(own, pool -> namesakes.mayFree(pool, transaction.rules(), now));
         // While two processes call, a change of process makes no table due.
         boolean namesEndings =
                 row.caller().hasRival() ? page != null && page.isLast() && result == PageResult.TAKEN : hasListed(row);

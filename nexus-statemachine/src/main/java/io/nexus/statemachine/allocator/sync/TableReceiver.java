@@ -122,7 +122,7 @@ final class TableReceiver {
     }
 
     private List<PoolState> freeable(List<PoolState> covered, TableToken token) {
-        return filter(covered, pool -> namesakes.mayFree(pool, token.atMillis()));
+        return filter(covered, pool -> namesakes.mayFree(pool, transaction.rules(), token.atMillis()));
     }
 
     private ClaimSweeper.Reading reading(SyncRow row, TableToken token, TablePageRow listed) {
@@ -146,7 +146,7 @@ final class TableReceiver {
         Table table = row.current();
         ClaimSweeper sweeper = parts.sweeper();
         if (table.phase() == Phase.OPTING_IN) {
-            long next = sweeper.optIn(filter(pools, pool -> !namesakes.isForeign(pool)), key.gateway(), table.cursor());
+            long next = sweeper.optIn(filter(pools, pool -> !namesakes.isForeign(pool, transaction.rules())), key.gateway(), table.cursor());
             rows.put(row.with(table.in(next == 0 ? Phase.VOID : Phase.OPTING_IN, 0, next, Differences.NONE)));
             return next == 0;
         } else if (table.phase() != Phase.SWEEPING) {

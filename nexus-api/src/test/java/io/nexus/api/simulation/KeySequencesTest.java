@@ -1,0 +1,102 @@
+package io.nexus.api.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.Requests;
+import io.nexus.api.v1.Allocation;
+import io.nexus.api.v1.TablePage;
+import io.nexus.statemachine.model.Credential.Limits;
+import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.Reason;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Fixed sequences of calls under the gateway id {@code a} with two scopes. The pool has one address, and both scopes reach it. */
+class KeySequencesTest {
+    private static final int LEASE_SECONDS = 600;
+
+    private final Run run = new Run(new Setup(
+            1,
+            FeatureLevel.HIGHEST,
+            Population.IDENTIFIED,
+            PoolSize.SMALL,
+            random -> new Model(true, false, true, Set.of(), false, false),
+            random -> Faults.NONE));
+    private final SimulatedCluster cluster = new SimulatedCluster(run, new Outages(run));
+    private final String pool =
+            Isp.source(run, cluster, PoolSettings.DEFAULT, "v4", List.of("10.0.0.0/30"), 0, LEASE_SECONDS);
+    private final Limits narrow = new Limits(List.of(pool), List.of(), List.of());
+    private final Limits wide = Limits.NONE;
+    private int requests;
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    @Test
+    void restoredLeaseOfABngThatRenews_outlastsTheTablesOfItsNamesake() {
+        Allocation ann = call(narrow, ApiRequest.allocate("ann", pool, "a")).allocation();
+        restore();
+
+        sendTables(wide, 6);
+
+        assertThat(newcomer().refusal()).isNotNull();
+        assertThat(call(narrow, ApiRequest.renew(ann, pool, "a")).allocation().getExpiresAt())
+                .isPositive();
+    }
+
+    @Test
+    void restoredPoolOfABngThatRenews_resumesWhileItsNamesakeCalls() {
+        Allocation ann = call(narrow, ApiRequest.allocate("ann", pool, "a")).allocation();
+        restore();
+
+        for (int minute = 0; minute < 2 * LEASE_SECONDS / 60; minute++) {
+            call(narrow, ApiRequest.renew(ann, pool, "a"));
+            sendTables(wide, 6);
+        }
+
+        assertThat(cluster.learningPools()).isEmpty();
+    }
+
+    private void grow() {
+        Requests.NewPool wider = new Requests.NewPool(pool, "10.0.0.0/29", 0, "", List.of(), List.of(), "", 0, Map.of());
+        SimulatedNode node = cluster.nodes().get(0);
+        cluster.await(node.pools.update(new Requests.PoolChange(wider, Set.of("cidr")), Idempotency.NONE, node.context()));
+    }
+
+    private void restore() {
+        int segment = cluster.pool(pool).segment();
+        new Repairs(run, cluster).restore(Map.of(segment, cluster.image(segment)));
+        cluster.run(1_000);
+    }
+
+    /** Sends a complete table at each call interval. */
+    private void sendTables(Limits key, int count, Allocation... sessions) {
+        for (int left = count; left > 0; left--) {
+            TablePage page = TablePage.newBuilder()
+                    .setToken(call(key, ApiRequest.sync("a", "first", null)).sync().getTableToken())
+                    .setLast(true)
+                    .addAllSessions(List.of(sessions))
+                    .build();
+            call(key, ApiRequest.sync("a", "first", page));
+            cluster.run(9_000);
+        }
+    }
+
+    private ApiReply newcomer() {
+        return call(wide, ApiRequest.allocate("bob", pool, "c"));
+    }
+
+    private ApiReply call(Limits key, ApiRequest request) {
+        CompletableFuture<ApiReply> reply = request.serve(cluster.nodes().get(0), key, "request-" + requests++, 0);
+        cluster.run(500);
+        return reply.getNow(null);
+    }
+}
