@@ -65,6 +65,18 @@ class KeySequencesTest {
         assertThat(cluster.learningPools()).isEmpty();
     }
 
+    @Test
+    void recoveredPool_resumesAlthoughItsBngHasANewKeyAndNoSessionLeft() {
+        call(narrow, ApiRequest.allocate("ann", pool, "a", true));
+        int segment = cluster.pool(pool).segment();
+        Map<Integer, SegmentImage> survivor = Map.of(segment, cluster.image(segment));
+        new Repairs(run, cluster).recover(survivor, survivor);
+
+        sendTables(wide, 6);
+
+        assertThat(cluster.learningPools()).isEmpty();
+    }
+
     private void grow() {
         Requests.NewPool wider = new Requests.NewPool(pool, "10.0.0.0/29", 0, "", List.of(), List.of(), "", 0, Map.of());
         SimulatedNode node = cluster.nodes().get(0);

@@ -235,7 +235,7 @@ public final class SyncHandler {
         }
         boolean isSweeping = !receiver.sweep();
         SyncRow row = rows.get(key);
-        own.forEach(pool -> stopAwaitingIfTaught(pool, row, namesakes));
+        pools.forEach(pool -> stopAwaitingIfTaught(pool, row, namesakes));
 
         OpenClaims open = new OpenClaims(
                 transaction,
@@ -305,7 +305,10 @@ public final class SyncHandler {
         return mayPlaceMore ? next.wantingTable(now) : next;
     }
 
-    /** A learning pool knows a BNG only by its gateway id, so it needs the tables of every caller with that id. */
+    /**
+     * A learning pool knows a BNG only by its gateway id, so it needs the tables of every caller with that id. That holds in a
+     * foreign pool too, because the scope that has used it may be that of a key which the caller no longer has.
+     */
     private void stopAwaitingIfTaught(PoolState pool, SyncRow row, Namesakes namesakes) {
         String gateway = row.key().gateway();
         if (learning.awaitsTable(pool, gateway)
