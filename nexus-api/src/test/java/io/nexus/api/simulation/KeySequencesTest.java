@@ -77,6 +77,33 @@ class KeySequencesTest {
         assertThat(cluster.learningPools()).isEmpty();
     }
 
+    @Test
+    void gainedAddresses_stopWaitingOnceTheBngHasSentTablesWithItsNewKey() {
+        Allocation ann = call(narrow, ApiRequest.allocate("ann", pool, "a", true)).allocation();
+        Allocation unplaced = ann.toBuilder().setSubscriberId("eve").setIp("10.0.0.3").build();
+        sendTables(narrow, 1, ann, unplaced);
+        grow();
+        assertThat(newcomer().refusal()).isEqualTo(Reason.SEGMENT_RECOVERING);
+
+        sendTables(wide, 5, ann, unplaced);
+
+        assertThat(newcomer().address()).isEqualTo("10.0.0.4");
+    }
+
+    @Test
+    void gainedAddresses_awaitTheirBngWhileItsNamesakeSendsTables() {
+        Allocation ann = call(narrow, ApiRequest.allocate("ann", pool, "a", true)).allocation();
+        sendTables(narrow, 1, ann, ann.toBuilder().setSubscriberId("eve").setIp("10.0.0.3").build());
+        grow();
+
+        for (int round = 0; round < 5; round++) {
+            call(narrow, ApiRequest.sync("a", "first", null));
+            sendTables(wide, 1);
+        }
+
+        assertThat(newcomer().refusal()).isEqualTo(Reason.SEGMENT_RECOVERING);
+    }
+
     private void grow() {
         Requests.NewPool wider = new Requests.NewPool(pool, "10.0.0.0/29", 0, "", List.of(), List.of(), "", 0, Map.of());
         SimulatedNode node = cluster.nodes().get(0);

@@ -77,20 +77,31 @@ record AwaitedTables(RowOverlay rows, long nowMillis) {
         return found;
     }
 
-    static boolean awaits(PoolState pool, SyncRow.Key bng) {
-        return any(pool.awaitedTables().bngs(), each -> each.bng().equals(bng));
+    static boolean awaits(PoolState pool, String gateway) {
+        return any(pool.awaitedTables().bngs(), each -> each.bng().gateway().equals(gateway));
     }
 
     /**
      * Notes the BNG's latest complete table, which has listed these units. A table that lacks one of the formerly unplaced
      * sessions may be wrong, so the pool then awaits a second one.
      */
-    void onTable(PoolState pool, SyncRow row, RoaringBitmap units) {
+    void onTable(PoolState pool, SyncRow row, RoaringBitmap units, Namesakes namesakes) {
         stopAwaiting(pool, each -> {
             boolean hasAll = all(each.listed(), range -> units.contains(range.first(), range.last() + 1));
-            return each.bng().equals(row.key())
+            return speaksFor(each, pool, row, namesakes)
                     && row.tablesAfter(pool.instance(), each.sinceMillis()) >= (hasAll ? 1 : 2);
         });
+    }
+
+    /**
+     * True if the row is that of the awaited BNG. The BNG may have got a key with another scope, so its gateway id is enough once the
+     * awaited scope has had three call intervals to reach the pool, and has not done so.
+     */
+    private boolean speaksFor(Awaited awaited, PoolState pool, SyncRow row, Namesakes namesakes) {
+        return awaited.bng().equals(row.key())
+                || (awaited.bng().gateway().equals(row.key().gateway())
+                        && nowMillis - awaited.sinceMillis() >= SyncCommand.OUTAGE_MILLIS
+                        && !any(namesakes.rivalsAt(pool.instance(), nowMillis), rival -> rival.key().equals(awaited.bng())));
     }
 
     /** Returns false if the pool awaits none of these BNGs. */

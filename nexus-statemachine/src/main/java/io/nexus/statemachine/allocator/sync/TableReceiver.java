@@ -182,11 +182,7 @@ final class TableReceiver {
         TableChecks checks = row.checks().askedAt(0).after(row.complete(), shrinkage(row, table));
         SyncRow completed = rows.close(new SyncRow(key, row.caller(), wantedAt, table, table, checks), Phase.DONE);
         for (PoolState pool : covered) {
-            parts.awaited()
-                    .onTable(
-                            pool,
-                            completed,
-                            Objects.requireNonNull(whole.units().get(pool.instance())));
+            parts.awaited().onTable(pool, completed, Objects.requireNonNull(whole.units().get(pool.instance())), namesakes);
         }
         freeable(covered, table.token())
                 .forEach(pool -> transaction.guard().usedBy(pool, Bng.ofApi(key.gateway()), key.tenant(), true));

@@ -79,7 +79,7 @@ record TableSchedule(SyncRows rows, LearningHandler learning, SegmentRules rules
         return row.completeAtMillis() < Math.max(dueAt, aloneSince)
                 || any(
                         pools,
-                        pool -> AwaitedTables.awaits(pool, row.key())
+                        pool -> AwaitedTables.awaits(pool, row.key().gateway())
                                 || (learning.awaitsTable(pool, row.key().gateway()) && !hasTaught(row, pool)));
     }
 
