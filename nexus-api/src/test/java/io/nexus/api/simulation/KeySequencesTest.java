@@ -78,6 +78,21 @@ class KeySequencesTest {
     }
 
     @Test
+    void namesakeThatCallsFirstAfterARestore_freesNothingWhenTheBngIsCutOffLater() {
+        Allocation ann = call(narrow, ApiRequest.allocate("ann", pool, "a", true)).allocation();
+        restore();
+        for (int round = 0; round < 3; round++) {
+            sendTables(wide, 1);
+            sendTables(narrow, 1, ann);
+        }
+        assertThat(cluster.learningPools()).isEmpty();
+
+        sendTables(wide, 6);
+
+        assertThat(newcomer().refusal()).isEqualTo(Reason.POOL_EXHAUSTED);
+    }
+
+    @Test
     void gainedAddresses_stopWaitingOnceTheBngHasSentTablesWithItsNewKey() {
         Allocation ann = call(narrow, ApiRequest.allocate("ann", pool, "a", true)).allocation();
         Allocation unplaced = ann.toBuilder().setSubscriberId("eve").setIp("10.0.0.3").build();

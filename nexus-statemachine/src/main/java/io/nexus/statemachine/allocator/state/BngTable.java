@@ -116,11 +116,12 @@ public final class BngTable {
     /**
      * Records that a caller with this scope uses the pool under the BNG's id.
      *
-     * @param isOnlyOne the caller's table has accounted for all claims, so none remains of another scope
+     * @param isOnlyOne the caller's table has accounted for all claims, so none remains of another scope. Such a table is no
+     *     use of the pool, because a namesake with a wider scope sends one too.
      */
     void usedBy(Bng bng, long tenant, boolean isOnlyOne) {
         BngRow row = rows.get(bng);
-        if (row == null || (!isOnlyOne && row.onApi().tenants().contains(tenant))) {
+        if (row == null || row.onApi().tenants().contains(tenant) != isOnlyOne) {
             return;
         }
         List<Long> tenants = new ArrayList<>(isOnlyOne ? List.of() : row.onApi().tenants());
