@@ -66,6 +66,16 @@ class KeySequencesTest {
     }
 
     @Test
+    void renewalWithoutGatewayId_doesNotPassForARequestOfTheNamesake() {
+        Allocation ann = call(narrow, ApiRequest.allocate("ann", pool, "a")).allocation();
+        sendTables(wide, 1);
+
+        ApiReply renewed = call(narrow, ApiRequest.renew(ann, pool, ""));
+
+        assertThat(renewed.allocation().getExpiresAt()).isPositive();
+    }
+
+    @Test
     void recoveredPool_resumesAlthoughItsBngHasANewKeyAndNoSessionLeft() {
         call(narrow, ApiRequest.allocate("ann", pool, "a", true));
         int segment = cluster.pool(pool).segment();

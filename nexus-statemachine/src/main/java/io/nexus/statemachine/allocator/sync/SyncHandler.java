@@ -126,9 +126,11 @@ public final class SyncHandler {
     /** Notes any other request of a BNG. Returns true if the BNG synchronizes, so that a grant gets no deadline. */
     public boolean onRequest(PoolState pool, String gateway, ClaimCommand.Caller caller) {
         SyncRow row = rows.find(new SyncRow.Key(gateway, caller.tenant()));
-        boolean synchronizes = caller.synchronizes()
-                || pool.bngs().claims().synchronizes(gateway)
-                || (row != null && now - row.caller().calledAtMillis() < TableSchedule.INTERVAL_MILLIS);
+        // Some requests do not state their scope, so the row may be that of a namesake without limits.
+        boolean hasCalled = row != null
+                && now - row.caller().calledAtMillis() < TableSchedule.INTERVAL_MILLIS
+                && !Namesakes.of(row.key(), List.of()).isForeign(pool, transaction.rules());
+        boolean synchronizes = caller.synchronizes() || pool.bngs().claims().synchronizes(gateway) || hasCalled;
         if (synchronizes) {
             learning.onSync(pool, gateway, true);
         } else {
