@@ -103,6 +103,17 @@ class KeySequencesTest {
     }
 
     @Test
+    void newKey_takesOverWithAListedSessionWhoseAddressHasTwoClaims() {
+        Allocation ann = call(narrow, ApiRequest.allocate("ann", pool, "a", true)).allocation();
+        sendTables(narrow, 1, ann, ann.toBuilder().setSubscriberId("eve").build());
+
+        sendTables(wide, 1, ann);
+
+        assertThat(cluster.bngRow(cluster.pool(pool), "a").onApi().belongsToOtherThan(0))
+                .isFalse();
+    }
+
+    @Test
     void gainedAddresses_stopWaitingOnceTheBngHasSentTablesWithItsNewKey() {
         Allocation ann = call(narrow, ApiRequest.allocate("ann", pool, "a", true)).allocation();
         Allocation unplaced = ann.toBuilder().setSubscriberId("eve").setIp("10.0.0.3").build();

@@ -81,6 +81,7 @@ final class ListedSessions {
     TablePageRow apply(SyncCommand.Page page, List<PoolState> pools) {
         TablePageRow listed = new TablePageRow(page.digest(), new RoaringBitmap(), new TreeMap<>());
         Map<Integer, PoolState> byInstance = new HashMap<>();
+        Map<Integer, PoolState> used = new TreeMap<>();
         page.pending().forEach(listed.pending()::add);
         for (PoolState pool : pools) {
             byInstance.put(pool.instance(), pool);
@@ -98,6 +99,7 @@ final class ListedSessions {
             } else if (unit == UnitBitmap.NONE) { // the node has a later definition of the pool
                 exclude(position, pool, use);
             } else {
+                used.put(pool.instance(), pool);
                 Identity sharer = null;
                 if (use.attachment().gateway().equals(gateway)
                         && Rejections.validateHolder(use.holder(), use.mac(), use.attachment()) == null) {
@@ -114,13 +116,7 @@ final class ListedSessions {
                 }
             }
         }
-        listed.units().forEach((instance, units) -> {
-            if (!units.isEmpty()) {
-                transaction
-                        .guard()
-                        .usedBy(Objects.requireNonNull(byInstance.get(instance)), Bng.ofApi(gateway), tenant, false);
-            }
-        });
+        used.values().forEach(pool -> transaction.guard().usedBy(pool, Bng.ofApi(gateway), tenant, false));
         return listed;
     }
 
