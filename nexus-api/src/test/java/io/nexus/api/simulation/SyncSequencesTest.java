@@ -3,6 +3,7 @@ package io.nexus.api.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nexus.api.service.Idempotency;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.SessionEnd;
 import io.nexus.api.v1.SyncGatewayResponse;
@@ -121,6 +122,25 @@ class SyncSequencesTest {
         table("a");
         table("a");
         assertThat(newcomer()).isNull();
+    }
+
+    @Test
+    void releaseThroughAGroup_sparesTheNextLease_whoseGenerationIsEqualInAnotherSegment() {
+        String former = Stream.iterate(1, number -> number + 1)
+                .map(number -> Isp.source(
+                        run, cluster, PoolSettings.DEFAULT, "former" + number, List.of("10.0." + number + ".0/30"), 0, 600))
+                .filter(id -> cluster.pool(id).segment() != cluster.pool(pool).segment())
+                .findFirst()
+                .orElseThrow();
+        SimulatedNode node = cluster.nodes().get(0);
+        cluster.await(node.catalogue.groups().create("group", List.of(former, pool), Idempotency.NONE, node.context()));
+        ApiReply ended = call(ApiRequest.allocate("ann", "group", "a", true));
+        cluster.await(node.catalogue.groups().update("group", List.of(pool), -1, Idempotency.NONE, node.context()));
+        call(ApiRequest.allocate("ann", "group", "a", true));
+
+        call(ApiRequest.release(ended.allocation(), "group", "a", ended.token()));
+
+        assertThat(newcomer()).isEqualTo(Reason.POOL_EXHAUSTED);
     }
 
     @Test
