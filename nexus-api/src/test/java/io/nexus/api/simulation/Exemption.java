@@ -61,7 +61,7 @@ enum Exemption {
     UNNAMED_STANDBY(Category.SAFETY),
     /** An operator has released the lease of a BNG that synchronizes, or all its leases, or has resumed a learning pool. */
     OPERATOR_ORDER(Category.SAFETY),
-    /** A BNG that synchronizes has not reached the pool for {@code leases.silent_bng_max}. */
+    /** No call of a BNG that synchronizes has covered the pool for {@code leases.silent_bng_max}. */
     LONG_SILENCE(Category.SAFETY),
     /** A BNG that synchronizes began to use the pool in lost writes, and was cut off while the pool learned. */
     UNKNOWN_CUT_OFF_BNG(Category.SAFETY),

@@ -111,10 +111,6 @@ final class SyncProgress implements ApiObserver {
         return longestSilenceMillis(calls.get(new Key(bng, pool.instance())), sinceMillis, loop.now());
     }
 
-    long longestSilenceInSegmentMillis(ApiBng bng, int segment, long sinceMillis) {
-        return longestSilenceMillis(segmentCalls.get(List.of(bng, segment)), sinceMillis, loop.now());
-    }
-
     /** Like {@link #longestSilenceMillis}, but only until the pool got the first table with all sessions that is newer than this time. */
     long longestSilenceBeforeTableMillis(ApiBng bng, PoolEntry pool, long sinceMillis) {
         long untilMillis =
