@@ -63,7 +63,7 @@ enum Exemption {
     OPERATOR_ORDER(Category.SAFETY),
     /** No call of a BNG that synchronizes has covered the pool for {@code leases.silent_bng_max}. */
     LONG_SILENCE(Category.SAFETY),
-    /** A BNG that synchronizes began to use the pool in lost writes, and was cut off while the pool learned. */
+    /** A BNG that synchronizes began to use the pool in lost writes, and none of its calls covered the pool while that learned. */
     UNKNOWN_CUT_OFF_BNG(Category.SAFETY),
     /** A failed BNG that synchronizes has restarted before its standby, which has its own id, has sent a complete table. */
     RESTART_BEFORE_STANDBY_TABLE(Category.SAFETY),

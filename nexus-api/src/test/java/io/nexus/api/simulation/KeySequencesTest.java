@@ -140,6 +140,21 @@ class KeySequencesTest {
         assertThat(newcomer().refusal()).isEqualTo(Reason.SEGMENT_RECOVERING);
     }
 
+    /** This is a limit of the guarantee; see {@link Exemption#UNKNOWN_CUT_OFF_BNG}. */
+    @Test
+    void limit_restoredPoolThatTheKeyOfANewBngDoesNotReach_reusesItsAddress() {
+        String other = Isp.source(run, cluster, PoolSettings.DEFAULT, "other", List.of("10.0.1.0/30"), 0, LEASE_SECONDS);
+        Map<Integer, SegmentImage> backup = new HashMap<>();
+        cluster.pools().forEach(each -> backup.put(each.segment(), cluster.image(each.segment())));
+        ApiReply ann = call(narrow, ApiRequest.allocate("ann", pool, "a", true));
+        new Repairs(run, cluster).restore(backup);
+        assertThat(newcomer().refusal()).isEqualTo(Reason.SEGMENT_RECOVERING);
+
+        sendTables(new Limits(List.of(other), List.of(), List.of()), 4, ann.allocation());
+
+        assertThat(newcomer().address()).isEqualTo(ann.address());
+    }
+
     private void grow() {
         Requests.NewPool wider = new Requests.NewPool(pool, "10.0.0.0/29", 0, "", List.of(), List.of(), "", 0, Map.of());
         SimulatedNode node = cluster.nodes().get(0);

@@ -23,8 +23,6 @@ final class SyncProgress implements ApiObserver {
     private final EventLoop loop;
     private final ApiTopology topology;
     private final Map<Key, List<Long>> calls = new HashMap<>();
-    private final Map<List<Object>, List<Long>> segmentCalls = new HashMap<>();
-    private final SimulatedCluster cluster;
     private final Map<Key, List<Table>> tables = new HashMap<>();
     private final Map<ApiBng, Caller> callers = new HashMap<>();
 
@@ -33,7 +31,6 @@ final class SyncProgress implements ApiObserver {
 
     SyncProgress(EventLoop loop, SimulatedCluster cluster, ApiTopology topology) {
         this.loop = loop;
-        this.cluster = cluster;
         this.topology = topology;
         cluster.listenToSyncCalls(this::called);
     }
@@ -44,11 +41,6 @@ final class SyncProgress implements ApiObserver {
         if (last == null || last.process != call.process() || last.tenant != call.tenant()) {
             callers.put(bng, new Caller(call.process(), call.tenant(), loop.now()));
         }
-        cluster.pools().stream()
-                .filter(pool -> call.pools().contains(pool.instance()))
-                .forEach(pool -> segmentCalls
-                        .computeIfAbsent(List.of(bng, pool.segment()), first -> new ArrayList<>())
-                        .add(loop.now()));
         SyncRow.Table complete = row.complete();
         for (int pool : call.pools()) {
             Key key = new Key(bng, pool);
@@ -108,20 +100,20 @@ final class SyncProgress implements ApiObserver {
 
     /** Returns the longest time since the given one in which no call of the BNG has covered the pool. */
     long longestSilenceMillis(ApiBng bng, PoolEntry pool, long sinceMillis) {
-        return longestSilenceMillis(calls.get(new Key(bng, pool.instance())), sinceMillis, loop.now());
+        return longestSilenceMillis(bng, pool, sinceMillis, loop.now());
     }
 
     /** Like {@link #longestSilenceMillis}, but only until the pool got the first table with all sessions that is newer than this time. */
     long longestSilenceBeforeTableMillis(ApiBng bng, PoolEntry pool, long sinceMillis) {
         long untilMillis =
                 firstTableAfter(bng, pool, sinceMillis).map(Table::appliedMillis).orElse(loop.now());
-        return longestSilenceMillis(segmentCalls.get(List.of(bng, pool.segment())), sinceMillis, untilMillis);
+        return longestSilenceMillis(bng, pool, sinceMillis, untilMillis);
     }
 
-    private long longestSilenceMillis(List<Long> times, long sinceMillis, long untilMillis) {
+    private long longestSilenceMillis(ApiBng bng, PoolEntry pool, long sinceMillis, long untilMillis) {
         long previous = sinceMillis;
         long longest = 0;
-        for (long call : times == null ? List.<Long>of() : times) {
+        for (long call : calls.getOrDefault(new Key(bng, pool.instance()), List.of())) {
             longest = Math.max(longest, Math.min(call, untilMillis) - previous);
             previous = Math.max(previous, call);
         }
