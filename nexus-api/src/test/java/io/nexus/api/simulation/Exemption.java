@@ -67,6 +67,8 @@ enum Exemption {
     UNKNOWN_CUT_OFF_BNG(Category.SAFETY),
     /** A failed BNG that synchronizes has restarted before its standby, which has its own id, has sent a complete table. */
     RESTART_BEFORE_STANDBY_TABLE(Category.SAFETY),
+    /** A BNG that synchronizes did not reach the pool after lost writes, so the tables of another BNG with its id passed for its own. */
+    CUT_OFF_NAMESAKE(Category.SAFETY),
 
     /** Leases whose end Nexus cannot prove fill the pools, for up to {@code leases.silent_bng_max}. */
     POOL_AWAITS_EVIDENCE(Category.RECOVERY),

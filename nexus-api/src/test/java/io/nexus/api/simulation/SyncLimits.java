@@ -140,6 +140,9 @@ final class SyncLimits implements ApiObserver {
         if (session.requestedMillis >= repairedMillis) {
             return null;
         }
+        if (session.bngs.stream().anyMatch(bng -> topology.hasNamesake(bng) && isCutOff(bng, pool, repairedMillis))) {
+            return Exemption.CUT_OFF_NAMESAKE;
+        }
         return session.bngs.stream().anyMatch(bng -> isUnknownAndCutOff(bng, pool))
                 ? Exemption.UNKNOWN_CUT_OFF_BNG
                 : hasEndedWait && !progress.hasTableAfter(session.bng, pool, repairedMillis)
