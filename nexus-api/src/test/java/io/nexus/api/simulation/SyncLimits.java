@@ -156,7 +156,7 @@ final class SyncLimits implements ApiObserver {
                 .filter(takeover -> takeover.session.equals(session))
                 .toList();
         return own.stream().anyMatch(takeover -> restartedMillis.getOrDefault(takeover.failed, 0L) > takeover.atMillis)
-                && !progress.hasAnyTableAfter(session.bng, pool, own.get(own.size() - 1).atMillis);
+                && !progress.hasTableAfter(session.bng, pool, own.get(own.size() - 1).atMillis);
     }
 
     private Stream<Claim> restoredClaims(PoolEntry pool) {

@@ -65,11 +65,6 @@ final class SyncProgress implements ApiObserver {
         return firstTableAfter(bng, pool, millis).isPresent();
     }
 
-    boolean hasAnyTableAfter(ApiBng bng, PoolEntry pool, long millis) {
-        return tables.getOrDefault(new Key(bng, pool.instance()), List.of()).stream()
-                .anyMatch(table -> table.readMillis > millis);
-    }
-
     private Optional<Table> firstTableAfter(ApiBng bng, PoolEntry pool, long millis) {
         Period wrong = wrongTables.getOrDefault(bng, new Period(0, 0));
         return tables.getOrDefault(new Key(bng, pool.instance()), List.of()).stream()
