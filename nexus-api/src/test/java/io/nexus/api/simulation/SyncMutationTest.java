@@ -21,27 +21,57 @@ import org.junit.jupiter.params.provider.EnumSource;
 public class SyncMutationTest {
     private static final Path SOURCES = Path.of("../nexus-statemachine/src/main/java/io/nexus/statemachine/allocator");
 
-    /** Replaces one expression of a source file. */
+    /**
+     * Replaces one expression of a source file. At feature level 5, the second denial makes up for most faults of a single table, so
+     * the rules that protect a session from one table are tested at level 4.
+     */
     enum Mutation {
         GRANT_REMOVES_OTHER_CLAIMS(
-                "lease/ClaimGrants.java", "claims().displaced(others)", "others.without(claim -> true)"),
+                "lease/ClaimGrants.java", "claims().displaced(others)", "others.without(claim -> true)", HarmSearch.at(5)),
         REPEAT_KEEPS_POSITION(
                 "lease/ClaimGrants.java",
                 "LeaseClaims.claimOf(lease.row(), grant)",
-                "LeaseClaims.claimOf(lease.row(), session == null ? grant : new Claim.Grant(grant.firstGeneration(), generation, session.grant().incarnation(), session.grant().seq(), grantedMillis, isRepeat))"),
+                "LeaseClaims.claimOf(lease.row(), session == null ? grant : new Claim.Grant(grant.firstGeneration(), generation, session.grant().incarnation(), session.grant().seq(), grantedMillis, isRepeat))",
+                HarmSearch.at(4)),
         RELEASE_REMOVES_NEWER_CLAIM(
                 "lease/BngRelease.java",
                 "return ReleaseRule.SENT_BEFORE_GRANT;",
-                "return token != null ? ReleaseRule.PROVEN : ReleaseRule.SENT_BEFORE_GRANT;"),
-        TABLE_REMOVES_NEWER_CLAIM("sync/ClaimSweeper.java", "!token.precedes(claim)", "true"),
+                "return token != null ? ReleaseRule.PROVEN : ReleaseRule.SENT_BEFORE_GRANT;",
+                HarmSearch.at(5)),
+        TABLE_REMOVES_NEWER_CLAIM("sync/ClaimSweeper.java", "!token.precedes(claim)", "true", HarmSearch.at(4)),
         TABLE_IGNORES_PENDING(
-                "sync/ClaimSweeper.java", "table.pending().contains(user.subscriber().hashCode())", "false");
+                "sync/ClaimSweeper.java", "table.pending().contains(user.subscriber().hashCode())", "false", HarmSearch.at(4)),
+        FIRST_DENIAL_FREES(
+                "sync/ClaimSweeper.java",
+                "return claim.unlistedOnce();",
+                "return transaction.claims().ended(claim, Claim.End.UNLISTED);",
+                HarmSearch.with(Variation.WRONG_TABLE)),
+        ONE_TABLE_ENDS_LEARNING(
+                "sync/TableSchedule.java", "endedMillis()) == 2", "endedMillis()) >= 1", HarmSearch.afterLoss(Variation.WRONG_TABLE)),
+        NO_RIVALS(
+                "sync/Namesakes.java",
+                "other.checks().pools().contains(instance)",
+                "false",
+                HarmSearch.afterLoss(Variation.NAMESAKE, Variation.WRONG_TABLE)),
+        NO_FOREIGN_POOLS(
+                "sync/Namesakes.java", "row == null || !rules.checksTables()", "true", HarmSearch.with(Variation.NAMESAKE)),
+        GAINED_ADDRESSES_DO_NOT_WAIT(
+                "sync/SyncHandler.java", "!listers.isEmpty()", "false", HarmSearch.afterLoss(Variation.POOL_CHANGES)),
+        NAMED_ADDRESSES_DO_NOT_WAIT(
+                "select/AddressSelector.java",
+                "transaction.rules().delaysNamedAddresses()",
+                "false",
+                HarmSearch.afterLoss(Variation.NAMED_ADDRESSES));
 
         final String file;
         final String right;
         final String wrong;
 
-        Mutation(String file, String right, String wrong) {
+        @SuppressWarnings("ImmutableEnumChecker") // the record and its fleet are immutable
+        final HarmSearch search;
+
+        Mutation(String file, String right, String wrong, HarmSearch search) {
+            this.search = search;
             this.file = file;
             this.right = right;
             this.wrong = wrong;
@@ -57,7 +87,7 @@ public class SyncMutationTest {
     @Tag("release")
     @ParameterizedTest
     @EnumSource
-    void serverThatBreaksARule_losesAClaim(Mutation mutation, @TempDir Path classes) throws Exception {
+    void serverThatBreaksARule_harmsASession(Mutation mutation, @TempDir Path classes) throws Exception {
         Path source = SOURCES.resolve(mutation.file);
         Path changed = Files.writeString(
                 classes.resolve(source.getFileName()),
@@ -83,7 +113,7 @@ public class SyncMutationTest {
         try (URLClassLoader loader =
                 new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
             Optional<?> seed = (Optional<?>)
-                    loader.loadClass(getClass().getName()).getMethod("search").invoke(null);
+                    loader.loadClass(getClass().getName()).getMethod("search", String.class).invoke(null, mutation.name());
 
             assertThat(seed).isPresent();
             System.out.println(mutation + " fails seed " + seed.orElseThrow());
@@ -91,7 +121,7 @@ public class SyncMutationTest {
     }
 
     /** Runs in the class loader that has the changed class. */
-    public static Optional<Long> search() {
-        return SyncSimulationProperties.firstHarmfulSeed(Fleet.SYNCHRONIZING);
+    public static Optional<Long> search(String mutation) {
+        return Mutation.valueOf(mutation).search.firstSeed();
     }
 }

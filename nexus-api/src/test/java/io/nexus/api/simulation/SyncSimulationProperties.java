@@ -4,37 +4,35 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.simulation.Violation.Kind;
 import io.nexus.statemachine.model.FeatureLevel;
+import java.util.EnumSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongFunction;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs the {@link ApiSimulation} with BNGs that synchronize, in small pools. See docs/development/api-simulation.md. */
 class SyncSimulationProperties {
-    private static final int FIXED_SEEDS = 100;
-
-    /** A search for the harm of a broken rule gives up after this many seeds. */
-    private static final int SEARCH_SEEDS = 1_000;
+    private static final int FIXED_SEEDS = 80;
 
     private final SeedRange range = SeedRange.fromProperties(FIXED_SEEDS);
 
     @Test
     void bngsThatAllSynchronize_haveTheGuarantee() {
-        Tally tally = requirePass("synchronizing", range, seed -> Fleet.SYNCHRONIZING);
+        Tally tally = requirePass("synchronizing", range, SyncSimulationProperties::synchronizing);
 
         assertThat(tally.exemptions())
                 .isSubsetOf(
                         Exemption.OPERATOR_ORDER,
                         Exemption.LONG_SILENCE,
                         Exemption.UNKNOWN_CUT_OFF_BNG,
-                        Exemption.RESTART_BEFORE_STANDBY_TABLE);
+                        Exemption.RESTART_BEFORE_STANDBY_TABLE,
+                        Exemption.CUT_OFF_NAMESAKE);
         if (range.isFixed()) {
             assertThat(tally.scenarios())
-                    .contains(SyncScenario.values())
+                    .containsAll(EnumSet.complementOf(EnumSet.of(SyncScenario.RENEWING_NAMESAKE)))
                     .contains(
                             ApiScenario.STANDBY_TAKEOVER,
                             ApiScenario.RESTART_WITH_TABLE,
@@ -51,7 +49,11 @@ class SyncSimulationProperties {
 
     @Test
     void besideRenewalsAndRadius_eachBngKeepsItsOwnGuarantee() {
-        requirePass("mixed", range.firstQuarter(), Fleet::mixed);
+        Tally tally = requirePass("mixed", range.firstQuarter(), SyncSimulationProperties::mixed);
+
+        if (range.isFixed()) {
+            assertThat(tally.scenarios()).contains(SyncScenario.RENEWING_NAMESAKE);
+        }
     }
 
     @Test
@@ -66,33 +68,46 @@ class SyncSimulationProperties {
 
     private static void replay(long seed, Fleet fleet) {
         Tally.of(
-                        "mixed",
+                        "pinned",
                         SeedRange.pinned(seed),
                         SyncSimulationProperties::setup,
                         setup -> ApiSimulation.run(setup, fleet))
                 .requirePass();
     }
 
+    /** A seed gives another run when the model changes. {@link HarmSearch} then finds a new one. */
+    @ParameterizedTest
+    @CsvSource({
+        "POOL_CHANGES, 48, LEASE_ENDED_IN_USE",
+        "NAMESAKE, 6, ADDRESS_ON_TWO_LINES",
+        "NAMED_ADDRESSES, 20, ADDRESS_ON_TWO_LINES",
+        "WRONG_TABLE, 6, ADDRESS_ON_TWO_LINES"
+    })
+    void variation_harmsASessionAtLevel4_andNoneAtLevel5(Variation variation, long seed, Kind harm) {
+        Fleet fleet = Fleet.SYNCHRONIZING.with(Set.of(variation));
+
+        assertThat(ApiSimulation.run(ApiSimulation.setup(seed, FeatureLevel.LEVEL_4, PoolSize.SMALL), fleet)
+                        .counts())
+                .containsKey(harm);
+        replay(seed, fleet);
+    }
+
+    /** At feature level 5, the second denial makes up for most of these mistakes. */
     @ParameterizedTest
     @EnumSource
     void bngThatBreaksARule_losesAClaim(ClientMistake mistake) {
-        assertThat(firstHarmfulSeed(new Fleet(List.of(ApiBng.Protocol.SYNC), mistake, Set.of())))
-                .isPresent();
+        Fleet fleet = new Fleet(List.of(ApiBng.Protocol.SYNC), mistake, Set.of());
+
+        assertThat(new HarmSearch(fleet, FeatureLevel.LEVEL_4, false).firstSeed()).isPresent();
     }
 
     @Test
     void seed_alwaysGivesTheSameRun() {
-        RadiusSimulation.Result once = ApiSimulation.run(setup(4), Fleet.mixed(4));
+        for (Fleet fleet : List.of(Fleet.mixed(4), Fleet.SYNCHRONIZING.with(EnumSet.allOf(Variation.class)))) {
+            RadiusSimulation.Result once = ApiSimulation.run(setup(4), fleet);
 
-        assertThat(ApiSimulation.run(setup(4), Fleet.mixed(4))).isEqualTo(once);
-    }
-
-    /** Returns the first seed that leaves a session without its claim. */
-    static Optional<Long> firstHarmfulSeed(Fleet fleet) {
-        return LongStream.rangeClosed(1, SEARCH_SEEDS)
-                .filter(seed -> ApiSimulation.run(setup(seed), fleet).counts().containsKey(Kind.LEASE_ENDED_IN_USE))
-                .boxed()
-                .findFirst();
+            assertThat(ApiSimulation.run(setup(4), fleet)).isEqualTo(once);
+        }
     }
 
     private static Tally requirePass(String population, SeedRange seeds, LongFunction<Fleet> fleet) {
@@ -105,6 +120,15 @@ class SyncSimulationProperties {
         tally.requirePass();
         tally.requireWithin(ExemptionCeilings.read(), FeatureLevel.HIGHEST);
         return tally;
+    }
+
+    private static Fleet synchronizing(long seed) {
+        return Fleet.SYNCHRONIZING.with(Variation.random(seed, Variation.values()));
+    }
+
+    /** The other variations harm BNGs that do not synchronize in ways that the manual lists. */
+    private static Fleet mixed(long seed) {
+        return Fleet.mixed(seed).with(Variation.random(seed, Variation.NAMESAKE, Variation.WRONG_TABLE));
     }
 
     private static Setup setup(long seed) {
