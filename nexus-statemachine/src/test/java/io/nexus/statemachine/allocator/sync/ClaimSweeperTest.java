@@ -10,6 +10,7 @@ import io.nexus.statemachine.allocator.TestSegment;
 import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.HoldPolicy;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.rows.AllocationRow;
@@ -69,7 +70,9 @@ final class ClaimSweeperTest {
     }
 
     private Command allocate(int instance, String subscriber) {
-        return new ClaimCommand.Call(new Command.Allocate(
-                instance, Identity.of(subscriber), TestSegment.NO_MAC, null, null, 0, bng.attachment()));
+        return new ClaimCommand.Call(
+                new Command.Allocate(
+                        instance, Identity.of(subscriber), TestSegment.NO_MAC, null, null, 0, bng.attachment()),
+                ClaimCommand.Caller.of(0, false, FeatureLevel.HIGHEST));
     }
 }
