@@ -156,6 +156,19 @@ class SyncSequencesTest {
     }
 
     @Test
+    void standbyWhoseFirstTableIsWrong_keepsTheSessionThatItTakesOver() {
+        table("a", allocate("a"));
+        ApiReply running = allocate("b");
+        table("b", running);
+
+        processes.put("a", "after takeover");
+
+        assertThat(table("a")).isEmpty();
+        assertThat(sync("a", null).getEndList()).isEmpty();
+        assertThat(table("a", running)).isEmpty();
+    }
+
+    @Test
     void takeoverAfterManyRestarts_sparesTheNewerSession() {
         ApiReply stale = allocate("a");
         ApiReply running = allocate("b");

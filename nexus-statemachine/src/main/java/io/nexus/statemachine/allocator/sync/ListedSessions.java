@@ -21,9 +21,11 @@ import io.nexus.statemachine.rows.UnitRow;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.roaringbitmap.RoaringBitmap;
@@ -39,10 +41,15 @@ final class ListedSessions {
     /** The addresses that their pools cannot give out, by the positions of their sessions in the page. */
     private final Map<Integer, UnplacedSessions.Range> excluded = new TreeMap<>();
 
+    /** The listed sessions that have to end. */
+    private final Set<Session> toEnd = new HashSet<>();
+
     private final List<Integer> skipped = new ArrayList<>();
     private long nextLeaseId;
     private int agreed;
     private int added;
+
+    private record Session(int instance, Prefix address, Identity holder) {}
 
     ListedSessions(SyncHandler.Context context, SyncRow.Key bng, long commandId) {
         this.context = context;
@@ -54,6 +61,11 @@ final class ListedSessions {
 
     List<SyncCommand.Ending> conflicts() {
         return conflicts;
+    }
+
+    /** True if the page has listed the very session that this order concerns, and not a later one of its subscriber. */
+    boolean confirms(SyncCommand.Ending ending) {
+        return toEnd.contains(new Session(ending.instance(), ending.address(), ending.holder()));
     }
 
     SyncRow.Differences differences() {
@@ -131,8 +143,10 @@ final class ListedSessions {
         UnitRow before = target.currentRow();
         TableRule rule = new ListedSessionWriter(context, session, () -> nextLeaseId++).apply(isAnswer);
         Prefix address = Objects.requireNonNull(session.listed.inUse().requested());
-        boolean isUnchanged = Objects.equals(
-                before, transaction.unit(target.pool(), target.unit()).currentRow());
+        boolean isUnchanged = Objects.equals(before, transaction.unit(target.pool(), target.unit()).currentRow());
+        if (rule == TableRule.HAS_TO_END) {
+            toEnd.add(new Session(target.pool().instance(), target.pool().plan().prefix(target.unit()), session.holder));
+        }
         if (rule == TableRule.TAKES_LEASE || rule == TableRule.RESERVED_ADDRESS || rule == TableRule.NEW_LEASE) {
             added++;
         } else if (rule == TableRule.EXCLUDED_ADDRESS) {

@@ -253,9 +253,13 @@ public final class SyncHandler {
         boolean hasMoreQuestions = open.isCutShort()
                 && (asks || (page != null && !page.asked().isEmpty()))
                 && all(own, pool -> namesakes.mayFree(pool, transaction.rules(), now));
-        // While two processes call, a change of process makes no table due.
-        boolean namesEndings =
-                row.caller().hasRival() ? page != null && page.isLast() && result == PageResult.TAKEN : hasListed(row);
+        List<SyncCommand.Ending> endings;
+        if (transaction.rules().checksTables()) {
+            endings = hasSwept(row, own, namesakes) ? open.endings() : filter(open.endings(), listed::confirms);
+        } else { // while two processes call, a change of process makes no table due
+            boolean isLastPage = page != null && page.isLast() && result == PageResult.TAKEN;
+            endings = (row.caller().hasRival() ? isLastPage : hasListed(row)) ? open.endings() : List.of();
+        }
         TableSchedule.Request request = isSweeping
                 ? TableSchedule.Request.NONE
                 : new TableSchedule(rows, learning, transaction.rules(), now)
@@ -265,7 +269,7 @@ public final class SyncHandler {
                 request == TableSchedule.Request.NOW,
                 isSweeping || hasMoreQuestions,
                 result,
-                Stream.concat(namesEndings ? open.endings().stream() : Stream.empty(), listed.conflicts().stream())
+                Stream.concat(endings.stream(), listed.conflicts().stream())
                         .distinct()
                         .toList(),
                 asks ? open.asked() : List.of(),
@@ -328,6 +332,16 @@ public final class SyncHandler {
     /** The token ends before this batch, because a batch that changes nothing leaves its number to the next. */
     private TableToken token(long epoch) {
         return new TableToken(epoch, transaction.incarnation(), Math.max(0, transaction.seq() - 1), now);
+    }
+
+    /**
+     * True if a table of the current process has denied all sessions that it lacked. Otherwise the BNG may have taken over a newer
+     * session than one that has to end, and a wrong table may have omitted it. Only a page that lists the session then gets the order.
+     */
+    private boolean hasSwept(SyncRow row, List<PoolState> pools, Namesakes namesakes) {
+        return !row.caller().hasRival()
+                && row.completeAtMillis() >= row.wantedAtMillis()
+                && all(pools, pool -> namesakes.mayFree(pool, transaction.rules(), row.completeAtMillis()));
     }
 
     /** False while a table is due, because a new process may have taken over a newer session than the one that has to end. */
