@@ -35,7 +35,6 @@ final class SyncSafetyChecker implements ApiObserver {
     /** The sessions without a claim whose address no pool may give out at present. */
     private final Set<ApiSession> awaited = new LinkedHashSet<>();
 
-    private boolean hasLostWrites;
     private boolean isRepairing;
 
     /** @param rows the leaders' current rows by address */
@@ -86,7 +85,6 @@ final class SyncSafetyChecker implements ApiObserver {
 
     @Override
     public void writesLost() {
-        hasLostWrites = true;
         isRepairing = true;
     }
 
@@ -94,14 +92,12 @@ final class SyncSafetyChecker implements ApiObserver {
     public void repaired() {
         isRepairing = false;
         sessions().forEach(this::requireClaim);
-        checkAwaited();
     }
 
     private void checkAwaited() {
         List<ApiSession> due = awaited.stream().filter(session -> !session.hasEnded).toList();
         awaited.clear();
         due.forEach(this::requireClaim);
-        run.loop().after(1_000, null, this::checkAwaited);
     }
 
     @Override
@@ -153,7 +149,10 @@ final class SyncSafetyChecker implements ApiObserver {
         if (hasClaim || exposed.containsKey(session) || isRepairing) {
             return;
         }
-        if (hasLostWrites && isWithheld(session.address)) {
+        if (isWithheld(session.address)) {
+            if (awaited.isEmpty()) {
+                run.loop().after(1_000, null, this::checkAwaited);
+            }
             awaited.add(session);
         } else {
             exposed.put(
@@ -164,7 +163,7 @@ final class SyncSafetyChecker implements ApiObserver {
         }
     }
 
-    /** After lost writes, a session needs no claim while no pool has its address, or while the pool waits for the tables. */
+    /** A session needs no claim while its address is excluded or outside the pools, or while the pool waits for the tables. */
     private boolean isWithheld(String address) {
         if (!cluster.isAllocatable(address)) {
             return true;
