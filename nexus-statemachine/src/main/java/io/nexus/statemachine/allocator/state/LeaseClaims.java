@@ -214,7 +214,7 @@ public record LeaseClaims(BatchTransaction transaction) {
 
     /** If the lease contradicts the reservation of its address, records in its row that this is intended. */
     public void noteOverriddenReservation(UnitState lease) {
-        if (lease.isLeasedDespiteReservation()) {
+        if (transaction.rules().leasesReservedAddressesInUse() && lease.isLeasedDespiteReservation()) {
             write(lease, of(lease).overridingReservation());
         }
     }

@@ -15,6 +15,7 @@ import io.nexus.statemachine.command.StaticCommand;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.Claimant;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Orphan;
 import io.nexus.statemachine.model.Prefix;
@@ -129,6 +130,22 @@ final class ReservedAddressInUseTest {
 
         assertThat(granted(bng.send(bng.inUse(bob))).prefix()).isEqualTo(ADDRESS);
         assertThat(addressOfJoesNextSession()).isNotEqualTo(ADDRESS);
+    }
+
+    /** A node of the previous release could not read a row with the flag. */
+    @Test
+    void reclaimAtLevel4_writesNoRowOfLevel5() {
+        ClaimSegment old = new ClaimSegment(FeatureLevel.LEVEL_4);
+        TestBng first = old.bng("bng-1");
+        Allocation bob = first.allocate("bob");
+        first.send(new Command.ReleaseGateway(POOL, "bng-1"));
+        old.run(30);
+        old.segment.accepted(new StaticCommand.Add(POOL, ADDRESS, "joe", StaticOrigin.FILE));
+        assertThat(old.bng("bng-2").offer("joe").prefix()).isEqualTo(ADDRESS);
+
+        granted(first.send(first.inUse(bob)));
+
+        assertThat(old.row(bob).claims().needLevel5()).isFalse();
     }
 
     @Test
