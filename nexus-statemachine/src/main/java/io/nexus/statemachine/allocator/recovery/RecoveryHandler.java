@@ -119,9 +119,8 @@ public record RecoveryHandler(RecoveryProgress progress) {
                     transaction.history().add(unitState, EndReason.MOVED, transaction.clockMillis());
                 }
                 transaction.replace(unitState, extended(local, imported, transaction));
-                if (local.claims().overridesReservation()) { // the lost log may not have had the reservation
-                    transaction.claims().noteOverriddenReservation(unitState);
-                }
+                // The lost log may not have had the reservation, and may have given the lease another MAC address.
+                transaction.claims().noteOverriddenReservation(unitState);
             }
             return unitState;
         }

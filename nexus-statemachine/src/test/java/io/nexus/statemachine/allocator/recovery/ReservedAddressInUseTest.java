@@ -234,6 +234,23 @@ final class ReservedAddressInUseTest {
         assertThat(pool.isLeased(bob)).isTrue();
     }
 
+    /** The lost log had removed the reservation, so its lease could follow the subscriber to another device. */
+    @Test
+    void recoveryOfALeaseWithAnotherDevice_overridesTheReservationOfTheFirst() {
+        ClaimSegment lost = new ClaimSegment();
+        lost.segment.pass(60);
+        TestBng atLost = lost.bng("bng-1");
+        Allocation moved = granted(atLost.send(request(atLost, JOE, Claim.octetsOf(8))));
+        segment.accepted(Reservation.MAC.command());
+        granted(bng.send(request(bng, JOE, JOES_MAC)));
+        segment.pass(60);
+
+        adopt(segment, lost.segment);
+
+        segment.audit();
+        assertThat(pool.isLeased(moved)).isTrue();
+    }
+
     private static void adopt(TestSegment rebuilt, TestSegment lost) {
         rebuilt.accepted(AdoptionFixture.begin(true));
         rebuilt.accepted(AdoptionFixture.adopt(true, new Orphan(POOL, 0, lost.rows.get(KEY))));
