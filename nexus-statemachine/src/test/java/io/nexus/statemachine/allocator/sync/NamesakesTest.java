@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.statemachine.allocator.ClaimSegment;
 import io.nexus.statemachine.allocator.TestBng;
+import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.FeatureLevel;
@@ -92,6 +93,58 @@ final class NamesakesTest {
         assertThat(pool.fill()).contains(gone.prefix()).doesNotContain(ann.prefix());
         pool.run(ClaimSegment.SILENCE + 60, ofTenant);
         assertThat(pool.isLeased(ann)).isTrue();
+    }
+
+    /** The pool has no record of the scopes at first, as after a restore, so the order of the first calls matters. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void learningPoolOfABngThatRenews_resumesAlthoughANamesakeCalls(boolean namesakeCallsFirst) {
+        Allocation ann = TestBng.granted(pool.segment.apply(
+                new ClaimCommand.Call(ofTenant.request(Identity.of("ann"), null, 0), ClaimCommand.Caller.PLAIN)));
+        pool.beginLearning();
+        if (namesakeCallsFirst) {
+            ofOperator.call();
+        }
+
+        for (int round = 0; round < 10; round++) {
+            TestBng.granted(ofTenant.renew(ann));
+            ofOperator.list();
+            pool.run(20, ofOperator);
+        }
+
+        assertThat(pool.bng("bng-2").allocate("bob").prefix()).isNotEqualTo(ann.prefix());
+    }
+
+    @Test
+    void tablesOfANamesake_doNotShortenTheWaitForABngThatRenews() {
+        Allocation ann = ofTenant.allocate(Identity.of("ann"), 3_600);
+        pool.beginLearning();
+        TestBng.granted(ofTenant.renew(ann));
+
+        for (int round = 0; round < 6; round++) {
+            ofOperator.list();
+            pool.run(20, ofOperator);
+        }
+
+        TestBng other = pool.bng("bng-2");
+        assertThat(TestBng.refused(other.send(other.request(Identity.of("bob"), null, 0))))
+                .isEqualTo(Reason.SEGMENT_RECOVERING);
+    }
+
+    @Test
+    void tablesOfANamesake_doNotEndTheWaitForABngThatIsCutOff() {
+        ofTenant.list();
+        ofTenant.allocate("ann");
+        pool.beginLearning();
+
+        for (int round = 0; round < 6; round++) {
+            ofOperator.list();
+            pool.run(20, ofOperator);
+        }
+
+        TestBng other = pool.bng("bng-2");
+        assertThat(TestBng.refused(other.send(other.request(Identity.of("bob"), null, 0))))
+                .isEqualTo(Reason.SEGMENT_RECOVERING);
     }
 
     @Test
