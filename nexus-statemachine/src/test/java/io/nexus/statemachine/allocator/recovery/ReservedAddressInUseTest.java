@@ -88,6 +88,7 @@ final class ReservedAddressInUseTest {
         segment.audit();
         assertThat(addressOfJoesNextSession()).isNotEqualTo(ADDRESS);
         bng.release(bob);
+        pool.run(ClaimSegment.TTL + 30); // so soon after the loss, the claim outlasts its release until the deadline
         assertJoeGetsTheAddress(reservation);
     }
 
