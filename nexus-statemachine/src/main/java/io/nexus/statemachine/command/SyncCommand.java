@@ -22,6 +22,9 @@ public sealed interface SyncCommand extends Command.Further
                 SyncCommand.RequestTable,
                 SyncCommand.Waive,
                 ListingStep {
+    /** The words that tell the rejection of a pool whose new addresses wait from the others with its reason. */
+    String TABLE_WAIT_REFUSAL = "wait for the session table of a BNG";
+
     long CALL_INTERVAL_MILLIS = 10_000;
 
     /** A BNG or process that has not called for this long has had an outage. */

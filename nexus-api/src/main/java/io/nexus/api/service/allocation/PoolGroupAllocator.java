@@ -15,6 +15,7 @@ import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.LastResort;
 import io.nexus.statemachine.command.SeatCommand;
 import io.nexus.statemachine.command.SeatCommand.LeaveSeat;
+import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.GroupEntry;
@@ -65,6 +66,7 @@ import org.jspecify.annotations.Nullable;
  *                     a claim                           confirmClaim
  *                     the pool is full or draining      tryPool with the next pool
  *                     so were all pools                 tryPool, for suspect addresses
+ *                     its free addresses await a table  tryPool with the next pool, but never for suspect addresses
  * tryPool, elsewhere  (checkHome first) an offer        claim
  * claim               the claim is stored               confirmClaim
  *                     another binding exists            withdrawOffer, then that binding
@@ -104,6 +106,9 @@ final class PoolGroupAllocator {
     private @Nullable PoolEntry reservedPool;
     /** The pools that have only suspect addresses left, with the time since which the first has been suspect. */
     private final Map<Integer, Long> suspectSince = new HashMap<>();
+
+    /** The rejection of a pool whose free addresses all wait for a session table, or null. */
+    private @Nullable Problem tableWait;
 
     private boolean isLastResort;
     private int attempts;
@@ -156,6 +161,7 @@ final class PoolGroupAllocator {
             pools = withFullPoolsLast(pools);
         }
         firstPool = 0;
+        tableWait = null;
         isLastResort = false;
     }
 
@@ -486,6 +492,9 @@ final class PoolGroupAllocator {
 
     private CompletableFuture<Granted> tryPool(int index) {
         if (index == pools.size()) {
+            if (tableWait != null) { // a short wait is better than an address that may be in use
+                return failed(tableWait);
+            }
             return isLastResort || suspectSince.isEmpty() ? CompletableFuture.failedFuture(exhausted()) : trySuspects();
         }
         PoolEntry pool = pools.get((firstPool + index) % pools.size());
@@ -592,7 +601,9 @@ final class PoolGroupAllocator {
     }
 
     private CompletableFuture<Granted> onPoolRejected(Problem problem, int index) {
-        if (!TRY_NEXT_POOL.contains(problem.reason())) {
+        if (awaitsTable(problem) && reservedPool == null) { // a subscriber with a reservation waits for that address
+            tableWait = problem;
+        } else if (!TRY_NEXT_POOL.contains(problem.reason())) {
             return restartIfGroupChanged(problem);
         }
         if (hasOnlySuspects(problem)) {
@@ -600,6 +611,11 @@ final class PoolGroupAllocator {
         }
         onlyDraining &= problem.reason() == Reason.POOL_DRAINING;
         return tryPool(index + 1);
+    }
+
+    private static boolean awaitsTable(Problem problem) {
+        return problem.reason() == Reason.SEGMENT_RECOVERING
+                && problem.message().contains(SyncCommand.TABLE_WAIT_REFUSAL);
     }
 
     /** True if the pool would serve the command as a {@link LastResort}. */

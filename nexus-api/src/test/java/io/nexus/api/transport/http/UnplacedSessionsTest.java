@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A BNG lists sessions that no pool takes, as after a restore that has undone a change of the pools. */
@@ -111,6 +112,19 @@ final class UnplacedSessionsTest {
                                 node.anonymous.request("joe").setIp("10.0.0.20").setImported(true))
                         .getIp())
                 .isEqualTo("10.0.0.20");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"GROUP_HOME", "GROUP_ELSEWHERE"})
+    void poolGroup_servesFromItsOtherPoolsWhileOneWaits(ClaimFixture.Layout layout) {
+        node.create(layout, FeatureLevel.LEVEL_5);
+        node.drain("front", false);
+        assertThat(node.fill(16)).allMatch(ip -> ip.startsWith("10.1.0."));
+        bng.list(session("ann", "front", "10.1.0.17"));
+        node.http.send("PATCH", "/api/v1/pools/front", "{\"cidr\":\"10.1.0.0/27\"}");
+
+        assertThat(node.fill(16)).hasSize(16).noneMatch(ip -> ip.startsWith("10.1.0."));
+        assertThat(login("p")).isEqualTo("SEGMENT_RECOVERING");
     }
 
     @Test

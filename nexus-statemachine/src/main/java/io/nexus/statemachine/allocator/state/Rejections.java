@@ -3,6 +3,7 @@ package io.nexus.statemachine.allocator.state;
 import io.nexus.crdt.Internal;
 import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.Outcome.Rejected;
+import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.Attachment;
@@ -296,8 +297,8 @@ public final class Rejections {
         String id = pool.entry().spec().id();
         return Rejected.because(
                 Reason.SEGMENT_RECOVERING,
-                "The new addresses of pool %s wait for the session table of a BNG that may use some of them. Try again"
-                        + " shortly; `nexus pool show %s` names the BNG.",
+                "The new addresses of pool %s " + SyncCommand.TABLE_WAIT_REFUSAL
+                        + " that may use some of them. Try again shortly; `nexus pool show %s` names the BNG.",
                 id,
                 id);
     }
