@@ -9,7 +9,9 @@ import io.nexus.statemachine.allocator.state.PoolState;
 import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.rows.SyncRow;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /** Decides when a segment asks a BNG for its table. Lives for one batch. */
 record TableSchedule(SyncRows rows, LearningHandler learning, SegmentRules rules, long nowMillis) {
@@ -47,19 +49,34 @@ record TableSchedule(SyncRows rows, LearningHandler learning, SegmentRules rules
         if (!isDue || hasPage) {
             return Request.NONE;
         }
-        if (rows.all().stream().filter(this::hasTurn).count() >= CONCURRENT_TABLES_MAX) {
+        if (turnsAhead(row.key().tenant()) >= CONCURRENT_TABLES_MAX) {
             return Request.LATER;
         }
         rows.put(row.with(row.checks().askedAt(nowMillis)));
         return Request.NOW;
     }
 
-    /** A table that another segment has asked for counts too. A slow one counts only for a while, so that it starves no other. */
+    /** Counts the tables under way. Those of one other scope never fill all places, so that no tenant can starve another. */
+    private long turnsAhead(long tenant) {
+        Map<Long, Long> byTenant = rows.all().stream()
+                .filter(this::hasTurn)
+                .collect(Collectors.groupingBy(row -> row.key().tenant(), Collectors.counting()));
+        return byTenant.entrySet().stream()
+                .mapToLong(each -> each.getKey() == tenant ? each.getValue() : Math.min(each.getValue(), CONCURRENT_TABLES_MAX - 1))
+                .sum();
+    }
+
+    /**
+     * A table that another segment has asked for counts too. A BNG that is slow, or that begins its table again and again, counts
+     * only for a while, so that it starves no other.
+     */
     private boolean hasTurn(SyncRow row) {
-        return nowMillis - row.checks().askedAtMillis() < TURN_MILLIS
+        long askedAt = row.checks().askedAtMillis();
+        long beganAt = askedAt != 0 ? askedAt : row.current().token().atMillis();
+        return nowMillis - askedAt < TURN_MILLIS
                 || (row.current().phase() == SyncRow.Phase.COLLECTING
                         && nowMillis - row.caller().calledAtMillis() < TURN_MILLIS
-                        && nowMillis - row.current().token().atMillis() < SyncCommand.OUTAGE_MILLIS);
+                        && nowMillis - beganAt < SyncCommand.OUTAGE_MILLIS);
     }
 
     private boolean isDue(SyncRow row, List<PoolState> pools, Namesakes namesakes) {

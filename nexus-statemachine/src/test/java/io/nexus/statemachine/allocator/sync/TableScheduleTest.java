@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.statemachine.allocator.ClaimSegment;
 import io.nexus.statemachine.allocator.TestBng;
 import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.rows.SyncRow;
 import java.util.List;
@@ -41,6 +42,32 @@ final class TableScheduleTest {
         }
 
         assertThat(bngs).allMatch(bng -> bng.call().wantsTable());
+    }
+
+    /** Each BNG's second page is refused, for example, so it begins another table every second. */
+    @Test
+    void bngsThatNeverCompleteATable_keepTheirTurnsForThirtySeconds() {
+        for (int second = 0; second < 30; second++) {
+            bngs.subList(0, 4).forEach(this::beginTable);
+            assertThat(bngs.get(9).call().wantsTable()).isFalse();
+            pool.segment.pass(1);
+        }
+        bngs.subList(0, 4).forEach(this::beginTable);
+
+        assertThat(bngs.get(9).call().wantsTable()).isTrue();
+    }
+
+    @Test
+    void tablesOfOneTenant_leaveAPlaceForAnother() {
+        bngs.forEach(this::beginTable);
+
+        assertThat(pool.bng("other-1").ofTenant(5).call().wantsTable()).isTrue();
+        assertThat(pool.bng("other-2").ofTenant(5).call().wantsTable()).isFalse();
+    }
+
+    private void beginTable(TestBng bng) {
+        bng.call(new SyncCommand.Page(
+                bng.call().token(), pool.segment.newId(), 0, false, 0, List.of(), List.of(), List.of(), SyncCommand.Outside.NONE));
     }
 
     @ParameterizedTest
