@@ -3,6 +3,7 @@ package io.nexus.statemachine.allocator.sync;
 import static io.nexus.statemachine.allocator.session.Loops.filter;
 
 import io.nexus.statemachine.allocator.lease.ClaimReleases;
+import io.nexus.statemachine.allocator.session.ClaimLiveness;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.PoolState;
 import io.nexus.statemachine.allocator.state.UnitState;
@@ -102,15 +103,15 @@ final class ClaimSweeper {
                     && !table.pending().contains(user.subscriber().hashCode())
                     && !table.pending().contains(ListedSessions.sessionKey(user, unit.unit()));
         };
-        end(unit, reading.gateway, isDenied, claim -> denied(claim, reading));
+        end(unit, reading.gateway, isDenied, claim -> denied(claim, transaction.claims().liveness(unit.pool()), reading));
     }
 
     /** One table may be wrong, so the first denial only ends the lease. The address is free for others after the second. */
-    private Claim denied(Claim claim, Reading reading) {
+    private Claim denied(Claim claim, ClaimLiveness liveness, Reading reading) {
         if (claim.end() == Claim.End.UNLISTED_ONCE && !reading.followsDenials) {
             return claim;
         }
-        if (claim.isSynchronized() && !claim.isUnlisted() && transaction.rules().checksTables()) {
+        if (liveness.keepsOthersOut(claim) && !claim.isUnlisted() && transaction.rules().checksTables()) {
             firstDenials++;
             return claim.unlistedOnce();
         }

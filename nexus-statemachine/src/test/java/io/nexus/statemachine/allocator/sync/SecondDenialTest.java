@@ -54,6 +54,17 @@ final class SecondDenialTest {
         assertThat(bng.call().asked()).isEmpty();
     }
 
+    /** The first call leaves the deadlines alone, because a key with another scope has requested these leases. */
+    @Test
+    void oneTable_freesNoAddressWhoseLeaseStillHasADeadline() {
+        Allocation ann = bng.allocate("ann");
+        Allocation bob = bng.allocate("bob");
+
+        bng.ofTenant(5).list(ann);
+
+        assertThat(pool.fill()).doesNotContain(bob.prefix());
+    }
+
     /** Both may stem from the same wrong reading. */
     @Test
     void denialWhoseTokenPrecedesTheFirstDenial_doesNotCount() {
