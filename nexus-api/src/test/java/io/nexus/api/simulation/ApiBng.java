@@ -154,7 +154,8 @@ final class ApiBng {
                 subscriber,
                 keeper instanceof AccountingLoop radius
                         ? radius.login(subscriber)
-                        : ApiRequest.allocate(subscriber.name, source.target(run.random(name)), id, synchronizes(), wish),
+                        : ApiRequest.allocate(
+                                subscriber.name, source.target(run.random(name)), id, synchronizes(), wish),
                 waits);
     }
 

@@ -51,7 +51,9 @@ record ApiRequest(String name, Type type, Call call) {
 
     /** @param ip the address that the request names; empty for none */
     static ApiRequest allocate(String subscriber, String pool, String gateway, boolean synchronizes, String ip) {
-        return allocate(allocation(subscriber, pool, gateway).setSynchronizes(synchronizes).setIp(ip));
+        return allocate(allocation(subscriber, pool, gateway)
+                .setSynchronizes(synchronizes)
+                .setIp(ip));
     }
 
     private static ApiRequest allocate(AllocateRequest.Builder request) {
@@ -161,9 +163,8 @@ record ApiRequest(String name, Type type, Call call) {
         return new ApiRequest(
                 "ReleaseGateway",
                 Type.RELEASE_OF_BNG,
-                (node, context, id, age) -> node.gateways
-                        .release(gateway, pool, id, age, context)
-                        .thenApply(released -> ApiReply.DONE));
+                (node, context, id, age) ->
+                        node.gateways.release(gateway, pool, id, age, context).thenApply(released -> ApiReply.DONE));
     }
 
     /** A page that a fault has made outdated or incomplete gets RETRY_EXPIRED, because any other invalid field fails the run. */

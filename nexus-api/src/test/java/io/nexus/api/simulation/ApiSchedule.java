@@ -39,8 +39,7 @@ final class ApiSchedule {
         for (int left = random.between(1, 4); left > 0; left--) {
             planBngFault(random.oneOf(topology.bngs), this::duration);
         }
-        if (topology.allSynchronize()
-                && random.chance(0.5)) { // many short ones meet more requests under way
+        if (topology.allSynchronize() && random.chance(0.5)) { // many short ones meet more requests under way
             for (int left = 12; left > 0; left--) {
                 planBngFault(random.oneOf(topology.bngs), () -> random.between(100, 10_000));
             }
@@ -139,7 +138,8 @@ final class ApiSchedule {
         cluster.clocks.restart();
         cluster.nodes().forEach(SimulatedNode::clearCaches);
         topology.observers.forEach(ApiObserver::writesLost);
-        if (!topology.fleet.variations().isEmpty() && random.chance(0.4)) { // most variations matter while a table is missing
+        if (!topology.fleet.variations().isEmpty()
+                && random.chance(0.4)) { // most variations matter while a table is missing
             partition(random.oneOf(topology.bngs), random.between(10_000, LEASE_MILLIS));
         }
         Repairs repairs = new Repairs(run, cluster);

@@ -55,7 +55,8 @@ final class ApiSimulation {
             cluster.listenToRows(limits::rowChanged);
             cluster.listenToRows(spare::rowChanged);
             cluster.listenToRows(safety::rowChanged);
-            // A release without a gateway id would end billing's allocation. Its address would be out of its subscriber's
+            // A release without a gateway id would end billing's allocation. Its address would be out of its
+            // subscriber's
             // reach while its pool is outside the group.
             if (run.setupRandom().chance(0.5) && !fleet.releasesWithoutId() && !fleet.changesCatalogue()) {
                 ApiSubscriber customer = topology.subscribers.get(0);
@@ -121,11 +122,13 @@ final class ApiSimulation {
         }
         boolean changes = fleet.has(Variation.POOL_CHANGES);
         if (run.isp().ipv6().isEmpty() || run.setupRandom().chance(0.5)) {
-            List<String> cidrs = changes ? PoolChanges.Layout.IPV4.initial() : run.isp().ipv4();
+            List<String> cidrs =
+                    changes ? PoolChanges.Layout.IPV4.initial() : run.isp().ipv4();
             return new AddressSource(Isp.source(run, cluster, settings, "v4", cidrs, 0, ttlSeconds), cidrs.get(0));
         }
         run.trace().reached(ApiScenario.PREFIXES);
-        List<String> cidrs = changes ? PoolChanges.Layout.IPV6.initial() : run.isp().ipv6();
+        List<String> cidrs =
+                changes ? PoolChanges.Layout.IPV6.initial() : run.isp().ipv6();
         return new AddressSource(Isp.source(run, cluster, settings, "v6", cidrs, 56, ttlSeconds), cidrs.get(0));
     }
 }

@@ -11,7 +11,11 @@ import org.jspecify.annotations.Nullable;
  * @param mistake the rule that the BNGs which synchronize break; null for none
  * @param releasesWithoutId the BNGs release as older clients do, with the role {@code bng} but without their gateway id
  */
-record Fleet(List<ApiBng.Protocol> protocols, @Nullable ClientMistake mistake, Set<Variation> variations, boolean releasesWithoutId) {
+record Fleet(
+        List<ApiBng.Protocol> protocols,
+        @Nullable ClientMistake mistake,
+        Set<Variation> variations,
+        boolean releasesWithoutId) {
     static final Fleet RENEWING = of(ApiBng.Protocol.RENEWAL);
     static final Fleet SYNCHRONIZING = of(ApiBng.Protocol.SYNC);
     static final Fleet RELEASING_WITHOUT_ID = new Fleet(List.of(ApiBng.Protocol.RENEWAL), null, Set.of(), true);

@@ -89,7 +89,8 @@ class KeySequencesTest {
 
     @Test
     void namesakeThatCallsFirstAfterARestore_freesNothingWhenTheBngIsCutOffLater() {
-        Allocation ann = call(narrow, ApiRequest.allocate("ann", pool, "a", true)).allocation();
+        Allocation ann =
+                call(narrow, ApiRequest.allocate("ann", pool, "a", true)).allocation();
         restore();
         for (int round = 0; round < 3; round++) {
             sendTables(wide, 1);
@@ -104,7 +105,8 @@ class KeySequencesTest {
 
     @Test
     void newKey_takesOverWithAListedSessionWhoseAddressHasTwoClaims() {
-        Allocation ann = call(narrow, ApiRequest.allocate("ann", pool, "a", true)).allocation();
+        Allocation ann =
+                call(narrow, ApiRequest.allocate("ann", pool, "a", true)).allocation();
         sendTables(narrow, 1, ann, ann.toBuilder().setSubscriberId("eve").build());
 
         sendTables(wide, 1, ann);
@@ -115,8 +117,10 @@ class KeySequencesTest {
 
     @Test
     void gainedAddresses_stopWaitingOnceTheBngHasSentTablesWithItsNewKey() {
-        Allocation ann = call(narrow, ApiRequest.allocate("ann", pool, "a", true)).allocation();
-        Allocation unplaced = ann.toBuilder().setSubscriberId("eve").setIp("10.0.0.3").build();
+        Allocation ann =
+                call(narrow, ApiRequest.allocate("ann", pool, "a", true)).allocation();
+        Allocation unplaced =
+                ann.toBuilder().setSubscriberId("eve").setIp("10.0.0.3").build();
         sendTables(narrow, 1, ann, unplaced);
         grow();
         assertThat(newcomer().refusal()).isEqualTo(Reason.SEGMENT_RECOVERING);
@@ -128,8 +132,13 @@ class KeySequencesTest {
 
     @Test
     void gainedAddresses_awaitTheirBngWhileItsNamesakeSendsTables() {
-        Allocation ann = call(narrow, ApiRequest.allocate("ann", pool, "a", true)).allocation();
-        sendTables(narrow, 1, ann, ann.toBuilder().setSubscriberId("eve").setIp("10.0.0.3").build());
+        Allocation ann =
+                call(narrow, ApiRequest.allocate("ann", pool, "a", true)).allocation();
+        sendTables(
+                narrow,
+                1,
+                ann,
+                ann.toBuilder().setSubscriberId("eve").setIp("10.0.0.3").build());
         grow();
 
         for (int round = 0; round < 5; round++) {
@@ -143,7 +152,8 @@ class KeySequencesTest {
     /** This is a limit of the guarantee; see {@link Exemption#UNKNOWN_CUT_OFF_BNG}. */
     @Test
     void limit_restoredPoolThatTheKeyOfANewBngDoesNotReach_reusesItsAddress() {
-        String other = Isp.source(run, cluster, PoolSettings.DEFAULT, "other", List.of("10.0.1.0/30"), 0, LEASE_SECONDS);
+        String other =
+                Isp.source(run, cluster, PoolSettings.DEFAULT, "other", List.of("10.0.1.0/30"), 0, LEASE_SECONDS);
         Map<Integer, SegmentImage> backup = new HashMap<>();
         cluster.pools().forEach(each -> backup.put(each.segment(), cluster.image(each.segment())));
         ApiReply ann = call(narrow, ApiRequest.allocate("ann", pool, "a", true));
@@ -156,9 +166,11 @@ class KeySequencesTest {
     }
 
     private void grow() {
-        Requests.NewPool wider = new Requests.NewPool(pool, "10.0.0.0/29", 0, "", List.of(), List.of(), "", 0, Map.of());
+        Requests.NewPool wider =
+                new Requests.NewPool(pool, "10.0.0.0/29", 0, "", List.of(), List.of(), "", 0, Map.of());
         SimulatedNode node = cluster.nodes().get(0);
-        cluster.await(node.pools.update(new Requests.PoolChange(wider, Set.of("cidr")), Idempotency.NONE, node.context()));
+        cluster.await(
+                node.pools.update(new Requests.PoolChange(wider, Set.of("cidr")), Idempotency.NONE, node.context()));
     }
 
     private void restore() {
@@ -171,7 +183,9 @@ class KeySequencesTest {
     private void sendTables(Limits key, int count, Allocation... sessions) {
         for (int left = count; left > 0; left--) {
             TablePage page = TablePage.newBuilder()
-                    .setToken(call(key, ApiRequest.sync("a", "first", null)).sync().getTableToken())
+                    .setToken(call(key, ApiRequest.sync("a", "first", null))
+                            .sync()
+                            .getTableToken())
                     .setLast(true)
                     .addAllSessions(List.of(sessions))
                     .build();

@@ -101,7 +101,8 @@ final class Operator implements ApiObserver {
         isBusy = true;
         Change change = changes.get(completed);
         var unused = change.call.apply(random.oneOf(cluster.nodes())).whenComplete((result, thrown) -> {
-            String failure = thrown == null ? "" : " fails: " + Problems.of(thrown).message();
+            String failure =
+                    thrown == null ? "" : " fails: " + Problems.of(thrown).message();
             run.trace().log(null, () -> "operator: " + change.description + failure);
             completed += thrown == null ? 1 : 0;
             run.loop().after(thrown == null ? random.between(1, 1_000) : RETRY_MILLIS, null, () -> {
@@ -116,7 +117,11 @@ final class Operator implements ApiObserver {
         for (int seconds = 0; planned > 0 || completed < changes.size(); seconds++) {
             if (seconds > 600) {
                 throw new IllegalStateException(run.trace()
-                        .describe("The operator's change keeps failing", null, null, run.loop().now()));
+                        .describe(
+                                "The operator's change keeps failing",
+                                null,
+                                null,
+                                run.loop().now()));
             }
             cluster.run(1_000);
         }

@@ -117,7 +117,11 @@ final class PoolChanges implements ApiObserver {
                 new Requests.NewPool(id, cidr, 0, "", exclusions, List.of(), "", 0, Map.of()), Set.of(field));
         operator.change(id + " gets the " + field + " " + (cidr.isEmpty() ? exclusions : cidr), node -> {
             if (repairedMillis != 0 && !cidr.isEmpty()) {
-                run.trace().reached(haveTablesArrived() ? SyncScenario.GROWTH_AFTER_TABLES : SyncScenario.GROWTH_BEFORE_TABLES);
+                run.trace()
+                        .reached(
+                                haveTablesArrived()
+                                        ? SyncScenario.GROWTH_AFTER_TABLES
+                                        : SyncScenario.GROWTH_BEFORE_TABLES);
             }
             return node.pools.update(change, Idempotency.NONE, node.context());
         });
@@ -125,18 +129,25 @@ final class PoolChanges implements ApiObserver {
 
     private void addPool() {
         Requests.NewPool pool = new PoolSettings(settings.terms(), false)
-                .pool(addedId, layout.added, topology.source.isIpv4() ? 0 : 56, (int) growing.spec().defaultTtlSeconds());
+                .pool(addedId, layout.added, topology.source.isIpv4() ? 0 : 56, (int)
+                        growing.spec().defaultTtlSeconds());
         boolean[] needsLearn = {false};
         operator.change("creates " + addedId, node -> {
             hasCreated = true;
             if (isLost && cluster.pool(addedId) == null) {
                 needsLearn[0] = !haveTablesArrived();
-                run.trace().reached(needsLearn[0] ? SyncScenario.POOL_CREATED_AGAIN_WITH_LEARN : SyncScenario.POOL_CREATED_AGAIN_WITHOUT_LEARN);
+                run.trace()
+                        .reached(
+                                needsLearn[0]
+                                        ? SyncScenario.POOL_CREATED_AGAIN_WITH_LEARN
+                                        : SyncScenario.POOL_CREATED_AGAIN_WITHOUT_LEARN);
                 topology.observers.forEach(observer -> observer.createdAgain(addedId));
             }
             return node.pools.create(pool, "", Idempotency.NONE, node.context());
         });
-        operator.change("runs `pool learn` if need be", node -> needsLearn[0] ? learn(node) : CompletableFuture.completedFuture(true));
+        operator.change(
+                "runs `pool learn` if need be",
+                node -> needsLearn[0] ? learn(node) : CompletableFuture.completedFuture(true));
         operator.then("admits clients to " + addedId, () -> {
             topology.observers.forEach(observer -> observer.admitted(addedId, needsLearn[0]));
             topology.source.furtherPool = joinsGroup ? null : addedId;
@@ -150,7 +161,10 @@ final class PoolChanges implements ApiObserver {
     }
 
     private CompletableFuture<?> learn(SimulatedNode node) {
-        RepairPoolRequest request = RepairPoolRequest.newBuilder().setPoolId(addedId).setAction("learn").build();
+        RepairPoolRequest request = RepairPoolRequest.newBuilder()
+                .setPoolId(addedId)
+                .setAction("learn")
+                .build();
         return node.pools.repairs().repair(request, Idempotency.NONE, node.context());
     }
 

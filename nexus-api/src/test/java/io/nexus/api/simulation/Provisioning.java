@@ -10,11 +10,15 @@ final class Provisioning {
     private final @Nullable PoolChanges changes;
     private final @Nullable ScopeChanges scopes;
 
-    Provisioning(Run run, SimulatedCluster cluster, ApiTopology topology, SyncProgress progress, PoolSettings settings) {
+    Provisioning(
+            Run run, SimulatedCluster cluster, ApiTopology topology, SyncProgress progress, PoolSettings settings) {
         Fleet fleet = topology.fleet;
         List<PoolEntry> pools = List.copyOf(cluster.pools());
         operator = new Operator(
-                run, cluster, topology.source, pools.stream().map(pool -> pool.spec().id()).toList());
+                run,
+                cluster,
+                topology.source,
+                pools.stream().map(pool -> pool.spec().id()).toList());
         topology.observers.add(operator);
         List<String> targets = List.of(topology.source.id);
         if (fleet.changesCatalogue()) {
@@ -36,7 +40,14 @@ final class Provisioning {
         String cidr = isIpv4 ? "10.0.9.1-10.0.9.4" : "2001:db8:9::/54";
         int ttlSeconds = (int) pools.get(0).spec().defaultTtlSeconds();
         AddressSource other = new AddressSource(
-                Isp.source(run, cluster, new PoolSettings(settings.terms(), false), "other", List.of(cidr), isIpv4 ? 0 : 56, ttlSeconds),
+                Isp.source(
+                        run,
+                        cluster,
+                        new PoolSettings(settings.terms(), false),
+                        "other",
+                        List.of(cidr),
+                        isIpv4 ? 0 : 56,
+                        ttlSeconds),
                 cidr);
         if (fleet.changesCatalogue()) {
             operator.setInIsp(other.id, true); // so that a BNG keeps calling while its own pools are outside the ISP

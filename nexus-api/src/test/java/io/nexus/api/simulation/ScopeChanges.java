@@ -69,7 +69,8 @@ final class ScopeChanges {
 
     void plan() {
         for (int left = random.between(1, 3); left > 0; left--) {
-            Runnable change = random.oneOf(List.of(this::replaceKey, this::replaceKey, this::leaveIsp, this::leaveGroup));
+            Runnable change =
+                    random.oneOf(List.of(this::replaceKey, this::replaceKey, this::leaveIsp, this::leaveGroup));
             operator.after(random.between(10_000, 300_000), change);
         }
     }
@@ -78,13 +79,20 @@ final class ScopeChanges {
         ApiBng bng = random.oneOf(topology.bngs);
         replaceKey(
                 bng,
-                random.oneOf(keysOf(bng, true).stream().filter(key -> !key.equals(bng.key())).toList()));
+                random.oneOf(keysOf(bng, true).stream()
+                        .filter(key -> !key.equals(bng.key()))
+                        .toList()));
     }
 
     private void replaceKey(ApiBng bng, Limits key) {
         boolean restarts = bng.isUp() && random.chance(0.5);
-        run.trace().log(null, () -> bng.name + (restarts ? " restarts with" : " gets") + " the key " + key.pools() + key.isps());
-        run.trace().reached(restarts ? SyncScenario.KEY_REPLACED_WITH_RESTART : SyncScenario.KEY_REPLACED_WITHOUT_RESTART);
+        run.trace()
+                .log(
+                        null,
+                        () -> bng.name + (restarts ? " restarts with" : " gets") + " the key " + key.pools()
+                                + key.isps());
+        run.trace()
+                .reached(restarts ? SyncScenario.KEY_REPLACED_WITH_RESTART : SyncScenario.KEY_REPLACED_WITHOUT_RESTART);
         bng.useKey(key);
         if (restarts) {
             bng.fail();

@@ -188,7 +188,8 @@ final class SimulatedCluster implements AutoCloseable {
         byte[] row = store.segment(pool.segment()).get(RowKeys.awaitedTables(pool.instance()));
         return row != null
                 && AwaitedTablesRow.decode(row)
-                        .covers(AddressPlan.unitContaining(pool.spec(), prefix(address)).orElseThrow());
+                        .covers(AddressPlan.unitContaining(pool.spec(), prefix(address))
+                                .orElseThrow());
     }
 
     /** Runs until an operator's call is done and every replica has its result. */

@@ -129,8 +129,7 @@ final class SyncLimits implements ApiObserver {
         for (ApiBng bng : session.bngs) {
             if (session.requestedMillis <= releasedBngs.getOrDefault(bng, 0L)) {
                 return Exemption.OPERATOR_ORDER;
-            } else if (progress.longestSilenceMillis(bng, pool, session.requestedMillis)
-                    >= silenceMillis) {
+            } else if (progress.longestSilenceMillis(bng, pool, session.requestedMillis) >= silenceMillis) {
                 return Exemption.LONG_SILENCE;
             }
         }
@@ -175,6 +174,7 @@ final class SyncLimits implements ApiObserver {
 
     /** Once the pool has the BNG's sessions again, a later silence is no excuse. */
     private boolean isCutOff(ApiBng bng, PoolEntry pool, long sinceMillis) {
-        return progress.longestSilenceBeforeTableMillis(bng, pool, sinceMillis) >= SyncCommand.OUTAGE_MILLIS - REPAIR_MILLIS;
+        return progress.longestSilenceBeforeTableMillis(bng, pool, sinceMillis)
+                >= SyncCommand.OUTAGE_MILLIS - REPAIR_MILLIS;
     }
 }

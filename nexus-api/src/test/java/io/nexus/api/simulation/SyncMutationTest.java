@@ -27,7 +27,10 @@ public class SyncMutationTest {
      */
     enum Mutation {
         GRANT_REMOVES_OTHER_CLAIMS(
-                "lease/ClaimGrants.java", "claims().displaced(others)", "others.without(claim -> true)", HarmSearch.at(5)),
+                "lease/ClaimGrants.java",
+                "claims().displaced(others)",
+                "others.without(claim -> true)",
+                HarmSearch.at(5)),
         REPEAT_KEEPS_POSITION(
                 "lease/ClaimGrants.java",
                 "LeaseClaims.claimOf(lease.row(), grant)",
@@ -40,21 +43,30 @@ public class SyncMutationTest {
                 HarmSearch.at(5)),
         TABLE_REMOVES_NEWER_CLAIM("sync/ClaimSweeper.java", "!token.precedes(claim)", "true", HarmSearch.at(4)),
         TABLE_IGNORES_PENDING(
-                "sync/ClaimSweeper.java", "table.pending().contains(user.subscriber().hashCode())", "false", HarmSearch.at(4)),
+                "sync/ClaimSweeper.java",
+                "table.pending().contains(user.subscriber().hashCode())",
+                "false",
+                HarmSearch.at(4)),
         FIRST_DENIAL_FREES(
                 "sync/ClaimSweeper.java",
                 "return claim.unlistedOnce();",
                 "return transaction.claims().ended(claim, Claim.End.UNLISTED);",
                 HarmSearch.with(Variation.WRONG_TABLE)),
         ONE_TABLE_ENDS_LEARNING(
-                "sync/TableSchedule.java", "endedMillis()) == 2", "endedMillis()) >= 1", HarmSearch.afterLoss(Variation.WRONG_TABLE)),
+                "sync/TableSchedule.java",
+                "endedMillis()) == 2",
+                "endedMillis()) >= 1",
+                HarmSearch.afterLoss(Variation.WRONG_TABLE)),
         NO_RIVALS(
                 "sync/Namesakes.java",
                 "other.checks().pools().contains(instance)",
                 "false",
                 HarmSearch.afterLoss(Variation.NAMESAKE, Variation.WRONG_TABLE)),
         NO_FOREIGN_POOLS(
-                "sync/Namesakes.java", "row == null || !rules.checksTables()", "true", HarmSearch.with(Variation.NAMESAKE)),
+                "sync/Namesakes.java",
+                "row == null || !rules.checksTables()",
+                "true",
+                HarmSearch.with(Variation.NAMESAKE)),
         GAINED_ADDRESSES_DO_NOT_WAIT(
                 "sync/SyncHandler.java", "!listers.isEmpty()", "false", HarmSearch.afterLoss(Variation.POOL_CHANGES)),
         NAMED_ADDRESSES_DO_NOT_WAIT(
@@ -112,8 +124,9 @@ public class SyncMutationTest {
 
         try (URLClassLoader loader =
                 new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
-            Optional<?> seed = (Optional<?>)
-                    loader.loadClass(getClass().getName()).getMethod("search", String.class).invoke(null, mutation.name());
+            Optional<?> seed = (Optional<?>) loader.loadClass(getClass().getName())
+                    .getMethod("search", String.class)
+                    .invoke(null, mutation.name());
 
             assertThat(seed).isPresent();
             System.out.println(mutation + " fails seed " + seed.orElseThrow());

@@ -100,8 +100,9 @@ final class SyncProgress implements ApiObserver {
 
     /** Like {@link #longestSilenceMillis}, but only until the pool got the first table with all sessions that is newer than this time. */
     long longestSilenceBeforeTableMillis(ApiBng bng, PoolEntry pool, long sinceMillis) {
-        long untilMillis =
-                firstTableAfter(bng, pool, sinceMillis).map(Table::appliedMillis).orElse(loop.now());
+        long untilMillis = firstTableAfter(bng, pool, sinceMillis)
+                .map(Table::appliedMillis)
+                .orElse(loop.now());
         return longestSilenceMillis(bng, pool, sinceMillis, untilMillis);
     }
 

@@ -90,8 +90,13 @@ record SyncRecovery(
                     && bng.source.contains(pool.spec().cidr().toString())
                     && row.onApi().belongsToOtherThan(bng.tenant())
                     && bng.sessions().stream().noneMatch(session -> pool.equals(cluster.poolOf(session.address)))) {
-                run.trace().log(null, () -> "the operator releases " + bng.name + " in " + pool.spec().id());
-                Command release = new Command.ReleaseGateway(pool.instance(), bng.id, 0, Command.ReleaseGateway.UNDIVIDED);
+                run.trace()
+                        .log(
+                                null,
+                                () -> "the operator releases " + bng.name + " in "
+                                        + pool.spec().id());
+                Command release =
+                        new Command.ReleaseGateway(pool.instance(), bng.id, 0, Command.ReleaseGateway.UNDIVIDED);
                 long id = cluster.nodes().get(0).context().ids().next();
                 cluster.commit(pool.segment(), id, new ClaimCommand.Call(release, ClaimCommand.Caller.PLAIN));
             }
@@ -157,7 +162,8 @@ record SyncRecovery(
                     if (isKept
                             && !bng.pending().contains(row.holder().subscriber())
                             && bng.sessions().stream().noneMatch(session -> session.address.equals(address))) {
-                        run.finding(Kind.TABLE_DIFFERS, null, address).report(bng.name + " has no session on " + address);
+                        run.finding(Kind.TABLE_DIFFERS, null, address)
+                                .report(bng.name + " has no session on " + address);
                     }
                     row.claims().all().stream()
                             .filter(claim -> claim.isSynchronized()

@@ -95,7 +95,8 @@ final class SyncSafetyChecker implements ApiObserver {
     }
 
     private void checkAwaited() {
-        List<ApiSession> due = awaited.stream().filter(session -> !session.hasEnded).toList();
+        List<ApiSession> due =
+                awaited.stream().filter(session -> !session.hasEnded).toList();
         awaited.clear();
         due.forEach(this::requireClaim);
     }
@@ -145,7 +146,9 @@ final class SyncSafetyChecker implements ApiObserver {
     private void requireClaim(ApiSession session) {
         UnitRow row = rows.get(session.address);
         boolean hasClaim = row != null
-                && row.claims().has(claim -> claim.isSynchronized() && session.bngs.stream().anyMatch(bng -> bng.id.equals(claim.gateway())));
+                && row.claims()
+                        .has(claim -> claim.isSynchronized()
+                                && session.bngs.stream().anyMatch(bng -> bng.id.equals(claim.gateway())));
         if (hasClaim || exposed.containsKey(session) || isRepairing) {
             return;
         }

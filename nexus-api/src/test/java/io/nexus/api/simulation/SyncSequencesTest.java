@@ -128,7 +128,13 @@ class SyncSequencesTest {
     void releaseThroughAGroup_sparesTheNextLease_whoseGenerationIsEqualInAnotherSegment() {
         String former = Stream.iterate(1, number -> number + 1)
                 .map(number -> Isp.source(
-                        run, cluster, PoolSettings.DEFAULT, "former" + number, List.of("10.0." + number + ".0/30"), 0, 600))
+                        run,
+                        cluster,
+                        PoolSettings.DEFAULT,
+                        "former" + number,
+                        List.of("10.0." + number + ".0/30"),
+                        0,
+                        600))
                 .filter(id -> cluster.pool(id).segment() != cluster.pool(pool).segment())
                 .findFirst()
                 .orElseThrow();

@@ -98,7 +98,8 @@ class SyncSimulationProperties {
     void bngThatBreaksARule_losesAClaim(ClientMistake mistake) {
         Fleet fleet = new Fleet(List.of(ApiBng.Protocol.SYNC), mistake, Set.of());
 
-        assertThat(new HarmSearch(fleet, FeatureLevel.LEVEL_4, false).firstSeed()).isPresent();
+        assertThat(new HarmSearch(fleet, FeatureLevel.LEVEL_4, false).firstSeed())
+                .isPresent();
     }
 
     @Test

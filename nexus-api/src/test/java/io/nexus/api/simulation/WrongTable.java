@@ -42,9 +42,10 @@ final class WrongTable implements ApiObserver {
     List<Allocation> cutShort(List<Allocation> sessions, boolean isAnswer) {
         dueMillis = Long.MAX_VALUE;
         run.trace()
-                .reached(isAnswer
-                        ? SyncScenario.WRONG_ANSWER
-                        : followsRepair ? SyncScenario.WRONG_TABLE_AFTER_LOSS : SyncScenario.WRONG_TABLE);
+                .reached(
+                        isAnswer
+                                ? SyncScenario.WRONG_ANSWER
+                                : followsRepair ? SyncScenario.WRONG_TABLE_AFTER_LOSS : SyncScenario.WRONG_TABLE);
         return sessions.subList(0, random.chance(0.5) ? 0 : random.between(0, sessions.size() - 1));
     }
 }

@@ -98,8 +98,10 @@ record ReleaseSpec(
         Command step = isDecline ? new Command.Decline(pool.instance(), holder, prefix, expected, bng) : release;
         // A token of another segment, as from before a pool was split, tells nothing.
         boolean hasOtherToken = token != null && token.stream() != pool.segment();
-        // In a pool group, it may be that of a lease in another pool. An equal generation then does not identify the lease.
-        boolean hasBindingGeneration = expected != generation || (hasOtherToken && generation != 0 && generation == defaultGeneration);
+        // In a pool group, it may be that of a lease in another pool. An equal generation then does not identify the
+        // lease.
+        boolean hasBindingGeneration =
+                expected != generation || (hasOtherToken && generation != 0 && generation == defaultGeneration);
         return hasClaims && (isDecline || !bng.isEmpty() || expected != generation)
                 ? new ClaimCommand.Call(step, hasBindingGeneration, hasOtherToken ? null : token)
                 : step;

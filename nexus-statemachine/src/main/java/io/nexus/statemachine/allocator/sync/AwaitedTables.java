@@ -101,7 +101,9 @@ record AwaitedTables(RowOverlay rows, long nowMillis) {
         return awaited.bng().equals(row.key())
                 || (awaited.bng().gateway().equals(row.key().gateway())
                         && nowMillis - awaited.sinceMillis() >= SyncCommand.OUTAGE_MILLIS
-                        && !any(namesakes.rivalsAt(pool.instance(), nowMillis), rival -> rival.key().equals(awaited.bng())));
+                        && !any(
+                                namesakes.rivalsAt(pool.instance(), nowMillis),
+                                rival -> rival.key().equals(awaited.bng())));
     }
 
     /** Returns false if the pool awaits none of these BNGs. */

@@ -103,7 +103,11 @@ final class ClaimSweeper {
                     && !table.pending().contains(user.subscriber().hashCode())
                     && !table.pending().contains(ListedSessions.sessionKey(user, unit.unit()));
         };
-        end(unit, reading.gateway, isDenied, claim -> denied(claim, transaction.claims().liveness(unit.pool()), reading));
+        end(
+                unit,
+                reading.gateway,
+                isDenied,
+                claim -> denied(claim, transaction.claims().liveness(unit.pool()), reading));
     }
 
     /** One table may be wrong, so the first denial only ends the lease. The address is free for others after the second. */
@@ -111,7 +115,9 @@ final class ClaimSweeper {
         if (claim.end() == Claim.End.UNLISTED_ONCE && !reading.followsDenials) {
             return claim;
         }
-        if (liveness.keepsOthersOut(claim) && !claim.isUnlisted() && transaction.rules().checksTables()) {
+        if (liveness.keepsOthersOut(claim)
+                && !claim.isUnlisted()
+                && transaction.rules().checksTables()) {
             firstDenials++;
             return claim.unlistedOnce();
         }

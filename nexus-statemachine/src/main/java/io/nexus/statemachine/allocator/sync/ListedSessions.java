@@ -143,9 +143,11 @@ final class ListedSessions {
         UnitRow before = target.currentRow();
         TableRule rule = new ListedSessionWriter(context, session, () -> nextLeaseId++).apply(isAnswer);
         Prefix address = Objects.requireNonNull(session.listed.inUse().requested());
-        boolean isUnchanged = Objects.equals(before, transaction.unit(target.pool(), target.unit()).currentRow());
+        boolean isUnchanged = Objects.equals(
+                before, transaction.unit(target.pool(), target.unit()).currentRow());
         if (rule == TableRule.HAS_TO_END) {
-            toEnd.add(new Session(target.pool().instance(), target.pool().plan().prefix(target.unit()), session.holder));
+            toEnd.add(
+                    new Session(target.pool().instance(), target.pool().plan().prefix(target.unit()), session.holder));
         }
         if (rule == TableRule.TAKES_LEASE || rule == TableRule.RESERVED_ADDRESS || rule == TableRule.NEW_LEASE) {
             added++;

@@ -146,7 +146,10 @@ final class TableReceiver {
         Table table = row.current();
         ClaimSweeper sweeper = parts.sweeper();
         if (table.phase() == Phase.OPTING_IN) {
-            long next = sweeper.optIn(filter(pools, pool -> !namesakes.isForeign(pool, transaction.rules())), key.gateway(), table.cursor());
+            long next = sweeper.optIn(
+                    filter(pools, pool -> !namesakes.isForeign(pool, transaction.rules())),
+                    key.gateway(),
+                    table.cursor());
             rows.put(row.with(table.in(next == 0 ? Phase.VOID : Phase.OPTING_IN, 0, next, Differences.NONE)));
             return next == 0;
         } else if (table.phase() != Phase.SWEEPING) {
@@ -182,7 +185,12 @@ final class TableReceiver {
         TableChecks checks = row.checks().askedAt(0).after(row.complete(), shrinkage(row, table));
         SyncRow completed = rows.close(new SyncRow(key, row.caller(), wantedAt, table, table, checks), Phase.DONE);
         for (PoolState pool : covered) {
-            parts.awaited().onTable(pool, completed, Objects.requireNonNull(whole.units().get(pool.instance())), namesakes);
+            parts.awaited()
+                    .onTable(
+                            pool,
+                            completed,
+                            Objects.requireNonNull(whole.units().get(pool.instance())),
+                            namesakes);
         }
         freeable(covered, table.token())
                 .forEach(pool -> transaction.guard().usedBy(pool, Bng.ofApi(key.gateway()), key.tenant(), true));

@@ -62,7 +62,9 @@ record TableSchedule(SyncRows rows, LearningHandler learning, SegmentRules rules
                 .filter(this::hasTurn)
                 .collect(Collectors.groupingBy(row -> row.key().tenant(), Collectors.counting()));
         return byTenant.entrySet().stream()
-                .mapToLong(each -> each.getKey() == tenant ? each.getValue() : Math.min(each.getValue(), CONCURRENT_TABLES_MAX - 1))
+                .mapToLong(each -> each.getKey() == tenant
+                        ? each.getValue()
+                        : Math.min(each.getValue(), CONCURRENT_TABLES_MAX - 1))
                 .sum();
     }
 

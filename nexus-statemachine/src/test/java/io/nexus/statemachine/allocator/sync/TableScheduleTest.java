@@ -67,7 +67,15 @@ final class TableScheduleTest {
 
     private void beginTable(TestBng bng) {
         bng.call(new SyncCommand.Page(
-                bng.call().token(), pool.segment.newId(), 0, false, 0, List.of(), List.of(), List.of(), SyncCommand.Outside.NONE));
+                bng.call().token(),
+                pool.segment.newId(),
+                0,
+                false,
+                0,
+                List.of(),
+                List.of(),
+                List.of(),
+                SyncCommand.Outside.NONE));
     }
 
     @ParameterizedTest
