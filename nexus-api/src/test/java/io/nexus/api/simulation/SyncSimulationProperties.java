@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the {@link ApiSimulation} with BNGs that synchronize, in small pools. See docs/development/api-simulation.md. */
 class SyncSimulationProperties {
@@ -32,7 +33,8 @@ class SyncSimulationProperties {
                         Exemption.CUT_OFF_NAMESAKE);
         if (range.isFixed()) {
             assertThat(tally.scenarios())
-                    .containsAll(EnumSet.complementOf(EnumSet.of(SyncScenario.RENEWING_NAMESAKE)))
+                    .containsAll(EnumSet.complementOf(
+                            EnumSet.of(SyncScenario.RENEWING_NAMESAKE, SyncScenario.RESUMED_WITHIN_A_MINUTE)))
                     .contains(
                             ApiScenario.STANDBY_TAKEOVER,
                             ApiScenario.RESTART_WITH_TABLE,
@@ -54,6 +56,16 @@ class SyncSimulationProperties {
         if (range.isFixed()) {
             assertThat(tally.scenarios()).contains(SyncScenario.RENEWING_NAMESAKE);
         }
+    }
+
+    /** Few seeds lose writes while the network and all BNGs are sound, and none of the fixed ones does. */
+    @ParameterizedTest
+    @ValueSource(longs = {168, 180})
+    void restoredPool_resumesWithinAMinute_despiteAWrongTable(long seed) {
+        RadiusSimulation.Result result = ApiSimulation.run(setup(seed), synchronizing(seed));
+
+        assertThat(result.scenarios()).contains(SyncScenario.RESUMED_WITHIN_A_MINUTE);
+        assertThat(result.failures()).isEmpty();
     }
 
     @Test
