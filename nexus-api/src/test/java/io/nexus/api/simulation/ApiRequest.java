@@ -154,7 +154,7 @@ record ApiRequest(String name, Type type, Call call) {
         return new ApiRequest(
                 "Release g" + request.getGeneration() + " unnamed",
                 Type.RELEASE_WITHOUT_ID,
-                (node, id, age) -> node.allocations
+                (node, context, id, age) -> node.allocations
                         .release(request.setRequestId(id).setRetryAgeMs(age).build(), node.contextWithBngRole())
                         .thenApply(released -> ApiReply.DONE));
     }

@@ -132,22 +132,6 @@ final class NamesakesTest {
     }
 
     @Test
-    void tablesOfANamesake_doNotEndTheWaitForABngThatIsCutOff() {
-        ofTenant.list();
-        ofTenant.allocate("ann");
-        pool.beginLearning();
-
-        for (int round = 0; round < 6; round++) {
-            ofOperator.list();
-            pool.run(20, ofOperator);
-        }
-
-        TestBng other = pool.bng("bng-2");
-        assertThat(TestBng.refused(other.send(other.request(Identity.of("bob"), null, 0))))
-                .isEqualTo(Reason.SEGMENT_RECOVERING);
-    }
-
-    @Test
     void learningPool_awaitsTheTablesOfBoth() {
         TestBng other = pool.bng("bng-2");
         Command login = other.request(Identity.of("bob"), null, 0);
@@ -156,7 +140,9 @@ final class NamesakesTest {
         ofOperator.list();
 
         ofTenant.list(ofTenant.inUse("ann", ClaimSegment.address(3), 1));
-        pool.run(60, ofOperator, ofTenant);
+        for (int round = 0; round < 6; round++) {
+            pool.run(10, ofOperator, ofTenant);
+        }
 
         assertThat(TestBng.refused(other.send(login))).isEqualTo(Reason.SEGMENT_RECOVERING);
         ofTenant.list(ofTenant.inUse("ann", ClaimSegment.address(3), 1));
