@@ -93,7 +93,7 @@ final class BngAlerts {
         Alert.Builder alert = warning(AlertKind.BNG_SILENT, label, name + " is silent");
         String verb = bng.isOnApi() ? "called" : "reported";
         String advice = (bng.reportedAtMillis() == 0
-                        ? "It has never " + verb
+                        ? (bng.isOnApi() ? "It has no recorded call, as after a restore" : "It has never reported")
                         : "It last " + verb + " at " + Instant.ofEpochSecond(bng.reportedAtMillis() / 1_000))
                 + effectOfSilence(bng);
         String caution = " Release its leases only if its own session table shows that the sessions have ended:"

@@ -6,7 +6,7 @@ import java.util.List;
  * How a BNG uses the pools through the API. Both lists have only pools that the reader may see.
  *
  * @param tenant identifies the scope of the BNG's credential, which tells BNGs with one gateway id apart
- * @param synchronizes also true if the reader may not see the BNG's {@link SyncStatus}
+ * @param synchronizes also true if the reader may not see the BNG's {@link SyncStatus}, or if a restore has lost it
  * @param duplicateIdPools the ids of the pools in which another scope has the same gateway id, so that a table frees nothing
  * @param poolsWithoutCalls the ids of the pools in which the BNG has claims, but which its calls no longer reach
  */

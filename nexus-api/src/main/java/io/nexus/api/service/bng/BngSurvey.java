@@ -6,9 +6,11 @@ import io.nexus.api.service.bng.BngStatus.State;
 import io.nexus.api.service.bng.GatewayIdSurvey.Member;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.read.ReadPosition;
+import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.BngRow;
+import io.nexus.statemachine.rows.LearningRow;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -42,8 +44,22 @@ public final class BngSurvey {
     /**
      * @param poolRank the position of the pool in the order of ids
      * @param asOfMillis the replica has every report up to this time
+     * @param learning the pool's learning row, if it has one
      */
-    record Row(PoolEntry pool, int poolRank, BngRow value, long asOfMillis) {
+    record Row(PoolEntry pool, int poolRank, BngRow value, long asOfMillis, @Nullable LearningRow learning) {
+        /**
+         * True if the claims show that their BNG synchronizes. A backup has no record of the calls, so this is the only evidence
+         * between a restore and the BNG's next call. The interval alone is no proof, because a one-minute lease has the same.
+         */
+        boolean hasSynchronizedClaims() {
+            return value.onApi().kept() > 0
+                    || (value.requestedMillis() == SyncCommand.OUTAGE_MILLIS
+                            && learning != null
+                            && learning.bngs().stream()
+                                    .anyMatch(each ->
+                                            each.bng().equals(value.bng()) && each.awaitsTable() && !each.isDone()));
+        }
+
         boolean isOnApi() {
             return value.bng().isOnApi();
         }
@@ -89,8 +105,9 @@ public final class BngSurvey {
         for (int rank = 0; rank < byId.size(); rank++) {
             PoolEntry pool = byId.get(rank);
             long asOfMillis = asOfMillis(positions.get(pool.segment()), nowMillis);
+            LearningRow learning = directory.learning(pool.instance());
             for (BngRow row : directory.bngsIn(pool.instance())) {
-                Row found = new Row(pool, rank, row, asOfMillis);
+                Row found = new Row(pool, rank, row, asOfMillis, learning);
                 if (found.isOnApi()) {
                     gatewayIds
                             .computeIfAbsent(row.bng(), absent -> new GatewayIdSurvey())

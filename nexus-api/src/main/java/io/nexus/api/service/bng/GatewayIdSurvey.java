@@ -116,7 +116,7 @@ final class GatewayIdSurvey {
                 sync,
                 new ApiUse(
                         tenant,
-                        caller != null,
+                        caller != null || own.stream().anyMatch(Row::hasSynchronizedClaims),
                         ids(duplicated.stream().filter(isUsed)),
                         ids(own.stream().filter(row -> missesCalls(row, sync)).map(Row::pool))));
     }

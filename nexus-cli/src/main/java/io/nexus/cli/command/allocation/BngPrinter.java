@@ -99,7 +99,7 @@ record BngPrinter(ServerOptions server) {
     private static Table renewingTable(List<BngStatus> bngs) {
         Table table = new Table("BNG", "STATE", "LAST CALL", "LEASES", "CONFLICTS");
         bngs.forEach(bng ->
-                table.row(name(bng), state(bng), time(bng.getLastReportMs()), bng.getLeases(), bng.getConflicts()));
+                table.row(name(bng), state(bng), lastCall(bng.getLastReportMs()), bng.getLeases(), bng.getConflicts()));
         return table;
     }
 
@@ -123,7 +123,7 @@ record BngPrinter(ServerOptions server) {
             table.row(
                     name(bng),
                     state(bng),
-                    time(bng.hasSync() ? sync.getLastCallMs() : bng.getLastReportMs()),
+                    lastCall(bng.hasSync() ? sync.getLastCallMs() : bng.getLastReportMs()),
                     bng.getLeases(),
                     bng.getKept(),
                     ifKnown.apply(time(sync.getLastTableMs())),
@@ -169,7 +169,12 @@ record BngPrinter(ServerOptions server) {
     private static Table summary(BngStatus bng) {
         Table table = new Table("BNG", describe(bng.getIdentities(0)));
         bng.getIdentitiesList().stream().skip(1).forEach(identity -> table.row("also known as", describe(identity)));
-        table.row("state", state(bng)).row(isOnApi(bng) ? "last call" : "last report", time(bng.getLastReportMs()));
+        table.row("state", state(bng));
+        if (isOnApi(bng)) {
+            table.row("last call", lastCall(bng.getLastReportMs()));
+        } else {
+            table.row("last report", time(bng.getLastReportMs()));
+        }
         if (!isOnApi(bng)) {
             table.row("expected interval", interval(bng.getRequestedIntervalSeconds()) + " (a third of the lease time)")
                     .row("observed interval", interval(bng.getObservedIntervalSeconds()));
@@ -238,7 +243,7 @@ record BngPrinter(ServerOptions server) {
                     pool.getPoolId(),
                     pool.getLeases(),
                     pool.getConflicts(),
-                    time(pool.getLastReportMs()),
+                    lastCall(pool.getLastReportMs()),
                     synchronizes(bng) ? pool.getKept() : interval(pool.getRequestedIntervalSeconds()));
         }
         return table;
@@ -304,6 +309,11 @@ record BngPrinter(ServerOptions server) {
 
     private static String time(long unixMillis) {
         return unixMillis == 0 ? "never" : Texts.time(unixMillis / 1_000);
+    }
+
+    /** A BNG on the API has called to get its addresses, but a backup does not contain the time. */
+    private static String lastCall(long unixMillis) {
+        return unixMillis == 0 ? "unknown" : time(unixMillis);
     }
 
     private static String interval(long seconds) {
