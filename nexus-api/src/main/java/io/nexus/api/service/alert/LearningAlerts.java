@@ -32,13 +32,9 @@ final class LearningAlerts {
     /** @param bngs the BNGs that the caller may know of */
     static List<Alert> of(CallContext context, List<BngStatus> bngs, long nowMillis) {
         PoolDirectory directory = context.directory();
-        Set<Bng> overdue = bngs.stream()
-                .filter(bng -> bng.sync().isTableOverdue())
-                .flatMap(bng -> bng.identities().stream())
-                .collect(Collectors.toSet());
         List<Alert> alerts = new ArrayList<>();
         LearningStatus.waitingPools(directory, context.scope(), nowMillis)
-                .forEach((id, status) -> alerts.add(learning(id, status, awaitedAmong(overdue, id, directory))));
+                .forEach((id, status) -> alerts.add(learning(id, status, context, bngs, nowMillis)));
         for (PoolEntry pool : directory.all()) {
             TableWait wait = TableWaitStatus.of(pool, directory, context.scope());
             if (wait != null && nowMillis - wait.getSinceMs() > TABLE_WAIT_MILLIS_MAX) {
@@ -50,30 +46,49 @@ final class LearningAlerts {
         return alerts;
     }
 
-    private static List<String> awaitedAmong(Set<Bng> bngs, String poolId, PoolDirectory directory) {
-        PoolEntry pool = directory.byId(poolId);
-        LearningRow row = pool == null ? null : directory.learning(pool.instance());
-        return row == null
+    /** @param bngs the BNGs that the caller may know of */
+    private static Alert learning(String id, Learning status, CallContext context, List<BngStatus> bngs, long nowMillis) {
+        PoolEntry pool = context.directory().byId(id);
+        LearningRow row = pool == null ? null : context.directory().learning(pool.instance());
+        List<Bng> withoutCalls = row == null ? List.of() : LearningStatus.bngsWithoutCalls(row, nowMillis);
+        Set<Bng> known = identities(bngs.stream());
+        List<String> unreached = withoutCalls.stream()
+                .filter(bng -> context.scope().isUnlimited() || known.contains(bng))
+                .map(Bng::name)
+                .toList();
+        Set<Bng> late = identities(bngs.stream().filter(bng -> bng.sync().isTableOverdue()));
+        List<String> overdue = row == null
                 ? List.of()
                 : row.bngs().stream()
-                        .filter(each -> each.bng().isOnApi() && !each.isDone() && bngs.contains(each.bng()))
+                        .filter(each -> each.bng().isOnApi() && !each.isDone() && late.contains(each.bng()))
+                        .filter(each -> !withoutCalls.contains(each.bng()))
                         .map(each -> each.bng().name())
                         .toList();
-    }
-
-    /** @param overdue the awaited BNGs that call without completing a table */
-    private static Alert learning(String id, Learning status, List<String> overdue) {
-        String outlook = overdue.isEmpty()
+        String causes = "";
+        if (!withoutCalls.isEmpty()) {
+            causes += " No call of " + TableWaitStatus.describe(unreached) + " has reached this pool for over a minute,"
+                    + " and the pool needs its table. Check that the BNG runs, and that the scope of its key has this"
+                    + " pool.";
+        }
+        if (!overdue.isEmpty()) {
+            causes += " The table of " + TableWaitStatus.describe(overdue) + " is overdue, and the pool does not resume"
+                    + " without it.";
+        }
+        String outlook = causes.isEmpty()
                 ? " A pool that is not shared resumes by itself once its BNGs have reported. After an early"
                         + " `nexus pool resume`, a pool may give out an address that is in use."
-                : " The table of " + TableWaitStatus.describe(overdue) + " is overdue, and the pool does not resume"
-                        + " without it. Repair the BNG, or waive it. After a waiver, the pool may give out an address"
-                        + " that is in use at that BNG.";
+                : causes + " Repair the BNG, or waive it. After a waiver, the pool may give out an address that is in"
+                        + " use at that BNG.";
         return AlertKind.POOL_LEARNING
                 .alert(Severity.CRITICAL, id, "Pool " + id + " is learning which addresses are in use")
                 .setAdvice(status.getSummary() + outlook)
-                .addAllCommands(commands(id, overdue))
+                .addAllCommands(commands(
+                        id, Stream.concat(unreached.stream(), overdue.stream()).toList()))
                 .build();
+    }
+
+    private static Set<Bng> identities(Stream<BngStatus> bngs) {
+        return bngs.flatMap(bng -> bng.identities().stream()).collect(Collectors.toSet());
     }
 
     static Alert awaitsTable(String id, TableWait wait, Severity severity) {

@@ -7,6 +7,7 @@ import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.v1.AwaitedBng;
 import io.nexus.api.v1.Learning;
+import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.LearningRow;
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class LearningStatus {
     private static final int LISTED_MAX = 100;
     private static final int NAMED_MAX = 3;
+    private static final long SILENCE_MILLIS = 2 * SyncCommand.OUTAGE_MILLIS;
 
     private LearningStatus() {}
 
@@ -54,7 +56,8 @@ public final class LearningStatus {
         if (scope.isUnlimited()) {
             awaited.stream().limit(LISTED_MAX).forEach(status::addAwaited);
         }
-        String summary = summary(row.phase(), status.build());
+        String summary = summary(
+                row.phase(), status.build(), !bngsWithoutCalls(row, nowMillis).isEmpty());
         if (row.awaitsFirstTables(nowMillis)) {
             summary +=
                     " New sessions of BNGs wait for 30 seconds from the first call, and for the tables of those that synchronize.";
@@ -69,6 +72,18 @@ public final class LearningStatus {
         return status.setSummary(summary).build();
     }
 
+    /**
+     * Returns the BNGs whose table the pool awaits, although none of their calls has reached it for a minute. Such a BNG has failed,
+     * or the pool has left the scope of its key, so the wait has no expected end.
+     */
+    public static List<Bng> bngsWithoutCalls(LearningRow row, long nowMillis) {
+        return row.bngs().stream()
+                .filter(each -> each.bng().isOnApi() && each.awaitsTable() && !each.isDone())
+                .filter(each -> nowMillis - Math.max(row.loss().endedMillis(), each.firstMillis()) > SILENCE_MILLIS)
+                .map(BngProgress::bng)
+                .toList();
+    }
+
     private static AwaitedBng awaited(BngProgress progress, long nowMillis) {
         Bng bng = progress.bng();
         boolean isSilent = progress.isSilent(nowMillis);
@@ -81,7 +96,7 @@ public final class LearningStatus {
                 .build();
     }
 
-    private static String summary(Phase phase, Learning status) {
+    private static String summary(Phase phase, Learning status, boolean lacksCalls) {
         Instant end = Instant.ofEpochSecond(status.getExpectedEnd());
         if (phase == Phase.WATCHING) {
             return "The pool serves the API. A RADIUS packet before " + end + " makes it learn first.";
@@ -102,7 +117,8 @@ public final class LearningStatus {
                                         ? " has yet to send its table"
                                         : " is at " + bng.getPercent() + " %"))
                 .collect(Collectors.joining(", "));
-        return wait + ", if the BNGs report. The pool awaits " + status.getAwaitedBngs() + " of " + status.getBngs()
+        return (lacksCalls ? "New sessions wait until the BNGs have reported or are waived" : wait + ", if the BNGs report")
+                + ". The pool awaits " + status.getAwaitedBngs() + " of " + status.getBngs()
                 + (names.isEmpty() ? "" : ": " + names) + ".";
     }
 

@@ -210,6 +210,19 @@ final class SessionTableAlertsTest {
         assertThat(nexus.http.allocate("new", "homes").body()).contains("\"ip\"");
     }
 
+    @Test
+    void learningPool_offersAWaiverOfABngThatHasNotCalledForAMinute() {
+        nexus.bng("bng-1").sendTable(ANN);
+        nexus.post("pools/homes/repair", "{'action':'learn'}");
+        nexus.pass(50);
+        assertThat(nexus.alert("POOL_LEARNING")).doesNotContain("--waive");
+
+        nexus.pass(20);
+        assertThat(nexus.alert("POOL_LEARNING"))
+                .contains("nexus pool resume homes --waive=bng-1 --accept-risk", "in use at that BNG")
+                .doesNotContain("by itself", "until about");
+    }
+
     private static Allocation[] sessions(int count) {
         return IntStream.range(0, count)
                 .mapToObj(i -> session("user" + i, "homes", "10.0.0." + (2 + i)))
