@@ -45,6 +45,7 @@ public final class ApiV1Json {
             "allocated",
             "resting",
             "suspect",
+            "kept",
             "utilization",
             "threshold_crossed",
             "state",
@@ -157,6 +158,7 @@ public final class ApiV1Json {
         if (blocks.pausedUntilMillis() != 0) {
             json.put("blocks_paused_until", time(blocks.pausedUntilMillis()));
         }
+        view.kept().forEach(kept -> json.withArrayProperty("kept").add(ProtoJson.of(kept)));
         if (view.usage().suspect() > 0) {
             json.put("suspect", view.usage().suspect());
         }

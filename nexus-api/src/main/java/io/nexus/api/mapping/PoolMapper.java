@@ -85,6 +85,7 @@ public final class PoolMapper {
                 .setState(view.state())
                 .setResting(view.usage().onHold())
                 .setSuspect(view.usage().suspect())
+                .addAllKept(view.kept())
                 .setThresholdCrossed(view.usage().crossedThreshold())
                 .setBoundBlocks((int) view.usage().blocks().boundBlocks())
                 .setOutsideBlocks(view.usage().blocks().outsideLeases())

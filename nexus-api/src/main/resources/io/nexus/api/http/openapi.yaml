@@ -3863,7 +3863,16 @@ components:
         size: {type: integer, description: Allocatable addresses or prefixes.}
         allocated: {type: integer, description: 'Allocated addresses or prefixes, including offers.'}
         resting: {type: integer, description: 'Addresses or prefixes that are on hold, quarantined or declined.'}
-        suspect: {type: integer, description: 'Available, but given out last, because a session may still use them. Absent if 0.'}
+        suspect: {type: integer, description: 'Free, but a session may still use them. They are given out last, or not at all while they are kept. Absent if 0.'}
+        kept:
+          type: array
+          description: The BNGs that keep the most addresses from other subscribers without a lease. At most 8. Absent if there is none.
+          items:
+            type: object
+            required: [bng, addresses]
+            properties:
+              bng: {type: string, description: The gateway id. Empty for a limited credential.}
+              addresses: {type: integer, description: Includes those that the same subscriber now leases at another BNG.}
         bound_blocks: {type: integer, description: 'With a block_length: the blocks that are bound to BNGs.'}
         outside_blocks: {type: integer, description: "Allocations outside their BNG's blocks, which need host routes."}
         blocks_paused_until: {type: string, format: date-time, description: Until then the pool binds and publishes no block.}

@@ -21,6 +21,7 @@ import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.history.UnitReader;
 import io.nexus.api.service.lookup.Lookups;
 import io.nexus.api.service.read.ReplicaFreshness;
+import io.nexus.api.v1.KeptAddresses;
 import io.nexus.api.v1.Learning;
 import io.nexus.api.v1.TableWait;
 import io.nexus.crdt.Token;
@@ -121,6 +122,7 @@ public final class PoolService {
      * @param lastEndMillis for a shrinking pool, see {@link ShrinkLeaseTracker#lastEndMillis}
      * @param learning null unless the pool is guarding against lost writes
      * @param tableWait null unless new addresses of the pool wait for a session table
+     * @param kept the BNGs that keep addresses of the pool without a lease
      */
     public record PoolView(
             PoolEntry entry,
@@ -131,7 +133,8 @@ public final class PoolService {
             boolean restoring,
             long lastEndMillis,
             @Nullable Learning learning,
-            @Nullable TableWait tableWait) {
+            @Nullable TableWait tableWait,
+            List<KeptAddresses> kept) {
         /** Returns ACTIVE, DRAINING, SHRINKING, LEARNING, RETURNING (being restored) or SEALED. */
         public String state() {
             if (usage.sealed()) {
@@ -511,7 +514,8 @@ public final class PoolService {
                 shrinkLeases.lastEndMillis(entry.instance()),
                 LearningStatus.of(
                         entry, context.directory().learning(entry.instance()), context.scope(), clock.millis()),
-                TableWaitStatus.of(entry, context.directory(), context.scope()));
+                TableWaitStatus.of(entry, context.directory(), context.scope()),
+                KeptAddressStatus.of(entry, context.directory(), context.scope()));
     }
 
     /** Returns the tracker of the leases that shrinking pools are waiting for. */

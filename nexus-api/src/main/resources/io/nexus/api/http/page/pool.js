@@ -38,10 +38,11 @@ function lostWrites({ learning }) {
     && el("p", { class: learning.phase === "LEARNING" ? "bad" : "warn" }, `This pool may have lost writes. ${learning.summary}`);
 }
 
-/** @param {{suspect?: number}} pool */
-function suspects({ suspect = 0 }) {
+/** @param {{suspect?: number, kept?: object[]}} pool */
+function suspects({ suspect = 0, kept = [] }) {
   return suspect > 0 && note(`${plural(suspect, "available address is", "available addresses are")} suspect. `
-    + "A session may still use such an address, so the pool gives it out last.");
+    + "A session may still use such an address, so the pool gives it out last"
+    + (kept.length > 0 ? ", and not at all while a BNG keeps it." : "."));
 }
 
 /** @param {any} pool */

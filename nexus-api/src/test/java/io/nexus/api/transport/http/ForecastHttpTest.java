@@ -43,7 +43,8 @@ final class ForecastHttpTest {
                         view.restoring(),
                         view.lastEndMillis(),
                         null,
-                        null))
+                        null,
+                        view.kept()))
                 .path("forecast");
     }
 }

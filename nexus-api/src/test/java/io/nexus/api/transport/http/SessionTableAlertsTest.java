@@ -205,6 +205,10 @@ final class SessionTableAlertsTest {
                 .containsSubsequence("bng-1 is silent, and keeps 5 addresses without a lease", "Grow the pool")
                 .contains("nexus release --gateway=bng-1 --pool=homes --if-silent");
         assertThat(nexus.get("bngs")).contains("\"kept\":5");
+        assertThat(nexus.get("pools/homes")).contains("\"kept\":[{\"bng\":\"bng-1\",\"addresses\":5}]");
+        assertThat(nexus.getAsTenant("homes", "pools/homes"))
+                .contains("\"addresses\":5")
+                .doesNotContain("bng-1");
         assertThat(nexus.get("explain?ip=10.0.0.2")).contains("SUSPECT", "--gateway=bng-1 --pool=homes");
         assertThat(nexus.post("gateways/bng-1/release", "{}")).contains("\"released\":0", "\"kept_released\":5");
         assertThat(nexus.http.allocate("new", "homes").body()).contains("\"ip\"");

@@ -1,9 +1,11 @@
 package io.nexus.cli.command.pool;
 
+import io.nexus.api.common.Remedy;
 import io.nexus.api.service.pool.TableWaitStatus;
 import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.api.v1.Forecast;
 import io.nexus.api.v1.GetPoolRequest;
+import io.nexus.api.v1.KeptAddresses;
 import io.nexus.api.v1.ListPoolsRequest;
 import io.nexus.api.v1.ListPoolsResponse;
 import io.nexus.api.v1.Pool;
@@ -264,8 +266,10 @@ public final class PoolCommand {
         if (pool.getSuspect() > 0) {
             table.row(
                     "suspect",
-                    pool.getSuspect() + " of the free: given out last, because a session may still use them");
+                    pool.getSuspect() + " of the free: a session may still use them, so they are given out last"
+                            + (pool.getKeptCount() == 0 ? "" : ", and not at all while a BNG keeps them"));
         }
+        pool.getKeptList().forEach(kept -> table.row("kept", describe(kept)));
         if (pool.hasLearning()) {
             table.row("lost writes", pool.getLearning().getSummary());
             pool.getLearning()
@@ -299,6 +303,14 @@ public final class PoolCommand {
             table.row("token", pool.getToken());
         }
         server.show(table);
+    }
+
+    private static String describe(KeptAddresses kept) {
+        String count = kept.getAddresses() + " without a lease, by ";
+        return kept.getBng().isEmpty()
+                ? count + "a BNG that synchronizes"
+                : count + "BNG " + kept.getBng() + "; `"
+                        + Remedy.nexus("bng show").operand(kept.getBng()).text() + "` tells whether it still calls";
     }
 
     private static Table table(List<Pool> pools) {
