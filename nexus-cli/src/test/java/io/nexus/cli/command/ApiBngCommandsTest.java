@@ -139,7 +139,7 @@ final class ApiBngCommandsTest {
 
         assertThat(nexus.ok("disconnect lee")).contains("SCHEDULED", "at its next call");
         assertThat(nexus.ok("explain lee")).contains("learns at its next call");
-        assertThat(nexus.ok("release kim --pool homes")).contains("stays reserved until it has answered");
+        assertThat(nexus.ok("release kim --pool homes")).contains("keeps the address until the BNG has answered");
         assertThat(nexus.ok("pool show homes"))
                 .contains("not at all while a BNG keeps them", "1 without a lease, by BNG edge");
         assertThat(sync("edge").getEndList()).map(SessionEnd::getSubscriberId).containsExactlyInAnyOrder("kim", "lee");

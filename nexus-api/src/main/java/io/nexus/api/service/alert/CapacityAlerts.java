@@ -24,6 +24,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -100,11 +101,7 @@ final class CapacityAlerts {
                                 Severity.CRITICAL,
                                 capacity.id(),
                                 name
-                                        + (reserved == null
-                                                ? " is full"
-                                                : reserved.declined() > 0
-                                                        ? " has only declined or reserved addresses left"
-                                                        : " has only reserved addresses left")
+                                        + (reserved == null ? " is full" : " has only " + kinds(reserved) + " addresses left")
                                         + " and cannot serve new subscribers")
                 : (group == null ? AlertKind.POOL_NEARLY_FULL : AlertKind.GROUP_NEARLY_FULL)
                         .alert(
@@ -166,6 +163,18 @@ final class CapacityAlerts {
                 .toList();
     }
 
+    /** Returns a text such as "declined or kept", with only the kinds of addresses that are left. */
+    private static String kinds(Reserved reserved) {
+        return Stream.of(
+                        reserved.declined() > 0 ? "declined" : "",
+                        reserved.forLines() > 0 ? "kept" : "",
+                        reserved.onRequest() > 0 ? "on-request" : "",
+                        reserved.byOperator() > 0 ? "reserved" : "")
+                .filter(kind -> !kind.isEmpty())
+                .reduce((first, second) -> first + " or " + second)
+                .orElse("unavailable");
+    }
+
     private static String describe(Reserved reserved) {
         return (reserved.onRequest() == 0 ? "" : "Ranges on request cover " + reserved.onRequest() + ". ")
                 + (reserved.byOperator() == 0 ? "" : "Static reservations cover " + reserved.byOperator() + ". ")
@@ -173,7 +182,8 @@ final class CapacityAlerts {
                         ? ""
                         : "Nexus keeps " + reserved.forLines() + " for lines that may still be online, "
                                 + (reserved.firstEndMillis() == Claim.SYNCHRONIZED
-                                        ? "until their BNGs have answered"
+                                        ? "until their BNGs confirm that the sessions have ended, or until no call"
+                                                + " of those BNGs has reached the pool for silent_bng_max"
                                         : "as after an Accounting-On, and frees the first at "
                                                 + Instant.ofEpochSecond(reserved.firstEndMillis() / 1_000))
                                 + ". ")

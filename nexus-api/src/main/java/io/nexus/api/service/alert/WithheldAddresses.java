@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Tells the reader of a capacity alert about addresses that could serve new subscribers without any growth: those that a silent BNG
- * keeps, and those that wait for a session table.
+ * Tells the reader of a capacity alert about addresses that could serve new subscribers without any growth: those that a BNG keeps
+ * although its calls do not reach the pool, and those that wait for a session table.
  */
 final class WithheldAddresses {
     private static final int NAMED_MAX = 3;
@@ -35,18 +35,29 @@ final class WithheldAddresses {
                 commands.add(Remedy.nexus("pool show").operand(pool.spec().id()).text());
             }
         }
-        List<BngStatus> silent = bngs.stream()
-                .filter(bng -> bng.state() == BngStatus.State.SILENT && bng.isOnApi() && bng.synchronizes())
-                .toList();
+        List<BngStatus> synchronizing =
+                bngs.stream().filter(bng -> bng.isOnApi() && bng.synchronizes()).toList();
         int waits = causes.size();
-        for (BngStatus bng : silent) {
+        for (BngStatus bng : synchronizing) {
+            boolean isSilent = bng.state() == BngStatus.State.SILENT;
             for (PoolEntry pool : pools) {
-                BngStatus.InPool part = bng.in(pool);
-                if (part != null && part.leases() + part.kept() > 0 && causes.size() < waits + NAMED_MAX) {
-                    String name = bng.identities().get(0).name();
-                    causes.add("BNG " + name + " is silent, and keeps " + BngAlerts.holdings(part.leases(), part.kept())
-                            + " in pool " + pool.spec().id() + ".");
-                    commands.add(BngAlerts.releaseIfSilent(name, pool.spec().id()));
+                String id = pool.spec().id();
+                BngStatus.InPool part = isSilent || bng.api().poolsWithoutCalls().contains(id) ? bng.in(pool) : null;
+                if (part == null || part.leases() + part.kept() == 0 || causes.size() >= waits + NAMED_MAX) {
+                    continue;
+                }
+                String name = bng.identities().get(0).name();
+                String holdings = BngAlerts.holdings(part.leases(), part.kept());
+                if (isSilent) {
+                    causes.add("BNG " + name + " is silent, and keeps " + holdings + " in pool " + id + ".");
+                    commands.add(BngAlerts.releaseIfSilent(name, id));
+                } else {
+                    causes.add("BNG " + name + " keeps " + holdings + " in pool " + id + ", which its calls do not"
+                            + " reach. Check that the scope of its key has this pool.");
+                    commands.add(Remedy.nexus("release")
+                            .option("--gateway", name)
+                            .option("--pool", id)
+                            .text());
                 }
             }
         }

@@ -403,12 +403,12 @@ public final class UnitReader {
                     former.endedAtMillis(),
                     0,
                     explanation
-                            + "; reserved until the BNG shows that the session has ended; "
+                            + "; kept until the BNG shows that the session has ended; "
                             + String.join("; ", claims.clauses(keeping, former.holder())),
                     new UnitView.Suspect(suspicion.cause(), bng, -1));
         }
         explanation +=
-                (reservedUntil == 0 ? "" : "; reserved for what may be that line until " + formatTime(reservedUntil))
+                (reservedUntil == 0 ? "" : "; kept for what may be that line until " + formatTime(reservedUntil))
                         + "; until " + formatTime(former.freeAtMillis())
                         + ", another line gets it only if no other address is left";
         return new Description(

@@ -227,6 +227,24 @@ final class SessionTableAlertsTest {
                 .doesNotContain("by itself", "until about");
     }
 
+    @Test
+    void fullPoolOutsideTheScope_namesTheBngThatKeepsItsAddresses() {
+        nexus.post("groups", "{'id':'town','pools':['homes','flats']}");
+        Caller bng = nexus.bng("bng-1", "town");
+        bng.sendTable(sessions(5));
+        nexus.http.send("PUT", "/api/v1/groups/town", "{\"pools\":[\"flats\"]}");
+        for (Allocation session : sessions(5)) {
+            nexus.http.delete("/api/v1/allocations/" + session.getSubscriberId() + "?pool_id=homes");
+        }
+        nexus.pass(80, bng);
+
+        assertThat(nexus.alert("POOL_FULL"))
+                .contains("only kept addresses left", "bng-1 keeps 5 addresses", "which its calls do not reach")
+                .contains("nexus release --gateway=bng-1 --pool=homes")
+                .doesNotContain("reserved", "have answered", "--if-silent");
+        assertThat(nexus.get("explain?ip=10.0.0.2")).contains("; kept until the BNG");
+    }
+
     private static Allocation[] sessions(int count) {
         return IntStream.range(0, count)
                 .mapToObj(i -> session("user" + i, "homes", "10.0.0." + (2 + i)))

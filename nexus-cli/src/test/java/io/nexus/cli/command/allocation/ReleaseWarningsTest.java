@@ -31,7 +31,7 @@ class ReleaseWarningsTest {
         assertThat(new ReleaseWarnings(List.of()).about(List.of(lease)))
                 .singleElement()
                 .asString()
-                .contains("stays reserved")
+                .contains("keeps the address")
                 .doesNotContain("another subscriber");
     }
 
