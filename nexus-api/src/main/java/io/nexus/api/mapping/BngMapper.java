@@ -17,7 +17,7 @@ public final class BngMapper {
     private static final int IDENTITIES_MAX = 8;
 
     private static final int POOLS_MAX = 1_000;
-    private static final int NAMED_POOLS_MAX = 8;
+    public static final int NAMED_POOLS_MAX = 8;
     private static final int LISTED_PATHS_MAX = 4;
     private static final int PATHS_MAX = 32;
 
@@ -52,6 +52,7 @@ public final class BngMapper {
                 .setSynchronizes(bng.synchronizes())
                 .addAllDuplicateIdPools(first(bng.api().duplicateIdPools()))
                 .addAllPoolsWithoutCalls(first(bng.api().poolsWithoutCalls()))
+                .addAllReachedPools(first(bng.api().reachedPools()))
                 .setUnmeasuredSessions(bng.evidence().unmeasured())
                 .setDisprovedMs(bng.evidence().disprovedAtMillis());
         if (!bng.pools().isEmpty()) {

@@ -2655,7 +2655,7 @@ components:
       required:
         [identities, state, last_report_ms, requested_interval_seconds, observed_interval_seconds, interval_too_long,
          sessions, leases, conflicts, pools, paths, unmeasured_sessions, disproved_ms, sync, synchronizes, kept,
-         duplicate_id_pools, pools_without_calls]
+         duplicate_id_pools, pools_without_calls, reached_pools]
       properties:
         identities: {type: array, items: {$ref: '#/components/schemas/BngIdentity'}, description: At most 8.}
         state: {type: string, description: 'REPORTING, SILENT or NO_INTERIM_UPDATES.'}
@@ -2683,6 +2683,10 @@ components:
           type: array
           items: {type: string}
           description: 'Pools in which another scope uses this gateway id, so a table frees nothing. At most 8.'
+        reached_pools:
+          type: array
+          items: {type: string}
+          description: Pools that the BNG's calls reach. Empty unless another BNG has the same gateway id. At most 8.
         pools_without_calls:
           type: array
           items: {type: string}

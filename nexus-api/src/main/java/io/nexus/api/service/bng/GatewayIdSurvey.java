@@ -51,8 +51,9 @@ final class GatewayIdSurvey {
             }
         }
         List<PoolEntry> duplicated = duplicateIdPools(pools);
+        List<PoolEntry> shown = byTenant.size() > 1 ? pools : List.of();
         return byTenant.entrySet().stream()
-                .map(each -> member(each.getKey(), each.getValue(), duplicated, reader))
+                .map(each -> member(each.getKey(), each.getValue(), duplicated, shown, reader))
                 .toList();
     }
 
@@ -103,7 +104,9 @@ final class GatewayIdSurvey {
                         reaching.stream().anyMatch(other -> !other.key().equals(one.key()) && one.overlaps(other)));
     }
 
-    private Member member(long tenant, List<Row> own, List<PoolEntry> duplicated, Scope reader) {
+    /** @param shown the pools to list if the calls reach them */
+    private Member member(
+            long tenant, List<Row> own, List<PoolEntry> duplicated, List<PoolEntry> shown, Scope reader) {
         SyncCaller caller = callers.stream()
                 .filter(each -> each.key().tenant() == tenant)
                 .findFirst()
@@ -118,7 +121,10 @@ final class GatewayIdSurvey {
                         tenant,
                         caller != null || own.stream().anyMatch(Row::hasSynchronizedClaims),
                         ids(duplicated.stream().filter(isUsed)),
-                        ids(own.stream().filter(row -> missesCalls(row, sync)).map(Row::pool))));
+                        ids(own.stream().filter(row -> missesCalls(row, sync)).map(Row::pool)),
+                        caller != null && isVisible(caller, reader)
+                                ? ids(shown.stream().filter(caller::reaches))
+                                : List.of()));
     }
 
     /** Each call is recorded in every pool that it reaches, so a row that lags far behind the calls is out of their reach. */

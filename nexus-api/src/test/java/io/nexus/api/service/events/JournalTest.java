@@ -225,7 +225,7 @@ final class JournalTest {
                 List.of(),
                 BngEvidence.NONE,
                 new SyncStatus(1, true, TableSummary.NONE, false, 0, new Shrinkage(shrunkAtMillis, 0)),
-                new ApiUse(tenant, true, List.of(), List.of()));
+                new ApiUse(tenant, true, List.of(), List.of(), List.of()));
     }
 
     @Test

@@ -79,6 +79,9 @@ final class SessionTableAlertsTest {
     void twoScopesThatReachAnUnusedPool_raiseAnAlert() {
         nexus.pass(30, nexus.bng("bng-1", "homes"), nexus.bng("bng-1", "homes", "flats"));
         assertThat(nexus.alert("BNG_DUPLICATE_ID")).contains("in pool homes").doesNotContain("flats");
+        assertThat(nexus.get("bngs?name_or_address=bng-1"))
+                .contains("\"reached_pools\":[\"homes\"]", "\"reached_pools\":[\"flats\",\"homes\"]");
+        assertThat(nexus.getAsTenant("homes", "bngs?name_or_address=bng-1")).doesNotContain("flats");
     }
 
     @Test

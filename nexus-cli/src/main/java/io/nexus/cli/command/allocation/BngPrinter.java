@@ -192,6 +192,12 @@ record BngPrinter(ServerOptions server) {
         if (synchronizes(bng)) {
             table.row("kept", bng.getKept() + " without a lease");
         }
+        if (bng.getReachedPoolsCount() > 0) {
+            table.row(
+                    "its calls reach",
+                    String.join(", ", bng.getReachedPoolsList())
+                            + (bng.getReachedPoolsCount() < BngMapper.NAMED_POOLS_MAX ? "" : ", and possibly more"));
+        }
         if (bng.hasSync()) {
             addLastTable(table, bng.getSync());
         }

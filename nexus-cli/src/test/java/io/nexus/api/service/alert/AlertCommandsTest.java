@@ -308,7 +308,7 @@ final class AlertCommandsTest {
                         true,
                         1,
                         TableChecks.Shrinkage.NONE),
-                new ApiUse(0, true, pools, pools));
+                new ApiUse(0, true, pools, pools, pools));
     }
 
     /** Returns what an operator would type for a placeholder, which the advice must explain. */
