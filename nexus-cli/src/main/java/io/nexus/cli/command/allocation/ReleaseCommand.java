@@ -174,6 +174,7 @@ public final class ReleaseCommand implements Callable<Integer> {
                         .anyMatch(each -> each.getPoolId().equals(pool)))
                 .toList();
         List<BngStatus> meant = inPool.isEmpty() ? found.getBngsList() : inPool;
+        requireNoReportingNamesake(bngId, meant);
         if (found.getTotal() > found.getBngsCount()
                 || meant.stream().anyMatch(bng -> !bng.getState().equals("SILENT"))) {
             throw new CommandException(
@@ -184,6 +185,18 @@ public final class ReleaseCommand implements Callable<Integer> {
                                     .max(Comparator.comparingLong(BngStatus::getLastReportMs))
                                     .map(ReleaseCommand::describeWait)
                                     .orElse(""));
+        }
+    }
+
+    /** An alert calls one of these BNGs silent, so "is not silent" would seem to contradict it. */
+    static void requireNoReportingNamesake(String bngId, List<BngStatus> bngs) {
+        long silent = bngs.stream().filter(bng -> bng.getState().equals("SILENT")).count();
+        if (silent > 0 && silent < bngs.size()) {
+            throw new CommandException(
+                    ExitCode.REFUSED,
+                    "One BNG " + bngId + " is silent, but another BNG with the same id is not silent, and the release"
+                            + " would free its addresses too. Nothing was released. `nexus bng show` lists the pools of"
+                            + " each. Release the silent one with --gateway and --pool in each pool that only it uses.");
         }
     }
 
