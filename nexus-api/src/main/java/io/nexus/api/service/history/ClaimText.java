@@ -10,6 +10,7 @@ import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.BngRow;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -17,17 +18,39 @@ import java.util.stream.Stream;
  * command frees it.
  *
  * @param directory restricted to the reader's scope
+ * @param nowMillis the lease clock of the pool's segment
  */
-record ClaimText(PoolEntry pool, PoolDirectory directory, Scope reader) {
+record ClaimText(PoolEntry pool, PoolDirectory directory, Scope reader, long nowMillis) {
+    /** Like {@link #clauses}, but suggests no release for the holder's own session at a BNG that calls, because nothing is wrong. */
+    List<String> leaseClauses(List<Claim> claims, Identity holder) {
+        return clauses(claims, holder, claim -> !isOrdinary(claim) || !isCalling(claim.gateway()));
+    }
+
     /** Returns a clause for each claim, and then one for each BNG that keeps the address without a deadline. */
     List<String> clauses(List<Claim> claims, Identity holder) {
+        return clauses(claims, holder, claim -> true);
+    }
+
+    private List<String> clauses(List<Claim> claims, Identity holder, Predicate<Claim> needsRemedy) {
         Stream<String> remedies = claims.stream()
                 .filter(claim -> claim.isSynchronized() && !claim.gateway().isEmpty() && isVisible(claim, holder))
+                .filter(needsRemedy)
                 .map(Claim::gateway)
                 .distinct()
                 .map(this::remedy);
         return Stream.concat(claims.stream().map(claim -> clause(claim, holder)), remedies)
                 .toList();
+    }
+
+    private static boolean isOrdinary(Claim claim) {
+        return claim.otherHolder() == null
+                && claim.end() == Claim.End.NONE
+                && (claim.state() == Claim.State.ACTIVE || claim.state() == Claim.State.OFFERED);
+    }
+
+    private boolean isCalling(String gateway) {
+        BngRow row = directory.bngIn(pool.instance(), Bng.ofApi(gateway));
+        return row != null && row.reportedAtMillis() != 0 && !row.isSilent(nowMillis);
     }
 
     private boolean isVisible(Claim claim, Identity holder) {

@@ -32,7 +32,7 @@ final class LeaseUsageText {
                                         + "subscriber reports it too");
             }
         }
-        clauses.addAll(claims.clauses(lease.claims().all(), lease.holder()));
+        clauses.addAll(claims.leaseClauses(lease.claims().all(), lease.holder()));
         return clauses.isEmpty() ? "" : "; " + String.join("; ", clauses);
     }
 

@@ -248,6 +248,15 @@ final class SessionTableAlertsTest {
         assertThat(nexus.get("explain?ip=10.0.0.2")).contains("; kept until the BNG");
     }
 
+    @Test
+    void ordinaryLease_isExplainedWithoutARelease_untilItsBngIsSilent() {
+        nexus.bng("bng-1").sendTable(ANN);
+        assertThat(nexus.get("explain?ip=10.0.0.2")).contains("session at bng-1").doesNotContain("nexus release");
+
+        nexus.pass(70);
+        assertThat(nexus.get("explain?ip=10.0.0.2")).contains("--gateway=bng-1 --pool=homes --if-silent");
+    }
+
     private static Allocation[] sessions(int count) {
         return IntStream.range(0, count)
                 .mapToObj(i -> session("user" + i, "homes", "10.0.0." + (2 + i)))
