@@ -110,16 +110,21 @@ public final class LearningStatus {
         }
         String names = status.getAwaitedList().stream()
                 .limit(NAMED_MAX)
-                .map(bng -> bng.getName()
-                        + (bng.getSilent()
-                                ? " is silent"
-                                : bng.getAwaitsTable()
-                                        ? " has yet to send its table"
-                                        : " is at " + bng.getPercent() + " %"))
+                .map(LearningStatus::describe)
                 .collect(Collectors.joining(", "));
         return (lacksCalls ? "New sessions wait until the BNGs have reported or are waived" : wait + ", if the BNGs report")
                 + ". The pool awaits " + status.getAwaitedBngs() + " of " + status.getBngs()
                 + (names.isEmpty() ? "" : ": " + names) + ".";
+    }
+
+    /** A pool cannot tell a BNG that has failed from one whose key no longer has the pool, so it does not call either silent. */
+    private static String describe(AwaitedBng bng) {
+        if (bng.getAwaitsTable()) {
+            return bng.getSilent()
+                    ? "the calls of " + bng.getName() + " do not reach this pool"
+                    : bng.getName() + " has yet to send its table";
+        }
+        return bng.getName() + (bng.getSilent() ? " is silent" : " is at " + bng.getPercent() + " %");
     }
 
     /** Returns the pools that refuse new sessions, by id. */

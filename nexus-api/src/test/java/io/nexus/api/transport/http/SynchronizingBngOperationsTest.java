@@ -118,7 +118,8 @@ final class SynchronizingBngOperationsTest {
         pass(1);
         call("bng-1", "a");
         assertThat(get("pools/homes"))
-                .contains("bng-2 is silent", "bng-1 has yet to send its table", "\"awaits_table\":true");
+                .contains("the calls of bng-2 do not reach this pool")
+                .contains("bng-1 has yet to send its table", "\"awaits_table\":true");
 
         for (int i = 0; i < 2; i++) {
             pass(1);

@@ -2,6 +2,7 @@ package io.nexus.cli.command.pool;
 
 import io.nexus.api.common.Remedy;
 import io.nexus.api.service.pool.TableWaitStatus;
+import io.nexus.api.v1.AwaitedBng;
 import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.api.v1.Forecast;
 import io.nexus.api.v1.GetPoolRequest;
@@ -272,14 +273,7 @@ public final class PoolCommand {
         pool.getKeptList().forEach(kept -> table.row("kept", describe(kept)));
         if (pool.hasLearning()) {
             table.row("lost writes", pool.getLearning().getSummary());
-            pool.getLearning()
-                    .getAwaitedList()
-                    .forEach(bng -> table.row(
-                            "awaits",
-                            bng.getName() + ": "
-                                    + (bng.getSilent()
-                                            ? "silent"
-                                            : bng.getAwaitsTable() ? "its table" : bng.getPercent() + " %")));
+            pool.getLearning().getAwaitedList().forEach(bng -> table.row("awaits", describe(bng)));
         }
         if (pool.hasTableWait()) {
             table.row("waiting", pool.getTableWait().getSummary());
@@ -303,6 +297,13 @@ public final class PoolCommand {
             table.row("token", pool.getToken());
         }
         server.show(table);
+    }
+
+    private static String describe(AwaitedBng bng) {
+        if (bng.getAwaitsTable()) {
+            return bng.getName() + ": its table" + (bng.getSilent() ? ", but its calls do not reach this pool" : "");
+        }
+        return bng.getName() + ": " + (bng.getSilent() ? "silent" : bng.getPercent() + " %");
     }
 
     private static String describe(KeptAddresses kept) {
