@@ -101,7 +101,9 @@ final class CapacityAlerts {
                                 Severity.CRITICAL,
                                 capacity.id(),
                                 name
-                                        + (reserved == null ? " is full" : " has only " + kinds(reserved) + " addresses left")
+                                        + (reserved == null
+                                                ? " is full"
+                                                : " has only " + kinds(reserved) + " addresses left")
                                         + " and cannot serve new subscribers")
                 : (group == null ? AlertKind.POOL_NEARLY_FULL : AlertKind.GROUP_NEARLY_FULL)
                         .alert(

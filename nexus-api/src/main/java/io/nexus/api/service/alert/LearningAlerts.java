@@ -47,7 +47,8 @@ final class LearningAlerts {
     }
 
     /** @param bngs the BNGs that the caller may know of */
-    private static Alert learning(String id, Learning status, CallContext context, List<BngStatus> bngs, long nowMillis) {
+    private static Alert learning(
+            String id, Learning status, CallContext context, List<BngStatus> bngs, long nowMillis) {
         PoolEntry pool = context.directory().byId(id);
         LearningRow row = pool == null ? null : context.directory().learning(pool.instance());
         List<Bng> withoutCalls = row == null ? List.of() : LearningStatus.bngsWithoutCalls(row, nowMillis);

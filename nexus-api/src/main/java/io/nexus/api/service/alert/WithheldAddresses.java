@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Tells the reader of a capacity alert about addresses that could serve new subscribers without any growth: those that a BNG keeps
- * although its calls do not reach the pool, and those that wait for a session table.
+ * Tells the reader of a capacity alert about addresses that could serve new subscribers without any growth: those
+ * that a BNG keeps although its calls do not reach the pool, and those that wait for a session table.
  */
 final class WithheldAddresses {
     private static final int NAMED_MAX = 3;

@@ -9,7 +9,8 @@ import java.util.List;
  * @param synchronizes also true if the reader may not see the BNG's {@link SyncStatus}, or if a restore has lost it
  * @param duplicateIdPools the ids of the pools in which another scope has the same gateway id, so that a table frees nothing
  * @param poolsWithoutCalls the ids of the pools in which the BNG has claims, but which its calls no longer reach
- * @param reachedPools the ids of the pools that its calls reach, which tell it from another BNG with its id; empty if there is none
+ * @param reachedPools the ids of the pools that its calls reach, which tell it from another BNG with its id;
+ *     empty if there is none
  */
 public record ApiUse(
         long tenant,

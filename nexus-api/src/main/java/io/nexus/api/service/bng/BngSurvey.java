@@ -48,8 +48,9 @@ public final class BngSurvey {
      */
     record Row(PoolEntry pool, int poolRank, BngRow value, long asOfMillis, @Nullable LearningRow learning) {
         /**
-         * True if the claims show that their BNG synchronizes. A backup has no record of the calls, so this is the only evidence
-         * between a restore and the BNG's next call. The interval alone is no proof, because a one-minute lease has the same.
+         * True if the claims show that their BNG synchronizes. A backup has no record of the calls, so this is the
+         * only evidence between a restore and the BNG's next call. The interval alone is no proof, because a
+         * one-minute lease has the same.
          */
         boolean hasSynchronizedClaims() {
             return value.onApi().kept() > 0

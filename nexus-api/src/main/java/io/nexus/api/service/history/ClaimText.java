@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * @param nowMillis the lease clock of the pool's segment
  */
 record ClaimText(PoolEntry pool, PoolDirectory directory, Scope reader, long nowMillis) {
-    /** Like {@link #clauses}, but suggests no release for the holder's own session at a BNG that calls, because nothing is wrong. */
+    /** Like {@link #clauses}, but suggests no release for an ordinary session at a BNG that calls. */
     List<String> leaseClauses(List<Claim> claims, Identity holder) {
         return clauses(claims, holder, claim -> !isOrdinary(claim) || !isCalling(claim.gateway()));
     }

@@ -73,8 +73,8 @@ public final class LearningStatus {
     }
 
     /**
-     * Returns the BNGs whose table the pool awaits, although none of their calls has reached it for a minute. Such a BNG has failed,
-     * or the pool has left the scope of its key, so the wait has no expected end.
+     * Returns the BNGs whose table the pool awaits, although none of their calls has reached it for a minute. Such a
+     * BNG has failed, or the pool has left the scope of its key, so the wait has no expected end.
      */
     public static List<Bng> bngsWithoutCalls(LearningRow row, long nowMillis) {
         return row.bngs().stream()
@@ -112,12 +112,14 @@ public final class LearningStatus {
                 .limit(NAMED_MAX)
                 .map(LearningStatus::describe)
                 .collect(Collectors.joining(", "));
-        return (lacksCalls ? "New sessions wait until the BNGs have reported or are waived" : wait + ", if the BNGs report")
+        return (lacksCalls
+                        ? "New sessions wait until the BNGs have reported or are waived"
+                        : wait + ", if the BNGs report")
                 + ". The pool awaits " + status.getAwaitedBngs() + " of " + status.getBngs()
                 + (names.isEmpty() ? "" : ": " + names) + ".";
     }
 
-    /** A pool cannot tell a BNG that has failed from one whose key no longer has the pool, so it does not call either silent. */
+    /** A pool cannot tell a failed BNG from one whose key no longer has the pool, so it calls neither silent. */
     private static String describe(AwaitedBng bng) {
         if (bng.getAwaitsTable()) {
             return bng.getSilent()

@@ -196,7 +196,8 @@ public final class ReleaseCommand implements Callable<Integer> {
                     ExitCode.REFUSED,
                     "One BNG " + bngId + " is silent, but another BNG with the same id is not silent, and the release"
                             + " would free its addresses too. Nothing was released. `nexus bng show` lists the pools of"
-                            + " each. Release the silent one with --gateway and --pool in each pool that only it uses.");
+                            + " each. Release the silent one with --gateway and --pool in each pool that only it"
+                            + " uses.");
         }
     }
 

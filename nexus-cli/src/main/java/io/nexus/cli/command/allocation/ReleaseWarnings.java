@@ -66,7 +66,8 @@ record ReleaseWarnings(List<SearchLease> leasesInUse) {
     private static String describe(SearchLease lease) {
         if (lease.getBngSynchronizes()) {
             return lease.getAddress() + " had a session at " + lease.getGatewayId()
-                    + ". The BNG is told to end it at its next call, and Nexus keeps the address until the BNG has answered.";
+                    + ". The BNG is told to end it at its next call, and Nexus keeps the address until the BNG has"
+                    + " answered.";
         }
         String sessions = lease.getSessionsList().stream()
                 .map(session ->
