@@ -4034,7 +4034,7 @@ components:
 
     SyncGatewayResponse:
       type: object
-      required: [end, table_wanted, table_token, asked, next_call_ms]
+      required: [end, table_wanted, table_token, asked, next_call_ms, result]
       properties:
         end:
           type: array
@@ -4048,7 +4048,7 @@ components:
 
     TablePageResult:
       type: object
-      description: What has become of the sessions of the request's page. Each counts once. Needs feature level 5.
+      description: What has become of the sessions of the request's page. Each counts once. All counts are 0 without a page, and below feature level 5.
       required: [agreed, added, conflicts, unplaced, unplaced_sessions]
       properties:
         agreed: {type: integer, description: The sessions that Nexus knew.}
