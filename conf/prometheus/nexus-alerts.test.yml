@@ -558,17 +558,20 @@ tests:
       - series: nexus_bng_unplaced_served_sessions{job="nexus", instance="n1", bng="core", source="API"}
         values: 0x22
       - series: nexus_bng_pools_without_calls{job="nexus", instance="n1", bng="core", source="API"}
-        values: 0x4 1x6 0x10
+        values: 0x14 1x6
     alert_rule_test:
       - {alertname: NexusBngSessionsUnprotected, eval_time: 4m, exp_alerts: []}
       - {alertname: NexusBngSessionsUnprotected, eval_time: 13m, exp_alerts: []}
       - alertname: NexusBngSessionsUnprotected
-        eval_time: 7m
+        eval_time: 17m
         exp_alerts:
           - exp_labels: {job: nexus, bng: core, severity: warning}
             exp_annotations:
               summary: BNG core has sessions whose addresses Nexus does not protect.
               runbook_url: docs/operations/runbook.md#nexusbngsessionsunprotected
+      - alertname: NexusBngSessionsUnprotected
+        eval_time: 7m
+        exp_alerts:
           - exp_labels: {job: nexus, bng: edge, severity: warning}
             exp_annotations:
               summary: BNG edge has sessions whose addresses Nexus does not protect.

@@ -2,6 +2,7 @@ package io.nexus.cli.compat;
 
 import io.nexus.statemachine.codec.MalformedBytes;
 import io.nexus.statemachine.codec.RestartCodec;
+import io.nexus.statemachine.rows.AwaitedTablesRow;
 import io.nexus.statemachine.rows.BlockRow;
 import io.nexus.statemachine.rows.BlockSummaryRow;
 import io.nexus.statemachine.rows.BngRow;
@@ -93,6 +94,7 @@ final class RowFormats {
             case "LEARNING" -> LearningRow.decode(value).encode();
             case "HISTORY_NOTE" -> HistoryNoteRow.decode(value).encode();
             case "SYNC" -> SyncRow.decode(value).encode();
+            case "AWAITED_TABLES" -> AwaitedTablesRow.decode(value).encode();
             case "TABLE_PAGE" -> TablePageRow.decode(value).encode();
             case "SEAT" -> SeatRow.decode(value).encode();
             default -> throw new AssertionError("RowFormats needs the codec of RowKeys." + KINDS.get(kind));

@@ -49,6 +49,8 @@ class StoredRejectionCoverageTest {
             "an allocation or a release",
             "A BNG release is still ending",
             "Pool %s may have lost writes",
+            "The new addresses of pool %s",
+            " that may use some of them",
             "The cluster has not finished bootstrapping",
             "Another recovery is now reporting",
             "The catalogue was rebuilt and",

@@ -190,7 +190,8 @@ public final class ReleaseCommand implements Callable<Integer> {
 
     /** An alert calls one of these BNGs silent, so "is not silent" would seem to contradict it. */
     static void requireNoReportingNamesake(String bngId, List<BngStatus> bngs) {
-        long silent = bngs.stream().filter(bng -> bng.getState().equals("SILENT")).count();
+        long silent =
+                bngs.stream().filter(bng -> bng.getState().equals("SILENT")).count();
         if (silent > 0 && silent < bngs.size()) {
             throw new CommandException(
                     ExitCode.REFUSED,
