@@ -148,6 +148,10 @@ public record Claim(
             return seq != 0;
         }
 
+        public boolean isAt(Token token) {
+            return incarnation == token.incarnation() && seq == token.seq();
+        }
+
         public boolean isAfter(Token token) {
             return incarnation == token.incarnation() ? seq > token.seq() : incarnation > token.incarnation();
         }

@@ -21,6 +21,7 @@ final class TableCheckScenarios {
                         Scenario.logs("second-denial", TableCheckScenarios::secondDenial),
                         Scenario.logs("namesake", TableCheckScenarios::namesake),
                         Scenario.logs("gained-addresses", TableCheckScenarios::gainedAddresses),
+                        Scenario.logs("release-with-later-token", TableCheckScenarios::laterToken),
                         Scenario.logs("table-turns", TableCheckScenarios::turns),
                         Scenario.logs("back-from-standby", TableCheckScenarios::backFromStandby))
                 .flatMap(Function.identity());
@@ -90,6 +91,16 @@ final class TableCheckScenarios {
                 .at("bng-2")
                 .on(s.oneOf(List.of(PoolSpecs.prefix("10.0.0.59"), ScenarioPool.ADDRESS)))
                 .allocate();
+    }
+
+    /** A release quotes the token of its grant or a later one, and may name its address. */
+    private static void laterToken(Scenario s) {
+        ScenarioPool pool = ScenarioPool.open(s);
+        ApiSession jane = pool.syncingSession().allocate();
+        jane.quotesToken = true;
+        s.usually(jane::assumeLostToken);
+        s.usually(() -> jane.namesAddress = false);
+        jane.release();
     }
 
     /** Four BNGs are sending their tables when a fifth calls. After a minute, the silent ones lose their rows. */

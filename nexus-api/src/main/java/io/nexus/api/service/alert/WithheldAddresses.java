@@ -42,7 +42,8 @@ final class WithheldAddresses {
             boolean isSilent = bng.state() == BngStatus.State.SILENT;
             for (PoolEntry pool : pools) {
                 String id = pool.spec().id();
-                BngStatus.InPool part = isSilent || bng.api().poolsWithoutCalls().contains(id) ? bng.in(pool) : null;
+                BngStatus.InPool part =
+                        isSilent || bng.api().poolsWithoutCalls().contains(id) ? bng.in(pool) : null;
                 if (part == null || part.leases() + part.kept() == 0 || causes.size() >= waits + NAMED_MAX) {
                     continue;
                 }

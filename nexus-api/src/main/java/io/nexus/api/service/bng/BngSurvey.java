@@ -46,7 +46,12 @@ public final class BngSurvey {
      * @param asOfMillis the replica has every report up to this time
      * @param learning the pool's learning row, if it has one
      */
-    record Row(PoolEntry pool, int poolRank, BngRow value, long asOfMillis, @Nullable LearningRow learning) {
+    record Row(
+            PoolEntry pool,
+            int poolRank,
+            BngRow value,
+            long asOfMillis,
+            @Nullable LearningRow learning) {
         /**
          * True if the claims show that their BNG synchronizes. A backup has no record of the calls, so this is the
          * only evidence between a restore and the BNG's next call. The interval alone is no proof, because a

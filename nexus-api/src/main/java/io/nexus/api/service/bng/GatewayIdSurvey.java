@@ -105,8 +105,7 @@ final class GatewayIdSurvey {
     }
 
     /** @param shown the pools to list if the calls reach them */
-    private Member member(
-            long tenant, List<Row> own, List<PoolEntry> duplicated, List<PoolEntry> shown, Scope reader) {
+    private Member member(long tenant, List<Row> own, List<PoolEntry> duplicated, List<PoolEntry> shown, Scope reader) {
         SyncCaller caller = callers.stream()
                 .filter(each -> each.key().tenant() == tenant)
                 .findFirst()

@@ -407,10 +407,9 @@ public final class UnitReader {
                             + String.join("; ", claims.clauses(keeping, former.holder())),
                     new UnitView.Suspect(suspicion.cause(), bng, -1));
         }
-        explanation +=
-                (reservedUntil == 0 ? "" : "; kept for what may be that line until " + formatTime(reservedUntil))
-                        + "; until " + formatTime(former.freeAtMillis())
-                        + ", another line gets it only if no other address is left";
+        explanation += (reservedUntil == 0 ? "" : "; kept for what may be that line until " + formatTime(reservedUntil))
+                + "; until " + formatTime(former.freeAtMillis())
+                + ", another line gets it only if no other address is left";
         return new Description(
                 State.SUSPECT,
                 former.holder(),

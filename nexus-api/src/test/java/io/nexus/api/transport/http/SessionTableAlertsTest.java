@@ -251,7 +251,9 @@ final class SessionTableAlertsTest {
     @Test
     void ordinaryLease_isExplainedWithoutARelease_untilItsBngIsSilent() {
         nexus.bng("bng-1").sendTable(ANN);
-        assertThat(nexus.get("explain?ip=10.0.0.2")).contains("session at bng-1").doesNotContain("nexus release");
+        assertThat(nexus.get("explain?ip=10.0.0.2"))
+                .contains("session at bng-1")
+                .doesNotContain("nexus release");
 
         nexus.pass(70);
         assertThat(nexus.get("explain?ip=10.0.0.2")).contains("--gateway=bng-1 --pool=homes --if-silent");

@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * @param sentMillis the time of the first attempt. It omits the time in the network, so it may be too late.
  * @param mayBeLost the release may be that of a session whose grant was lost
  * @param hasOffer the BNG has an offer of the address
+ * @param mayMeanOtherPool the release names no address, so a pool group may have led it to another lease than its sender means;
+ *     false below feature level 5
  */
 record BngRelease(
         String gateway,
@@ -34,7 +36,8 @@ record BngRelease(
         long sentMillis,
         LostWrites lost,
         boolean mayBeLost,
-        boolean hasOffer) {
+        boolean hasOffer,
+        boolean mayMeanOtherPool) {
     /** The longest time for which a request can stay in the network. */
     private static final long DELAY_MILLIS_MAX = RecentCommands.RETENTION_MILLIS;
 
@@ -68,7 +71,10 @@ record BngRelease(
         boolean hasOffer = claims.has(claim -> claim.isAt(gateway) && claim.isHolders(State.OFFERED));
         AfterLoss afterLoss =
                 lost.isAvoiding() && transaction.rules().ordersReleasesAfterLoss() ? AfterLoss.of(transaction) : null;
-        return new BngRelease(gateway, generation, token, afterLoss, sentMillis, lost, mayBeLost, hasOffer);
+        boolean mayMeanOtherPool =
+                transaction.rules().tiesTokensToGrants() && transaction.call().releasesAnyAddress();
+        return new BngRelease(
+                gateway, generation, token, afterLoss, sentMillis, lost, mayBeLost, hasOffer, mayMeanOtherPool);
     }
 
     /** Judges the release of a lease on which the BNG has no claim. */
@@ -133,6 +139,9 @@ record BngRelease(
         }
         if (hasOffer) {
             return ReleaseRule.OPEN_OFFER;
+        }
+        if (mayMeanOtherPool && token != null && !grant.isAt(token)) {
+            return ReleaseRule.TOKEN_OF_OTHER_GRANT;
         }
         return token == null && generation == 0 ? ReleaseRule.NAMES_NO_GRANT : ReleaseRule.PROVEN;
     }

@@ -18,6 +18,11 @@ class Level4SegmentRules extends SegmentRules {
     }
 
     @Override
+    public boolean tiesTokensToGrants() {
+        return false;
+    }
+
+    @Override
     public boolean delaysNamedAddresses() {
         return false;
     }

@@ -44,6 +44,11 @@ public enum ReleaseRule {
     REPEATED_GRANT(Effect.DOUBT),
     /** The BNG synchronizes, and also has an offer of the address, which the release may mean. */
     OPEN_OFFER(Effect.DOUBT),
+    /**
+     * The BNG synchronizes, the release names no address, and its token is later than the grant. It may mean a lease in another
+     * pool of a group, where the same generation can occur.
+     */
+    TOKEN_OF_OTHER_GRANT(Effect.DOUBT),
     /** The BNG synchronizes, and the release has neither a token nor a generation. */
     NAMES_NO_GRANT(Effect.DOUBT),
     /**

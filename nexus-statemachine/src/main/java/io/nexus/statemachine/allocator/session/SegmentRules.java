@@ -24,6 +24,11 @@ public class SegmentRules {
         return true;
     }
 
+    /** A release without an address proves the end of a synchronized claim only if its token is that of the claim's grant. */
+    public boolean tiesTokensToGrants() {
+        return true;
+    }
+
     /** While a pool learns, a BNG's new session waits even if its request names an address. */
     public boolean delaysNamedAddresses() {
         return true;

@@ -70,6 +70,12 @@ public final class ApiCall {
         return call != null && call.caller().hasBngRole();
     }
 
+    /** True if the command is a release that names no address. */
+    public boolean releasesAnyAddress() {
+        ClaimCommand.Call call = wrapper();
+        return call != null && call.step() instanceof Command.Release release && release.prefix() == null;
+    }
+
     public @Nullable Token token() {
         ClaimCommand.Call call = wrapper();
         return call == null ? null : call.token();

@@ -3,6 +3,7 @@ package io.nexus.statemachine.allocator.sync;
 import static io.nexus.statemachine.allocator.ClaimSegment.POOL;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.crdt.Token;
 import io.nexus.statemachine.allocator.ClaimSegment;
 import io.nexus.statemachine.allocator.TestBng;
 import io.nexus.statemachine.allocator.TestSegment;
@@ -135,6 +136,21 @@ final class SyncHandlerTest {
 
         pool.run(ClaimSegment.SILENCE);
         assertThat(pool.isLeased(ann)).isFalse();
+    }
+
+    /** A pool group can lead the release of an unused offer in one pool to the subscriber's running session in another. */
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevel.LEVEL_4, FeatureLevel.LEVEL_5})
+    void releaseWithoutAnAddress_whoseTokenIsOfALaterGrant_freesNothing(int level) {
+        ClaimSegment pool = new ClaimSegment(level);
+        TestBng bng = pool.bng("bng-1");
+        bng.list();
+        Allocation ann = bng.allocate("ann");
+        Allocation later = bng.allocate("bob");
+
+        bng.release(ann, ann.generation(), new Token(TestSegment.SEGMENT, later.incarnation(), later.seq()));
+
+        assertThat(pool.fill().contains(ann.prefix())).isEqualTo(level == FeatureLevel.LEVEL_4);
     }
 
     @Test
