@@ -30,7 +30,7 @@ import io.nexus.api.consensus.FatalHandler;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.metrics.RecentClaimDecisions;
 import io.nexus.api.metrics.SessionRuleLog;
-import io.nexus.api.metrics.UnattributedReleases;
+import io.nexus.api.service.bng.UnattributedReleases;
 import io.nexus.api.peer.tls.PeerTls;
 import io.nexus.api.raft.RaftSetup;
 import io.nexus.api.raft.group.RecoveryGroupAccess;

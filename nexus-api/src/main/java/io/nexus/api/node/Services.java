@@ -63,7 +63,7 @@ import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.service.pool.PoolShrinking;
 import io.nexus.api.service.pool.ShrinkMonitor;
 import io.nexus.api.service.pool.SingleReplicaPools;
-import io.nexus.api.service.pool.TableWaitStatus;
+import io.nexus.api.service.bng.TableWaitStatus;
 import io.nexus.api.service.pool.UtilizationAlerts;
 import io.nexus.api.service.query.AllocationQueryService;
 import io.nexus.api.service.radius.RadiusServices;

@@ -58,7 +58,6 @@ import io.nexus.statemachine.command.StaticCommand;
 import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AllocPolicy;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.storage.RowUpdate;
@@ -213,7 +212,7 @@ final class BatchDispatcher {
             state.guard.called(sender.pool(), sender.bng(), 0);
             // A release does not state its caller's scope.
             boolean isRelease = command instanceof Command.Release || command instanceof Command.Decline;
-            if (caller.featureLevel() >= FeatureLevel.LEVEL_5 && !isRelease && !sender.isInferred()) {
+            if (wrapper != null && !isRelease && !sender.isInferred()) {
                 state.guard.usedBy(sender.pool(), sender.bng(), caller.tenant(), false);
             }
             learning.onCall(sender);

@@ -6,7 +6,7 @@ import io.nexus.api.service.alert.AlertKind.Severity;
 import io.nexus.api.service.bng.BngStatus;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.pool.LearningStatus;
-import io.nexus.api.service.pool.TableWaitStatus;
+import io.nexus.api.service.bng.TableWaitStatus;
 import io.nexus.api.v1.Alert;
 import io.nexus.api.v1.Learning;
 import io.nexus.api.v1.TableWait;

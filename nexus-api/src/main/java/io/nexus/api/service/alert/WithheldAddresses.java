@@ -3,7 +3,7 @@ package io.nexus.api.service.alert;
 import io.nexus.api.common.Remedy;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.bng.BngStatus;
-import io.nexus.api.service.pool.TableWaitStatus;
+import io.nexus.api.service.bng.TableWaitStatus;
 import io.nexus.api.v1.Alert;
 import io.nexus.api.v1.TableWait;
 import io.nexus.statemachine.model.PoolEntry;

@@ -15,6 +15,7 @@ import io.nexus.api.service.Requests;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.access.CatalogueCalls;
 import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.bng.TableWaitStatus;
 import io.nexus.api.service.directory.PoolDirectory.PoolUsage;
 import io.nexus.api.service.directory.PoolForecast;
 import io.nexus.api.service.directory.PoolResolver;

@@ -1,7 +1,7 @@
 package io.nexus.cli.command.pool;
 
 import io.nexus.api.common.Remedy;
-import io.nexus.api.service.pool.TableWaitStatus;
+import io.nexus.api.service.bng.TableWaitStatus;
 import io.nexus.api.v1.AwaitedBng;
 import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.api.v1.Forecast;

@@ -1,7 +1,7 @@
-package io.nexus.api.metrics;
+package io.nexus.api.service.bng;
 
-import static io.nexus.api.metrics.UnattributedReleases.COUNT_MIN;
-import static io.nexus.api.metrics.UnattributedReleases.PERIOD;
+import static io.nexus.api.service.bng.UnattributedReleases.COUNT_MIN;
+import static io.nexus.api.service.bng.UnattributedReleases.PERIOD;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.statemachine.allocator.session.ClaimDecision;

@@ -1,4 +1,4 @@
-package io.nexus.api.metrics;
+package io.nexus.api.service.bng;
 
 import io.nexus.api.common.Warning;
 import io.nexus.statemachine.allocator.session.ClaimDecision;

@@ -1,4 +1,4 @@
-package io.nexus.api.service.pool;
+package io.nexus.api.service.bng;
 
 import io.nexus.api.common.Remedy;
 import io.nexus.api.metrics.Meters;
