@@ -112,6 +112,14 @@ final class Answers {
         });
     }
 
+    /** Waits until the pools have as many suspect addresses as in the recorded answer to the first request. */
+    static void awaitSuspects(Caller caller, Path file) throws IOException {
+        JsonNode recorded = JSON.readTree(Files.readAllLines(file).get(0));
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(ask(caller, recorded.get("request").asText()).findValues("suspect"))
+                        .isEqualTo(recorded.findValues("suspect")));
+    }
+
     private static ObjectNode ask(Caller caller, String request) throws IOException, InterruptedException {
         Caller.Reply reply = caller.send(request);
         ObjectNode answer = JSON.createObjectNode().put("request", request).put("status", reply.status());

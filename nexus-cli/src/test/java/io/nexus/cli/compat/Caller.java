@@ -79,6 +79,10 @@ final class Caller {
     /** Restores a backup, and ends the pools' wait for accounting reports. */
     void restoreAndResume(Path backup, Path conflicts) {
         requireCommand("nexus restore --conflicts", conflicts, backup);
+        resumeAllPools();
+    }
+
+    void resumeAllPools() {
         assertThat(requireCommand("nexus pool resume --all --complete --accept-risk"))
                 .startsWith("resumed ");
     }

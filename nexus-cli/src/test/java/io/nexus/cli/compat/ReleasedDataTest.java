@@ -75,7 +75,12 @@ class ReleasedDataTest {
 
     private void restore(Fixtures release, String backup) throws Exception {
         try (EmbeddedNode node = EmbeddedNode.single(work.resolve("data"))) {
-            node.caller().restoreAndResume(release.backup(backup), work.resolve("conflicts.csv"));
+            node.caller().requireCommand("nexus restore --conflicts", work.resolve("conflicts.csv"), release.backup(backup));
+            if (release.hasLevel3()) {
+                // A suspicion that runs out while its pool learns leaves no hold, so the order of the two matters.
+                Answers.awaitSuspects(node.caller(), release.answers(backup));
+            }
+            node.caller().resumeAllPools();
             // A suspicion that has run out since the backup counts until the next round of expiry.
             Answers.awaitPools(node.caller(), release.answers(backup));
             List<String> differences = new ArrayList<>(Answers.differences(node.caller(), release.answers(backup)));
