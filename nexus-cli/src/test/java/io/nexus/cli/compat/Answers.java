@@ -116,7 +116,8 @@ final class Answers {
     static void awaitSuspects(Caller caller, Path file) throws IOException {
         JsonNode recorded = JSON.readTree(Files.readAllLines(file).get(0));
         await().atMost(Duration.ofMinutes(1))
-                .untilAsserted(() -> assertThat(ask(caller, recorded.get("request").asText()).findValues("suspect"))
+                .untilAsserted(() -> assertThat(
+                                ask(caller, recorded.get("request").asText()).findValues("suspect"))
                         .isEqualTo(recorded.findValues("suspect")));
     }
 

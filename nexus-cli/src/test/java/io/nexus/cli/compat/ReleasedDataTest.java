@@ -75,7 +75,8 @@ class ReleasedDataTest {
 
     private void restore(Fixtures release, String backup) throws Exception {
         try (EmbeddedNode node = EmbeddedNode.single(work.resolve("data"))) {
-            node.caller().requireCommand("nexus restore --conflicts", work.resolve("conflicts.csv"), release.backup(backup));
+            node.caller()
+                    .requireCommand("nexus restore --conflicts", work.resolve("conflicts.csv"), release.backup(backup));
             if (release.hasLevel3()) {
                 // A suspicion that runs out while its pool learns leaves no hold, so the order of the two matters.
                 Answers.awaitSuspects(node.caller(), release.answers(backup));

@@ -1,9 +1,9 @@
 package io.nexus.api.service.history;
 
 import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.bng.TableWaitStatus;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.history.UnitView.State;
-import io.nexus.api.service.bng.TableWaitStatus;
 import io.nexus.api.v1.TableWait;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.allocator.Remains;

@@ -30,6 +30,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -112,7 +113,7 @@ public final class SyncService {
             return Futures.successes(calls)
                     .thenCompose(answers ->
                             answers.isEmpty() ? Futures.all(calls) : CompletableFuture.completedFuture(answers))
-                    .thenCompose(answers -> failIfRefused(calls).thenApply(done -> answers))
+                    .thenCompose(answers -> failIfRefused(calls, page != null).thenApply(done -> answers))
                     .thenCompose(answers -> conflicts
                             .reportListed(
                                     gateway,
@@ -168,11 +169,17 @@ public final class SyncService {
         }
     }
 
-    /** A segment that refuses the BNG, as at the limit of BNGs, does not keep its leases. Other answers must not hide that. */
-    private static CompletableFuture<?> failIfRefused(List<CompletableFuture<Answer>> calls) {
+    /**
+     * Keeps the answers of other segments from hiding two failures. A segment that refuses the BNG, as at the limit of BNGs, does
+     * not keep its leases. A busy segment that misses one page would need the whole table again, so the BNG has to retry that page.
+     */
+    private static CompletableFuture<?> failIfRefused(List<CompletableFuture<Answer>> calls, boolean hasPage) {
+        Set<Reason> passedOn = hasPage
+                ? Set.of(Reason.INVALID_FIELD, Reason.OVERLOADED, Reason.OUTCOME_UNKNOWN)
+                : Set.of(Reason.INVALID_FIELD);
         return Futures.all(calls.stream()
                 .map(call -> call.handle((answer, thrown) -> {
-                    if (thrown != null && Problems.of(thrown).reason() == Reason.INVALID_FIELD) {
+                    if (thrown != null && passedOn.contains(Problems.of(thrown).reason())) {
                         throw Problems.of(thrown).exception();
                     }
                     return true;

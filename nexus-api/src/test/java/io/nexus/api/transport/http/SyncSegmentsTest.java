@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.v1.Allocation;
+import io.nexus.api.v1.TablePage;
 import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.Reason;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +54,19 @@ final class SyncSegmentsTest {
         node.cluster.router.leaderless(node.entry().segment(), true);
 
         assertThat(bng.call().getTableWanted()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"OVERLOADED, OVERLOADED", "OUTCOME_UNKNOWN, OUTCOME_UNKNOWN", "NO_LEADER, OK"})
+    void pageThatOneSegmentMisses_hasToBeRetried_unlessThatSegmentHasNoLeader(Reason failure, String expected) {
+        TablePage.Builder page = bng.newTable().setLast(true);
+        int instance = node.entry().instance();
+        node.cluster.router.fail(
+                command ->
+                        command instanceof SyncCommand.Call call && call.pools().contains(instance),
+                failure);
+
+        assertThat(ClaimFixture.result(() -> bng.send(page))).isEqualTo(expected);
     }
 
     /** A subscriber gets one lease in a pool, so Nexus has to ask about each further address that a table lists for it. */
