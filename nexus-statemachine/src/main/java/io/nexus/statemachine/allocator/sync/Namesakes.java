@@ -30,7 +30,7 @@ import org.roaringbitmap.RoaringBitmap;
  */
 @Internal
 public record Namesakes(SyncRow.Key caller, List<SyncRow> others) {
-    /** @param named all rows with the caller's gateway id */
+    /** Selects the other scopes from all rows with the caller's gateway id. */
     public static Namesakes of(SyncRow.Key caller, List<SyncRow> named) {
         return new Namesakes(caller, filter(named, row -> !row.key().equals(caller)));
     }
