@@ -101,6 +101,8 @@ final class RetryProperties {
             // Read only.
             "Foresee",
             "FindIsp",
+            // Like OpenPool, it changes nothing once the segment has that revision.
+            "OpenPoolAwaiting",
             // The leader proposes these by itself, and the engine checks each target again.
             "FinishRelease",
             "ForgetHistory",

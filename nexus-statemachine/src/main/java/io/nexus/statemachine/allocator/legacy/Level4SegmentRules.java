@@ -23,6 +23,11 @@ class Level4SegmentRules extends SegmentRules {
     }
 
     @Override
+    public boolean datesRenewalsByClaims() {
+        return false;
+    }
+
+    @Override
     public boolean delaysNamedAddresses() {
         return false;
     }

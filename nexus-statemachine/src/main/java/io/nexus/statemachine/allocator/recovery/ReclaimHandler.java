@@ -196,15 +196,27 @@ public record ReclaimHandler(
                                         && entry.attachment().mayBeAt(gateway)));
     }
 
-    private static boolean isOutdated(UnitState lease, Reclaim command) {
+    private boolean isOutdated(UnitState lease, Reclaim command) {
         AllocationRow row = lease.row();
         return lease.pool().lostWrites().isUnverified(row)
                 && row.usage().foreignUseUntilMillis() == 0
                 && (command.renewedAtSeconds() == 0
                         ? row.type() != AllocType.PERMANENT && UnboundLeases.isOpenToRadius(row)
                         : lease.pool().lostWrites().isFromAccountingTable(row)
-                                || TimeUnit.MILLISECONDS.toSeconds(row.renewedAtMillis())
+                                || TimeUnit.MILLISECONDS.toSeconds(lastRenewalMillis(row))
                                         <= command.renewedAtSeconds());
+    }
+
+    /**
+     * A lease that gets back the time of a clock step is rewritten as if it were renewed, although nobody has shown that it is in
+     * use. The stored claim still has the deadline that its BNG was given.
+     */
+    private long lastRenewalMillis(AllocationRow lease) {
+        Claim owner = lease.claims()
+                .newest(claim -> claim.isRunningAt(lease.attachment().gateway()));
+        return owner == null || !transaction.rules().datesRenewalsByClaims()
+                ? lease.renewedAtMillis()
+                : Math.min(lease.renewedAtMillis(), owner.expiresAtMillis() - owner.leaseMillis());
     }
 
     private Outcome renew(Reclaim command, UnitState lease, boolean mayBeLost) {

@@ -29,6 +29,11 @@ public class SegmentRules {
         return true;
     }
 
+    /** After lost writes, a lease that a clock step has prolonged does not pass for a later use than a session that reclaims its address. */
+    public boolean datesRenewalsByClaims() {
+        return true;
+    }
+
     /** While a pool learns, a BNG's new session waits even if its request names an address. */
     public boolean delaysNamedAddresses() {
         return true;
