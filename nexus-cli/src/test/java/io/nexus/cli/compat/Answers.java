@@ -89,9 +89,28 @@ final class Answers {
         for (String line : lines) {
             JsonNode recorded = withCorrectedInterval(JSON.readTree(line));
             String request = recorded.get("request").asText();
-            compare(request + ": ", recorded, ask(caller, request), differences);
+            ObjectNode current = ask(caller, request);
+            if (!recorded.at("/body/0/asked").isEmpty()
+                    && current.at("/body/0/asked") instanceof ArrayNode asked
+                    && asked.isEmpty()) {
+                asked.addAll(askedInTheNextCall(caller, request, recorded.at("/body/0/asked")));
+            }
+            compare(request + ": ", recorded, current, differences);
         }
         return differences;
+    }
+
+    /**
+     * Returns those of the recorded questions that the BNG's next call gets. From level 5 on, Nexus postpones its questions to
+     * that call if a table has omitted a session for the first time, and then asks about that session too.
+     */
+    private static List<JsonNode> askedInTheNextCall(Caller caller, String request, JsonNode recorded)
+            throws IOException, InterruptedException {
+        ObjectNode call = (ObjectNode) JSON.readTree(request.substring(request.indexOf('{')));
+        call.remove("table");
+        List<JsonNode> asked = elements(ask(caller, "POST /sync " + call).at("/body/0/asked"), false);
+        asked.retainAll(elements(recorded, false));
+        return asked;
     }
 
     /** Up to version 0.3.0, the automatic interval had no limit; see "Corrected results" in docs/releases.md. */
