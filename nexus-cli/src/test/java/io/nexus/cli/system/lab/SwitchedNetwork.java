@@ -174,15 +174,19 @@ final class SwitchedNetwork implements Network {
     private static void removeLeftovers() {
         Matcher names = OURS.matcher(Shell.run("ip", "netns", "list"));
         while (names.find()) {
-            boolean orphan = ProcessHandle.of(Long.parseLong(names.group(1))).isEmpty();
-            if (orphan) {
-                Shell.run("ip", "netns", "pids", names.group())
-                        .lines()
-                        .map(Long::parseLong)
-                        .flatMap(pid -> ProcessHandle.of(pid).stream())
-                        .forEach(ProcessHandle::destroyForcibly);
-                Shell.attempt("ip", "netns", "del", names.group());
+            if (ProcessHandle.of(Long.parseLong(names.group(1))).isEmpty()) {
+                remove(names.group());
             }
         }
+    }
+
+    /** A test JVM that runs in parallel may remove the same namespace at any moment. */
+    private static void remove(String namespace) {
+        Shell.run("sh", "-c", "ip netns pids \"$0\" 2>/dev/null || true", namespace)
+                .lines()
+                .map(Long::parseLong)
+                .flatMap(pid -> ProcessHandle.of(pid).stream())
+                .forEach(ProcessHandle::destroyForcibly);
+        Shell.attempt("ip", "netns", "del", namespace);
     }
 }
