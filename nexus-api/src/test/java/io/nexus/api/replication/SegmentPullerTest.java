@@ -53,6 +53,20 @@ class SegmentPullerTest {
         assertThat(second.installs).containsExactly(FeedLab.STREAM);
     }
 
+    @Test
+    void lowerSeqAtALaterLogIndex_replacesOnlyRowsThatAreKnownToBeWrong() throws Exception {
+        bothHave(10);
+        second.apply(10, "surplus");
+        owner.segment().advance(2, 1_000, 5_000);
+
+        assertThatThrownBy(() -> second.puller.pull(FeedLab.STREAM, 1, 900, false, second.segment()))
+                .isInstanceOf(IOException.class);
+        assertThat(second.rows()).isNotEqualTo(owner.rows());
+
+        second.puller.pull(FeedLab.STREAM, 1, 900, true, second.segment());
+        assertThat(second.rows()).isEqualTo(owner.rows());
+    }
+
     /** It got a seat in the new group before the feed had put its copy right. */
     @Test
     void memberOfANewIncarnation_saysWhatItHeldBeyondTheForkPoint_beforeItPullsTheRows() throws Exception {

@@ -68,9 +68,10 @@ final class PositionValidator {
                 : installed;
     }
 
+    /** A lower seq at the same or a later log index is not behind: the store has made a change that the log does not have. */
     private static boolean isNotBehind(Position current, Position installed) {
         return installed.sameBranch(current)
-                ? installed.seq() >= current.seq()
+                ? installed.seq() >= current.seq() || installed.index() >= current.index()
                 : installed.incarnation() >= current.incarnation();
     }
 

@@ -151,8 +151,8 @@ public interface SegmentStore extends Rows {
          * is already at the same seq with a larger log index, it keeps that index.
          *
          * @throws DigestMismatch if the position's digest or live count does not match the rows
-         * @throws IllegalArgumentException if the position is behind the store's position on the same branch, or
-         *     belongs to another segment
+         * @throws IllegalArgumentException if the position has a lower seq and a lower log index than the store's position on
+         *     the same branch, or belongs to another segment
          */
         void finish(Position position);
 

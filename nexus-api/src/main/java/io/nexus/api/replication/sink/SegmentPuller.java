@@ -23,6 +23,7 @@ import io.nexus.statemachine.storage.DigestMismatch;
 import io.nexus.statemachine.storage.SegmentStore;
 import java.io.IOException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -115,7 +116,7 @@ public final class SegmentPuller implements SegmentSource {
             CatchUpChunk first = receiver.next();
             if (!first.getLast() || !advanceIfRowsMatch(store, request, FeedMapper.position(first))) {
                 try (SegmentStore.Install install = store.install()) {
-                    install(install, first, receiver, store);
+                    install(install, first, receiver, store, request);
                 }
                 listener.onInstalled(request.getStream());
             }
@@ -142,12 +143,17 @@ public final class SegmentPuller implements SegmentSource {
     }
 
     private void install(
-            SegmentStore.Install install, CatchUpChunk first, SnapshotReceiver receiver, SegmentStore store)
+            SegmentStore.Install install,
+            CatchUpChunk first,
+            SnapshotReceiver receiver,
+            SegmentStore store,
+            CatchUpRequest request)
             throws IOException, InterruptedException {
         Branches branches = Branches.NONE;
         for (CatchUpChunk chunk = first; ; chunk = receiver.next()) {
             if (chunk.getLast()) {
                 Position position = FeedMapper.position(chunk);
+                requireNoChangeIsLost(store.position(), position, request);
                 notifyIfBranchChanges(store, position, branches);
                 install.finish(position);
                 return;
@@ -161,6 +167,14 @@ public final class SegmentPuller implements SegmentSource {
                     branches = BranchesRow.decode(value);
                 }
             }
+        }
+    }
+
+    /** Only a replica that is known to be wrong may go back to a lower seq. For any other, it is the source that has diverged. */
+    private static void requireNoChangeIsLost(@Nullable Position local, Position next, CatchUpRequest request) {
+        boolean trustsLocalRows = !request.getKnown().isEmpty();
+        if (trustsLocalRows && local != null && local.sameBranch(next) && next.seq() < local.seq()) {
+            throw new CorruptBytes("The position " + next + " lacks changes of " + local + ".");
         }
     }
 
