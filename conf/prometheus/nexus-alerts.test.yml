@@ -60,6 +60,25 @@ tests:
               summary: Prometheus has no Nexus target.
               runbook_url: docs/operations/runbook.md#nexusnotmonitored
 
+  - name: NexusLinkBroken
+    interval: 30s
+    input_series:
+      - series: nexus_link_broken{job="nexus", instance="n1", from="n1", to="n2", port="peer"}
+        values: 1x20
+      - series: nexus_link_broken{job="nexus", instance="n3", from="n1", to="n2", port="raft"}
+        values: 1x20
+      - series: nexus_link_broken{job="nexus", instance="n3", from="n2", to="n3", port="raft"}
+        values: 1 stale
+    alert_rule_test:
+      - {alertname: NexusLinkBroken, eval_time: 1m, exp_alerts: []}
+      - alertname: NexusLinkBroken
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {job: nexus, from: n1, to: n2, severity: warning}
+            exp_annotations:
+              summary: Node n1 of nexus cannot reach node n2, although both are running.
+              runbook_url: docs/operations/runbook.md#nexuslinkbroken
+
   - name: NexusPeerUnreachable
     interval: 1m
     input_series:

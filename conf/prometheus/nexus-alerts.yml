@@ -31,6 +31,16 @@ groups:
           summary: Prometheus has no Nexus target.
           runbook_url: docs/operations/runbook.md#nexusnotmonitored
 
+      # A link that flaps keeps the alert firing.
+      - alert: NexusLinkBroken
+        expr: max by (job, from, to) (max_over_time(nexus_link_broken[1m]))
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: Node {{ $labels.from }} of {{ $labels.job }} cannot reach node {{ $labels.to }}, although both are running.
+          runbook_url: docs/operations/runbook.md#nexuslinkbroken
+
       # NexusNodeDown already covers a cluster with a failed target.
       - alert: NexusPeerUnreachable
         expr: |

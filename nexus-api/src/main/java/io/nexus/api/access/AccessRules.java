@@ -33,6 +33,7 @@ public final class AccessRules {
                 "GET /health",
                 "GET /ready",
                 "GET /writable",
+                "GET /connected",
                 "GET /forwarding",
                 "GET /",
                 "GET /page/{file}");

@@ -3,6 +3,7 @@ package io.nexus.api.cluster;
 import io.nexus.statemachine.model.ClusterChanges;
 import io.nexus.statemachine.model.ClusterPlan;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * This node's current view of the cluster: topology, liveness of the nodes and staleness of the local replicas.
@@ -28,6 +29,17 @@ public interface ClusterView {
     }
 
     Liveness liveness(String nodeId);
+
+    /** Returns the links between running nodes that have been broken for a few seconds, including those between two others. */
+    default List<BrokenLink> brokenLinks() {
+        return List.of();
+    }
+
+    /** Returns whether the node is running, although its link to this node is broken. */
+    default boolean hasBrokenLinkTo(String nodeId) {
+        return !nodeId.equals(selfId())
+                && brokenLinks().stream().anyMatch(link -> link.ends().containsAll(List.of(selfId(), nodeId)));
+    }
 
     /**
      * Returns an upper bound on the staleness of the local replica of a segment, in milliseconds. The bound does not

@@ -5,6 +5,7 @@ import io.nexus.api.peer.v1.HeartbeatReply;
 import io.nexus.api.peer.v1.Progress;
 import io.nexus.crdt.Digest;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param endedCredentials the ids of the credentials that the peer knows to be recently revoked or expired
  * @param dropsReports the peer has recently dropped a RADIUS report
  * @param loading the peer is still loading its segments after a start, so it should not lead
+ * @param reaches the reach of the peer and of the nodes that answer its heartbeats; empty if its release reports none
  */
 public record PeerReport(
         String nodeId,
@@ -28,7 +30,8 @@ public record PeerReport(
         Map<Integer, Replica> replicas,
         Set<Long> endedCredentials,
         boolean dropsReports,
-        boolean loading) {
+        boolean loading,
+        List<NodeReach> reaches) {
 
     public PeerReport(
             String nodeId,
@@ -36,7 +39,15 @@ public record PeerReport(
             Set<Integer> hosted,
             Map<Integer, Leadership> leaderships,
             Map<Integer, Replica> replicas) {
-        this(nodeId, receivedNanos, hosted, leaderships, replicas, Set.of(), false, false);
+        this(nodeId, receivedNanos, hosted, leaderships, replicas, Set.of(), false, false, List.of());
+    }
+
+    /** Returns the peer's own reach. A peer that reports none is assumed to reach every node. */
+    public NodeReach ownReach() {
+        return reaches.stream()
+                .filter(reach -> reach.nodeId().equals(nodeId))
+                .findFirst()
+                .orElseGet(() -> new NodeReach(nodeId, Set.of(), Set.of()));
     }
 
     /**
@@ -53,6 +64,7 @@ public record PeerReport(
      * @param intact false while the replica is suspected to be corrupt or is being replaced
      * @param leader the node id of the leader according to the peer; null if it knows none
      * @param digest the digest of the replica's rows at {@code seq}; null if not reported
+     * @param logIndex the last log entry that a voting replica has applied; 0 if not reported
      */
     public record Replica(
             int incarnation,
@@ -60,9 +72,10 @@ public record PeerReport(
             boolean intact,
             @Nullable String leader,
             long term,
-            @Nullable Digest digest) {
+            @Nullable Digest digest,
+            long logIndex) {
         public Replica(int incarnation, long seq, boolean intact, @Nullable String leader, long term) {
-            this(incarnation, seq, intact, leader, term, null);
+            this(incarnation, seq, intact, leader, term, null, 0);
         }
     }
 
@@ -83,7 +96,8 @@ public record PeerReport(
                             progress.getLive(),
                             progress.getLeader().isEmpty() ? null : progress.getLeader(),
                             progress.getTerm(),
-                            new Digest(progress.getDigestHi(), progress.getDigestLo())));
+                            new Digest(progress.getDigestHi(), progress.getDigestLo()),
+                            progress.getLogIndex()));
         }
         return new PeerReport(
                 reply.getNodeId(),
@@ -93,6 +107,7 @@ public record PeerReport(
                 Map.copyOf(replicas),
                 Set.copyOf(reply.getEndedCredentialsList()),
                 reply.getDropsReports(),
-                reply.getLoading());
+                reply.getLoading(),
+                reply.getReachList().stream().map(NodeReach::of).toList());
     }
 }

@@ -16,6 +16,8 @@ public record Warning(Kind kind, String nodeId, String message) {
         /** A node does not serve a replica that is assigned to it, or a Raft group has too few voters. */
         REPLICA_MISSING,
         RAFT_PORT_UNREACHABLE,
+        /** Two running nodes cannot call each other on some port or in some direction. */
+        LINK_BROKEN,
         /** A call to a node fails in the TLS handshake, or that node refuses the caller's identity. */
         PEER_TLS_FAILED,
         LEADER_CONTACT_LOST,

@@ -66,6 +66,7 @@ public final class MetricNames {
     public static final String CLSET_ENTRIES = "nexus_clset_entries_total";
     public static final String CLSET_CONFLICTS = "nexus_clset_conflicts_total";
     public static final String READY = "nexus_ready";
+    public static final String LINK_BROKEN = "nexus_link_broken";
     public static final String WRITABLE = "nexus_writable";
     public static final String BUILD_INFO = "nexus_build_info";
     public static final String FEATURE_LEVEL = "nexus_feature_level";
@@ -258,6 +259,12 @@ public final class MetricNames {
                     "source"),
             gauge(CLUSTER_PEERS, "Cluster members, including this node"),
             gauge(CLUSTER_PEER_STATUS, "Peer state seen by this node: 1 up, 0.5 suspect, 0 down", "peer"),
+            gauge(
+                    LINK_BROKEN,
+                    "1 for each port of a running node that another running node cannot reach; otherwise absent",
+                    "from",
+                    "to",
+                    "port"),
             gauge(HASHRING_POOLS, "Pools per segment leader, as known to this node", "owner"),
             summary(
                     CLSET_SYNC_LATENCY,

@@ -81,7 +81,7 @@ final class Endpoints implements AutoCloseable {
         deadlines = new CallDeadlines(settings.defaultDeadline(), settings.maxDeadline(), base.meters());
         grpc = new GrpcServer(settings, grpcEndpoints(), access, base.meters());
         grpc.reportServing(readiness::servesLookups);
-        grpc.reportReadiness(readiness::ready, readiness::writable);
+        grpc.reportReadiness(readiness::ready, readiness::writable, readiness::connected);
         http = new HttpServer(base.setup().http(base.tls()), httpServices(), access, base.meters());
     }
 

@@ -30,11 +30,15 @@ import io.nexus.api.cluster.heartbeat.ObservedCluster;
 import io.nexus.api.cluster.heartbeat.QuorumLeadershipCheck;
 import io.nexus.api.cluster.identity.DiskMarks;
 import io.nexus.api.cluster.identity.NodeIdentity;
+import io.nexus.api.cluster.link.LinkMonitor;
+import io.nexus.api.cluster.link.RaftPortProber;
+import io.nexus.api.cluster.link.ReachCollector;
 import io.nexus.api.cluster.placement.ReplicaReconciler;
 import io.nexus.api.common.Warning;
 import io.nexus.api.common.Warning.Kind;
 import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.raft.CommandRouter;
+import io.nexus.api.raft.Connectivity;
 import io.nexus.api.raft.RaftGroupControl;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.NodeEntry;
@@ -53,11 +57,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Assembles and runs the membership components of a node that has joined a cluster: heartbeats, failure detection,
- * leadership checks, staleness tracking, and the reconciliation of local replicas with the topology.
+ * broken links, leadership checks, staleness tracking, and the reconciliation of local replicas with the topology.
  */
 public final class MembershipSubsystem implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MembershipSubsystem.class);
     private static final long POLL_INTERVAL_MILLIS = 250;
+    private static final long LINK_UPDATE_INTERVAL_MILLIS = 500;
     private static final long STOP_TIMEOUT_MILLIS = 1_000;
     private static final long DISK_MARK_INTERVAL_MILLIS = 1_000;
     /**
@@ -72,6 +77,9 @@ public final class MembershipSubsystem implements AutoCloseable {
     private final FailureDetector failureDetector;
     private final QuorumLeadershipCheck leadershipCheck;
     private final HeartbeatSender heartbeats;
+    private final RaftPortProber raftPorts;
+    private final ReachCollector reach;
+    private final LinkMonitor links;
     private final TopologyPoller topologyPoller;
     private final Optional<TopologyCatchUp> topologyCatchUp;
     private final PeerChannels channels;
@@ -163,7 +171,11 @@ public final class MembershipSubsystem implements AutoCloseable {
                 new ReplicaReconciler.HeartbeatState(failureDetector, freshness),
                 dependencies.control,
                 dependencies.router);
-        this.view = new ObservedCluster(self, base.topology, failureDetector, freshness);
+        this.raftPorts = new RaftPortProber(base.channels, threads.cluster());
+        this.reach = new ReachCollector(base.channels, failureDetector, raftPorts);
+        this.links =
+                new LinkMonitor(self.selfId(), () -> base.topology.current().nodes());
+        this.view = new ObservedCluster(self, base.topology, failureDetector, freshness, links::brokenLinks);
         this.bootstrap = base.bootstrap;
         AutoJoinAdmission autoJoin = bootstrap.config().autoJoin()
                 ? new AutoJoinAdmission(
@@ -184,6 +196,7 @@ public final class MembershipSubsystem implements AutoCloseable {
                         autoJoin),
                 failureDetector,
                 base.channels);
+        handlers.heartbeats().announceReach(reach::firstHand);
     }
 
     /** Sets the source of the credential ids that heartbeat replies report as ended. */
@@ -214,6 +227,8 @@ public final class MembershipSubsystem implements AutoCloseable {
     public CompletableFuture<Void> start() {
         threads.marks().every(DISK_MARK_INTERVAL_MILLIS, this::writeDiskMark);
         heartbeats.start();
+        raftPorts.start();
+        threads.cluster().every(LINK_UPDATE_INTERVAL_MILLIS, () -> links.update(reach.collect(), System.nanoTime()));
         return reconciler.createInitialGroups(threads.diskExecutor()).thenRun(() -> {
             if (!closed) {
                 threads.disk().every(POLL_INTERVAL_MILLIS, this::poll);
@@ -261,6 +276,10 @@ public final class MembershipSubsystem implements AutoCloseable {
         return leadershipCheck;
     }
 
+    public Connectivity connectivity() {
+        return links;
+    }
+
     public PeerReports reports() {
         return failureDetector;
     }
@@ -289,6 +308,7 @@ public final class MembershipSubsystem implements AutoCloseable {
         reconciler.warnings().forEach(text -> all.add(Kind.RECONFIGURATION_FAILED.of(text)));
         addresses.warning().ifPresent(text -> all.add(Kind.ADDRESS_NOT_RECORDED.about(view.selfId(), text)));
         all.addAll(failureDetector.stalledDisks());
+        view.brokenLinks().forEach(link -> all.add(link.warning(view.plan().nodes())));
         if (hasCaughtUp()) {
             all.addAll(failureDetector.tlsFailures());
         }

@@ -30,6 +30,9 @@ import java.util.stream.IntStream;
  *
  * <p>A ready node is also <em>writable</em> while it is in contact with the leader of at least one replicated segment.
  * Requiring all of them would take every node out of service when a single segment loses its quorum.
+ *
+ * <p>A writable node is also <em>connected</em> unless it has lost the leader of a segment and has a broken link to one of that
+ * segment's voters. Without such a link, the segment is unavailable through the other nodes too.
  */
 final class NodeReadiness implements Readiness {
     /** Longer than an election, so that a failover takes no healthy node out of service. */
@@ -116,6 +119,25 @@ final class NodeReadiness implements Readiness {
         return withLostContact(reasons());
     }
 
+    @Override
+    public List<String> connectionObstacles() {
+        List<String> obstacles = writeObstacles();
+        List<Integer> cutOff = replicatedGroups()
+                .filter(segment -> !isInContact(segment)
+                        && cluster.plan().voters(segment).stream().anyMatch(cluster::hasBrokenLinkTo))
+                .boxed()
+                .toList();
+        return cutOff.isEmpty() || !obstacles.isEmpty()
+                ? obstacles
+                : List.of("a broken link keeps this node from the leaders of segments " + cutOff
+                        + " (0 is the meta group)");
+    }
+
+    private boolean isInContact(int segment) {
+        long millis = cluster.stalenessMillis(segment);
+        return millis >= 0 && millis <= CONTACT_LIMIT.toMillis();
+    }
+
     /** Like {@link #writable}, but also true during the start's backlog, which the RADIUS endpoint must serve as usual. */
     boolean canCommit() {
         return withLostContact(reasonsBesidesBacklog()).isEmpty();
@@ -124,8 +146,7 @@ final class NodeReadiness implements Readiness {
     private List<String> withLostContact(List<String> reasons) {
         boolean inContact = replicatedGroups()
                 .filter(segment -> segment != ClusterPlan.META_SEGMENT)
-                .mapToLong(cluster::stalenessMillis)
-                .anyMatch(millis -> millis >= 0 && millis <= CONTACT_LIMIT.toMillis());
+                .anyMatch(this::isInContact);
         return inContact || !reasons.isEmpty()
                 ? reasons
                 : List.of("this node has had no contact with a leader for " + CONTACT_LIMIT.toSeconds() + " s");

@@ -9,6 +9,7 @@ import io.nexus.api.metrics.Meters;
 import io.nexus.api.peer.Peers;
 import io.nexus.api.raft.Author;
 import io.nexus.api.raft.CommandRouter;
+import io.nexus.api.raft.Connectivity;
 import io.nexus.api.raft.HostedGroup;
 import io.nexus.api.raft.LeaderHints;
 import io.nexus.api.raft.RaftSetup;
@@ -103,6 +104,7 @@ public final class RaftSubsystem implements AutoCloseable {
      * @param topology supplies the current topology, or null while it is unknown
      * @param alive returns whether a node responds to this node's heartbeats
      * @param mayLead returns false for a node that is drained or still loading its segments
+     * @param connectivity supplies what is known of broken links between the nodes
      * @param dropsReports returns whether a node has recently dropped a RADIUS report
      * @param fatal ends the process
      * @param timestamps supplies the timestamps of the entries that this node proposes
@@ -115,6 +117,7 @@ public final class RaftSubsystem implements AutoCloseable {
             Supplier<@Nullable ClusterPlan> topology,
             Predicate<String> alive,
             Predicate<String> mayLead,
+            Supplier<Connectivity> connectivity,
             Predicate<String> dropsReports,
             Meters meters,
             FatalHandler fatal,
@@ -181,7 +184,13 @@ public final class RaftSubsystem implements AutoCloseable {
         forwardEndpoint = new ForwardEndpoint(clusterId, batchers, router, forwarder, pauseGuard, metrics);
         metrics.registerDedupWindows(groups::hosted, dependencies.timestamps);
         balancer = new LeaderBalancer(
-                groups, dependencies.topology, dependencies.alive, dependencies.mayLead, tuning.leadership(), metrics);
+                groups,
+                dependencies.topology,
+                dependencies.alive,
+                dependencies.mayLead,
+                dependencies.connectivity,
+                tuning.leadership(),
+                metrics);
         expiry = new ExpiryScheduler(
                 groups,
                 batchers,

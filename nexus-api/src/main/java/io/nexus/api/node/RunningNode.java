@@ -31,6 +31,7 @@ import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.metrics.RecentClaimDecisions;
 import io.nexus.api.metrics.SessionRuleLog;
 import io.nexus.api.peer.tls.PeerTls;
+import io.nexus.api.raft.Connectivity;
 import io.nexus.api.raft.RaftSetup;
 import io.nexus.api.raft.group.RecoveryGroupAccess;
 import io.nexus.api.replication.FeedListener;
@@ -461,6 +462,7 @@ final class RunningNode implements AutoCloseable {
                 topology::current,
                 this::alive,
                 this::mayLead,
+                this::connectivity,
                 this::dropsReports,
                 base.meters(),
                 fatal,
@@ -483,6 +485,10 @@ final class RunningNode implements AutoCloseable {
 
     private boolean alive(String nodeId) {
         return membership.view().liveness(nodeId).state() == ClusterView.State.UP;
+    }
+
+    private Connectivity connectivity() {
+        return membership.connectivity();
     }
 
     private boolean mayLead(String nodeId) {

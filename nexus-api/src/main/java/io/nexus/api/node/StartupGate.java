@@ -1,5 +1,6 @@
 package io.nexus.api.node;
 
+import io.nexus.api.cluster.BrokenLink;
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.cluster.PeerReport;
 import io.nexus.api.cluster.PeerReports;
@@ -170,6 +171,12 @@ final class StartupGate {
             public Liveness liveness(String nodeId) {
                 Components running = components;
                 return running == null ? new Liveness(State.UP, 0) : running.cluster.liveness(nodeId);
+            }
+
+            @Override
+            public List<BrokenLink> brokenLinks() {
+                Components running = components;
+                return running == null ? List.of() : running.cluster.brokenLinks();
             }
 
             @Override

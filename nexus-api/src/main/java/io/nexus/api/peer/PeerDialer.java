@@ -3,6 +3,7 @@ package io.nexus.api.peer;
 import io.grpc.Metadata;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.handler.ssl.OpenSslSessionContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.stub.MetadataUtils;
@@ -27,6 +28,9 @@ public final class PeerDialer {
 
     private static final long PING_INTERVAL_SECONDS = 10;
     private static final long PING_TIMEOUT_SECONDS = 2;
+
+    /** Allows two SYN retransmissions. With Netty's 30 s, the later ones would notice a repaired link up to 16 s late. */
+    private static final int CONNECT_TIMEOUT_MILLIS = 4_000;
     /** The flow-control window of the shared channel is small, because urgent messages queue behind data in flight. */
     private static final int LIVE_WINDOW_BYTES = 1 << 20;
 
@@ -110,6 +114,7 @@ public final class PeerDialer {
         NettyChannelBuilder builder = NettyChannelBuilder.forAddress(
                         hostWithoutBrackets, Integer.parseInt(address.substring(colon + 1)))
                 .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
+                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
                 .keepAliveTime(PING_INTERVAL_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(PING_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .keepAliveWithoutCalls(true)

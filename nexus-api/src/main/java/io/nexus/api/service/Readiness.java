@@ -31,6 +31,18 @@ public interface Readiness {
         return writeObstacles().isEmpty();
     }
 
+    /**
+     * Returns why another node may serve more pools than this one. The list is empty if the node is {@link #writable}, and no broken
+     * link keeps it from the leader of a replicated segment.
+     */
+    default List<String> connectionObstacles() {
+        return writeObstacles();
+    }
+
+    default boolean connected() {
+        return connectionObstacles().isEmpty();
+    }
+
     /** Returns false while all AAA servers of an entry in the RADIUS clients file are silent. */
     default boolean forwardsRadius() {
         return true;

@@ -2183,6 +2183,21 @@ paths:
           description: The node cannot write. The body lists the reasons.
           content: {application/json: {schema: {$ref: '#/components/schemas/Writability'}}}
 
+  /connected:
+    get:
+      operationId: connected
+      security: []
+      tags: [operations]
+      summary: Check whether the node serves every pool that the other nodes serve
+      description: The probe that lets a load balancer avoid a node which a broken link keeps from some of the leaders.
+      responses:
+        '200':
+          description: The node can write, and no broken link keeps it from the leader of a replicated segment.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Connectedness'}}}
+        '503':
+          description: The node cannot write, or cannot serve some pools. The body lists the reasons.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Connectedness'}}}
+
   /forwarding:
     get:
       operationId: forwarding
@@ -3144,7 +3159,7 @@ components:
       type: object
       required: [kind, severity, subject, summary, advice, commands]
       properties:
-        kind: {type: string, description: 'SEGMENT_NO_QUORUM, ADDRESS_COLLISION, POOL_COLLISIONS, ADDRESS_CONFLICT, POOL_CONFLICTS, POOL_TWO_ALLOCATORS, DISK_STALLED, NODE_DOWN, RADIUS_UPSTREAM_SILENT, POOL_LEARNING, POOL_AWAITS_TABLE, GROUP_FULL, POOL_FULL, OLD_SHARE_FULL, BNG_SILENT, BNG_PATH_SILENT, BNG_INFERENCE_DISPROVED, BNG_DUPLICATE_ID, BNG_SESSIONS_UNPROTECTED, BNG_TABLE_OVERDUE, GROUP_NEARLY_FULL, POOL_NEARLY_FULL, CLOCK_UNCONFIRMED, LOG_AHEAD, CREDENTIAL_EXPIRY, CERTIFICATE_EXPIRY, BACKUP_OVERDUE, BNG_NO_INTERIM_UPDATES or BNG_SLOW_REPORTS. Releases may add kinds.'}
+        kind: {type: string, description: 'SEGMENT_NO_QUORUM, ADDRESS_COLLISION, POOL_COLLISIONS, ADDRESS_CONFLICT, POOL_CONFLICTS, POOL_TWO_ALLOCATORS, DISK_STALLED, NODE_DOWN, LINK_BROKEN, RADIUS_UPSTREAM_SILENT, POOL_LEARNING, POOL_AWAITS_TABLE, GROUP_FULL, POOL_FULL, OLD_SHARE_FULL, BNG_SILENT, BNG_PATH_SILENT, BNG_INFERENCE_DISPROVED, BNG_DUPLICATE_ID, BNG_SESSIONS_UNPROTECTED, BNG_TABLE_OVERDUE, GROUP_NEARLY_FULL, POOL_NEARLY_FULL, CLOCK_UNCONFIRMED, LOG_AHEAD, CREDENTIAL_EXPIRY, CERTIFICATE_EXPIRY, BACKUP_OVERDUE, BNG_NO_INTERIM_UPDATES or BNG_SLOW_REPORTS. Releases may add kinds.'}
         severity: {type: string, description: 'CRITICAL if subscribers are affected or about to be, else WARNING.'}
         subject: {type: string, description: 'The address, the segment number, or the name of the pool, group, BNG, node or credential.'}
         summary: {type: string, description: A headline. The wording may change.}
@@ -4587,6 +4602,12 @@ components:
           description: Position and staleness of the data that the node read.
         answered_by: {type: string, description: Id of the responding node.}
 
+    Connectedness:
+      type: object
+      required: [connected, reasons]
+      properties:
+        connected: {type: boolean}
+        reasons: {type: array, items: {type: string, description: A reason why the node cannot serve every replicated pool.}}
     Writability:
       type: object
       required: [writable, reasons]

@@ -70,7 +70,7 @@ final class StalenessNode {
                 HeartbeatSettings.DEFAULT,
                 events,
                 new HeartbeatSender.Consumers(proofs, watch, freshness, (segment, ofTerm, owner) -> {}, clock));
-        view = new ObservedCluster(self, layout, watch, freshness);
+        view = new ObservedCluster(self, layout, watch, freshness, List::of);
         apply(0);
         if (member) {
             follow(0);

@@ -3,6 +3,7 @@ package io.nexus.api.cluster;
 import static org.awaitility.Awaitility.await;
 
 import io.nexus.api.node.RaftTuning;
+import io.nexus.api.raft.Connectivity;
 import io.nexus.api.raft.TestNode;
 import io.nexus.api.raft.election.LeaderBalancer;
 import io.nexus.crdt.TestPorts;
@@ -166,6 +167,10 @@ public final class TestCluster implements AutoCloseable {
 
     public boolean mayLead(String nodeId) {
         return !loading.contains(nodeId);
+    }
+
+    public Connectivity connectivity() {
+        return Connectivity.INTACT;
     }
 
     public boolean isCut(String a, String b) {

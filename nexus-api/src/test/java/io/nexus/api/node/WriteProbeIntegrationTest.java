@@ -34,6 +34,9 @@ class WriteProbeIntegrationTest {
             assertThat(nodes.metric(0, "nexus_writable")).isEqualTo(1);
             assertThat(grpcHealth(nodes, "writable")).isEqualTo(ServingStatus.SERVING);
 
+            await().atMost(LIMIT).until(() -> get(nodes, "/connected").statusCode() == 200);
+            assertThat(grpcHealth(nodes, "connected")).isEqualTo(ServingStatus.SERVING);
+
             nodes.stop(1);
             nodes.stop(2);
             await().atMost(LIMIT).until(() -> get(nodes, "/writable").statusCode() == 503);
@@ -46,6 +49,11 @@ class WriteProbeIntegrationTest {
             assertThat(nodes.metric(0, "nexus_writable")).isZero();
             assertThat(nodes.metric(0, "nexus_ready")).isEqualTo(1);
             assertThat(grpcHealth(nodes, "writable")).isEqualTo(ServingStatus.NOT_SERVING);
+            assertThat(get(nodes, "/connected").body()).contains("\"connected\":false", "no contact with a leader");
+            assertThat(grpcHealth(nodes, "connected")).isEqualTo(ServingStatus.NOT_SERVING);
+            assertThat(nodes.metric(0, "nexus_link_broken"))
+                    .as("a stopped node has no links")
+                    .isZero();
             assertThat(grpcHealth(nodes, "ready")).isEqualTo(ServingStatus.SERVING);
 
             nodes.start(1);

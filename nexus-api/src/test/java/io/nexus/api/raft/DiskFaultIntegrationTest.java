@@ -285,6 +285,7 @@ class DiskFaultIntegrationTest {
                 () -> topology,
                 node -> true,
                 node -> true,
+                () -> Connectivity.INTACT,
                 LeaderBalancer.Limits.DEFAULT,
                 new ConsensusMetrics(leader.meters()));
         synchronized (slow.groups().hosted(0).division().getStateMachine().data()) {

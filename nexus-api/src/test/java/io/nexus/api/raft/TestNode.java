@@ -89,6 +89,7 @@ public final class TestNode implements Peers, AutoCloseable {
                 cluster::plan,
                 cluster::isAlive,
                 cluster::mayLead,
+                cluster::connectivity,
                 node -> false,
                 meters,
                 this::fatal,

@@ -69,7 +69,7 @@ final class PortCheck {
                 target.map(List::of).orElse(sources),
                 problem(from, probe, target.map(name -> " of " + name).orElse("")),
                 action(probe, from));
-        return probe.getResult() == Result.TLS_FAILED ? finding.covering(Kind.PEER_TLS_FAILED) : finding;
+        return finding.covering(probe.getResult() == Result.TLS_FAILED ? Kind.PEER_TLS_FAILED : Kind.LINK_BROKEN);
     }
 
     private static String problem(String source, PortProbe probe, String owner) {

@@ -22,6 +22,7 @@ final class WarningCheck {
             Map.entry(Kind.CLOCK_UNCONFIRMED.name(), Check.CLOCKS),
             Map.entry(Kind.LOG_AHEAD.name(), Check.CLOCKS),
             Map.entry(Kind.UPGRADE_NOT_FINALIZED.name(), Check.VERSIONS),
+            Map.entry(Kind.LINK_BROKEN.name(), Check.PORTS),
             Map.entry(Kind.PEER_TLS_FAILED.name(), Check.PORTS),
             Map.entry(Kind.CERTIFICATE_EXPIRY.name(), Check.CERTIFICATES),
             Map.entry(Kind.TLS_FILES.name(), Check.CERTIFICATES),

@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maintains two gRPC channels to each peer: one for latency-sensitive calls and one for bulk transfers. Channels are
- * opened and closed when the topology changes or a node announces a new address. A peer whose address is unchanged
+ * Maintains three gRPC channels to each peer: one for latency-sensitive calls, one for bulk transfers, and one that
+ * probes its Raft port. Channels are opened and closed when the topology changes or a node announces a new address. A peer whose address is unchanged
  * keeps its channels. Thread-safe.
  */
 public final class PeerChannels implements Peers, AutoCloseable {
@@ -26,7 +26,7 @@ public final class PeerChannels implements Peers, AutoCloseable {
     private final TopologyTracker topology;
     private final PeerDialer dialer;
     private volatile List<NodeEntry> others = List.of();
-    private volatile Map<String, ChannelPair> pairs = Map.of();
+    private volatile Map<String, NodeChannels> byNode = Map.of();
     private AnnouncedAddresses announced = new AnnouncedAddresses();
     private boolean closed;
 
@@ -57,24 +57,30 @@ public final class PeerChannels implements Peers, AutoCloseable {
 
     @Override
     public @Nullable Channel live(String nodeId) {
-        ChannelPair pair = pairs.get(nodeId);
-        return pair == null ? null : pair.live.channel();
+        NodeChannels channels = byNode.get(nodeId);
+        return channels == null ? null : channels.live.channel();
     }
 
     @Override
     public @Nullable Channel bulk(String nodeId) {
-        ChannelPair pair = pairs.get(nodeId);
-        return pair == null ? null : pair.bulk.channel();
+        NodeChannels channels = byNode.get(nodeId);
+        return channels == null ? null : channels.bulk.channel();
+    }
+
+    /** Returns a channel to the node's Raft port, which serves only to probe that port; null if the node cannot be dialled there. */
+    public @Nullable Channel raftProbe(String nodeId) {
+        NodeChannels channels = byNode.get(nodeId);
+        return channels == null || channels.raftProbe == null ? null : channels.raftProbe.channel();
     }
 
     /**
      * Reconnects immediately if the last connection attempt failed; gRPC's own backoff would wait up to two minutes.
-     * Called when a heartbeat to the node fails.
+     * Called when a heartbeat or a probe to the node fails.
      */
     public void resetBackoff(String nodeId) {
-        ChannelPair pair = pairs.get(nodeId);
-        if (pair != null) {
-            pair.forEach(channel -> {
+        NodeChannels channels = byNode.get(nodeId);
+        if (channels != null) {
+            channels.forEach(channel -> {
                 if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
                     channel.resetConnectBackoff();
                 }
@@ -84,7 +90,7 @@ public final class PeerChannels implements Peers, AutoCloseable {
 
     /** Replaces the TLS channels that were verified with a certificate or membership that no longer applies. */
     public void reconnectOutdated() {
-        if (pairs.values().stream().anyMatch(ChannelPair::isOutdated)) {
+        if (byNode.values().stream().anyMatch(NodeChannels::isOutdated)) {
             updateChannels();
         }
     }
@@ -93,7 +99,7 @@ public final class PeerChannels implements Peers, AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
-        pairs.values().forEach(ChannelPair::close);
+        byNode.values().forEach(NodeChannels::close);
     }
 
     private synchronized void updateChannels() {
@@ -106,45 +112,58 @@ public final class PeerChannels implements Peers, AutoCloseable {
                 .filter(entry -> !entry.nodeId().equals(selfId))
                 .map(announced::resolve)
                 .toList();
-        Map<String, ChannelPair> next = new HashMap<>();
+        Map<String, NodeChannels> next = new HashMap<>();
         for (NodeEntry entry : peers) {
-            ChannelPair known = pairs.get(entry.nodeId());
-            boolean keep = known != null && known.address.equals(entry.peerAddr()) && !known.isOutdated();
-            next.put(entry.nodeId(), keep ? known : new ChannelPair(entry, dialer));
+            NodeChannels known = byNode.get(entry.nodeId());
+            boolean keep = known != null && known.node.hasSameInternalAddresses(entry) && !known.isOutdated();
+            next.put(entry.nodeId(), keep ? known : new NodeChannels(entry, dialer));
         }
-        Map<String, ChannelPair> before = pairs;
-        pairs = Map.copyOf(next);
+        Map<String, NodeChannels> before = byNode;
+        byNode = Map.copyOf(next);
         others = peers;
-        before.forEach((nodeId, pair) -> {
-            if (next.get(nodeId) != pair) {
-                pair.close();
+        before.forEach((nodeId, channels) -> {
+            if (next.get(nodeId) != channels) {
+                channels.close();
             }
         });
     }
 
-    private static final class ChannelPair {
-        private final String address;
+    private static final class NodeChannels {
+        private final NodeEntry node;
         private final PeerChannel live;
         private final PeerChannel bulk;
+        private final @Nullable PeerChannel raftProbe;
 
-        ChannelPair(NodeEntry node, PeerDialer dialer) {
-            this.address = node.peerAddr();
-            this.live = dialer.dialMember(node.nodeId(), address);
-            this.bulk = dialer.dialBulk(node.nodeId(), address);
+        NodeChannels(NodeEntry node, PeerDialer dialer) {
+            this.node = node;
+            this.live = dialer.dialMember(node.nodeId(), node.peerAddr());
+            this.bulk = dialer.dialBulk(node.nodeId(), node.peerAddr());
+            this.raftProbe = dialRaftPort(node, dialer);
+        }
+
+        /** An address that only Ratis accepts must not cost the node its other channels. */
+        private static @Nullable PeerChannel dialRaftPort(NodeEntry node, PeerDialer dialer) {
+            try {
+                return dialer.dialMember(node.nodeId(), node.raftAddr());
+            } catch (IllegalArgumentException | IndexOutOfBoundsException malformed) {
+                return null;
+            }
+        }
+
+        List<PeerChannel> all() {
+            return raftProbe == null ? List.of(live, bulk) : List.of(live, bulk, raftProbe);
         }
 
         boolean isOutdated() {
-            return live.isOutdated() || bulk.isOutdated();
+            return all().stream().anyMatch(PeerChannel::isOutdated);
         }
 
         void forEach(Consumer<ManagedChannel> action) {
-            action.accept(live.channel());
-            action.accept(bulk.channel());
+            all().forEach(each -> action.accept(each.channel()));
         }
 
         void close() {
-            live.close();
-            bulk.close();
+            all().forEach(PeerChannel::close);
         }
     }
 }

@@ -93,6 +93,12 @@ public final class FailureDetector implements PeerReports {
         return peer == null ? new Liveness(State.DOWN, -1) : liveness(peer);
     }
 
+    /** Returns whether the peer's latest heartbeats have failed. Unlike SUSPECT, this is false before the first attempts end. */
+    public boolean isFailing(String nodeId) {
+        PeerState peer = peers.get(nodeId);
+        return peer != null && peer.consecutiveFailures >= settings.suspectAfter();
+    }
+
     @Override
     public @Nullable PeerReport report(String nodeId) {
         PeerState peer = peers.get(nodeId);

@@ -9,6 +9,7 @@ import io.nexus.api.peer.v1.HeartbeatReply;
 import io.nexus.api.peer.v1.HeartbeatRequest;
 import io.nexus.api.peer.v1.LeadClaim;
 import io.nexus.api.peer.v1.Progress;
+import io.nexus.api.peer.v1.Reach;
 import io.nexus.api.raft.RaftGroupView.Condition;
 import io.nexus.api.raft.RaftGroupView.GroupState;
 import io.nexus.crdt.Digest;
@@ -45,6 +46,7 @@ public final class HeartbeatResponder {
     private volatile Supplier<List<Long>> endedCredentials = List::of;
     private volatile BooleanSupplier dropsReports = () -> false;
     private volatile BooleanSupplier loading = () -> false;
+    private volatile Supplier<List<Reach>> reach = List::of;
 
     public HeartbeatResponder(
             LocalState self,
@@ -90,6 +92,11 @@ public final class HeartbeatResponder {
         dropsReports = isAnyRecent;
     }
 
+    /** Sets the source from which heartbeat replies tell which ports this node and its peers cannot call. */
+    public void announceReach(Supplier<List<Reach>> source) {
+        reach = source;
+    }
+
     /** Returns the refusal of a node that the topology does not contain. */
     public static String notAMember(String nodeId, ClusterPlan plan) {
         return "node " + nodeId + NOT_A_MEMBER + plan.version() + ": was it replaced or removed?";
@@ -118,7 +125,7 @@ public final class HeartbeatResponder {
             reply.setWallMs(clock.wallMillis())
                     .setLeaseClockMs(clock.publishedMillis())
                     .setSteppedToMs(clock.steppedToMillis());
-            reply.addAllEndedCredentials(endedCredentials.get());
+            reply.addAllEndedCredentials(endedCredentials.get()).addAllReach(reach.get());
             reply.setDropsReports(dropsReports.getAsBoolean()).setLoading(loading.getAsBoolean());
             topology.current().groups().forEach(segment -> addSegmentReport(segment, request.getFrom(), reply));
         }
@@ -166,6 +173,7 @@ public final class HeartbeatResponder {
                 .setTerm(state.term())
                 .setDigestHi(digest.hi())
                 .setDigestLo(digest.lo())
+                .setLogIndex(position == null || !state.hosted() ? 0 : Math.max(0, position.index()))
                 .build();
     }
 }

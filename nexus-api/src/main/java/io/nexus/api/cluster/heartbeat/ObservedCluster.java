@@ -1,5 +1,6 @@
 package io.nexus.api.cluster.heartbeat;
 
+import io.nexus.api.cluster.BrokenLink;
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.cluster.LocalState;
 import io.nexus.api.cluster.TopologyTracker;
@@ -9,10 +10,15 @@ import io.nexus.statemachine.model.ClusterChanges;
 import io.nexus.statemachine.model.ClusterPlan;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** Implements {@link ClusterView} from the tracked topology and the results of heartbeats. */
 public record ObservedCluster(
-        LocalState self, TopologyTracker topology, FailureDetector failureDetector, FreshnessTracker freshness)
+        LocalState self,
+        TopologyTracker topology,
+        FailureDetector failureDetector,
+        FreshnessTracker freshness,
+        Supplier<List<BrokenLink>> links)
         implements ClusterView {
     @Override
     public String selfId() {
@@ -37,6 +43,13 @@ public record ObservedCluster(
     @Override
     public Liveness liveness(String nodeId) {
         return nodeId.equals(selfId()) ? new Liveness(State.UP, 0) : failureDetector.liveness(nodeId);
+    }
+
+    @Override
+    public List<BrokenLink> brokenLinks() {
+        // A node with a stalled disk refuses heartbeats, so the failures that its peers report are no fault of the
+        // network.
+        return self.groups().diskStalled() ? List.of() : links.get();
     }
 
     @Override

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -35,7 +36,12 @@ public record Degradation(List<Integer> segments, List<Warning> warnings) {
         warnings = List.copyOf(warnings);
     }
 
-    static Degradation of(PlacementSnapshot snapshot, TargetPlacement target, IntPredicate isUnused) {
+    /** @param hasBrokenLink true for a running node that this node cannot reach; the link's own warning explains its replicas */
+    static Degradation of(
+            PlacementSnapshot snapshot,
+            TargetPlacement target,
+            IntPredicate isUnused,
+            Predicate<String> hasBrokenLink) {
         List<Integer> notMoving = snapshot.replicated()
                 .filter(segment -> snapshot.changes().moveOf(segment) == null)
                 .boxed()
@@ -70,7 +76,7 @@ public record Degradation(List<Integer> segments, List<Warning> warnings) {
                                 + ". It gets no new replicas for a few minutes"));
             }
             List<Integer> unserved = notServed(snapshot, entry, impaired);
-            if (!unserved.isEmpty()) {
+            if (!unserved.isEmpty() && !hasBrokenLink.test(entry.nodeId())) {
                 warnings.add(underReplicatedWarning(snapshot, target, entry, unserved));
             }
             List<Integer> unservedSingleReplica = notServed(

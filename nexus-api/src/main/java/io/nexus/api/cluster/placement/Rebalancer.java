@@ -112,7 +112,7 @@ public final class Rebalancer implements AutoCloseable {
             return;
         }
         PlacementSnapshot snapshot = currentObserver.snapshot();
-        degraded = Degradation.of(snapshot, targetPlacement, dependencies.isUnused);
+        degraded = Degradation.of(snapshot, targetPlacement, dependencies.isUnused, dependencies.view::hasBrokenLinkTo);
         boolean leads = dependencies.self.groups().group(META_SEGMENT).leaderReady();
         if (!leads
                 || commandInFlight

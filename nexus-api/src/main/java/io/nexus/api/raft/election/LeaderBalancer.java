@@ -1,5 +1,6 @@
 package io.nexus.api.raft.election;
 
+import io.nexus.api.raft.Connectivity;
 import io.nexus.api.raft.HostedGroup;
 import io.nexus.api.raft.group.RatisGroups;
 import io.nexus.api.raft.metrics.ConsensusMetrics;
@@ -24,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Transfers leadership away from this node. While the cluster is stable, it moves one Raft group at a time to its
  * preferred leader. It also gives up leadership when this node is drained, is still loading or installing a segment,
- * or shuts down.
+ * or shuts down, and when a broken link keeps other nodes from using this leader.
  *
  * <p>One thread at a time calls {@link #round} and {@link #checkSyncs}. Any thread may call {@link #transferAll}.
  */
@@ -37,21 +38,27 @@ public final class LeaderBalancer {
     private static final Duration RESPONSIVE_FOLLOWER_WINDOW = Duration.ofSeconds(1);
 
     private static final long MAX_INSTALLING_LEADER_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** Limits the transfers of a drained node in each round, because parallel elections delay each other. */
-    private static final int MAX_DRAIN_TRANSFERS_PER_ROUND = 3;
+    /** Limits the transfers in each round, because parallel elections delay each other. */
+    private static final int TRANSFERS_PER_ROUND = 3;
+
+    /** A node with many Raft groups exceeds that limit, so that it can give them all up in this many rounds. */
+    private static final int MAX_ROUNDS = 4;
 
     private static final long TRANSFER_RETRY_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long MAX_LINK_RETRY_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     private final RatisGroups groups;
     private final Supplier<@Nullable ClusterPlan> topology;
     private final Predicate<String> alive;
     private final Predicate<String> mayLead;
+    private final Supplier<Connectivity> connectivity;
     private final Limits limits;
     private final ConsensusMetrics metrics;
     private final Map<String, Long> aliveSinceNanos = new HashMap<>();
     private final Map<Integer, Long> nextBalanceNanos = new HashMap<>();
     private final Map<Integer, Long> installingSinceNanos = new HashMap<>();
     private final Map<Integer, Long> nextDrainNanos = new HashMap<>();
+    private final Map<Integer, LinkTransfer> linkTransfers = new HashMap<>();
     private final Map<Integer, Long> previousLastIndexes = new HashMap<>();
     private long lastTransferNanos;
     private boolean anyTransfer;
@@ -71,17 +78,22 @@ public final class LeaderBalancer {
                 new Limits(Duration.ofSeconds(10), Duration.ofSeconds(30), Duration.ofMinutes(2), 200);
     }
 
+    /** The latest transfer of a Raft group because of a broken link, and the time for which no other may follow it. */
+    private record LinkTransfer(long atNanos, long pauseNanos) {}
+
     public LeaderBalancer(
             RatisGroups groups,
             Supplier<@Nullable ClusterPlan> topology,
             Predicate<String> alive,
             Predicate<String> mayLead,
+            Supplier<Connectivity> connectivity,
             Limits limits,
             ConsensusMetrics metrics) {
         this.groups = groups;
         this.topology = topology;
         this.alive = alive;
         this.mayLead = mayLead;
+        this.connectivity = connectivity;
         this.limits = limits;
         this.metrics = metrics;
     }
@@ -92,8 +104,10 @@ public final class LeaderBalancer {
         if (!stopping) {
             groups.hosted().forEach(group -> transferIfInstalling(group, nowNanos));
             transferIfIneligible(nowNanos);
+            transferIfPoorlyConnected(nowNanos);
         }
         if (stopping
+                || !connectivity.get().isStable()
                 || (anyTransfer && nowNanos - lastTransferNanos < limits.transferInterval.toNanos())
                 || !isQuietPeriodOver(nowNanos)) {
             return;
@@ -104,11 +118,7 @@ public final class LeaderBalancer {
                 anyTransfer = true;
                 lastTransferNanos = nowNanos;
                 nextBalanceNanos.put(group.segment(), nowNanos + limits.retryInterval.toNanos());
-                LOG.atInfo()
-                        .addKeyValue("segment", group.segment())
-                        .addKeyValue("to", preferred)
-                        .log("Transferring leadership to the preferred leader");
-                var unused = transfer(group.segment(), preferred);
+                transferTo(preferred, group, "Transferring leadership to the preferred leader");
                 return;
             }
         }
@@ -168,22 +178,68 @@ public final class LeaderBalancer {
                 .filter(group -> group.isLeader()
                         && nowNanos - nextDrainNanos.getOrDefault(group.segment(), nowNanos) >= 0
                         && chooseTarget(group) != null)
-                .limit(MAX_DRAIN_TRANSFERS_PER_ROUND)
+                .limit(transfersPerRound())
                 .forEach(group -> {
                     nextDrainNanos.put(group.segment(), nowNanos + TRANSFER_RETRY_NANOS);
                     transferAway(group, "Transferring leadership because this node is drained or still loading");
                 });
     }
 
+    /**
+     * Gives up the leaderships that another voter could serve to more nodes. The pause between two transfers of a Raft group doubles
+     * for as long as the reason lasts. Otherwise nodes that cannot see each other's links could pass it back and forth for ever.
+     */
+    private void transferIfPoorlyConnected(long nowNanos) {
+        if (!mayLead.test(groups.nodeId()) || groups.diskStalled()) {
+            return; // This node gives up all of its leaderships anyway.
+        }
+        long remaining = transfersPerRound();
+        for (HostedGroup group : groups.hosted()) {
+            List<String> others = members(group).stream()
+                    .filter(member -> !member.equals(groups.nodeId()) && mayLead.test(member))
+                    .toList();
+            if (connectivity.get().betterLeaders(members(group), others).isEmpty()) {
+                linkTransfers.remove(group.segment());
+                continue;
+            }
+            LinkTransfer last = linkTransfers.get(group.segment());
+            if (remaining == 0 || !group.isLeader() || (last != null && nowNanos - last.atNanos < last.pauseNanos)) {
+                continue;
+            }
+            Set<String> responding = group.followersRespondingWithin(RESPONSIVE_FOLLOWER_WINDOW);
+            String target = pick(
+                    group,
+                    connectivity
+                            .get()
+                            .betterLeaders(
+                                    members(group),
+                                    others.stream().filter(responding::contains).toList()));
+            if (target != null) {
+                remaining--;
+                long pause = last == null ? TRANSFER_RETRY_NANOS : Math.min(2 * last.pauseNanos, MAX_LINK_RETRY_NANOS);
+                linkTransfers.put(group.segment(), new LinkTransfer(nowNanos, pause));
+                transferTo(target, group, "Transferring leadership because a link to another node is broken");
+            }
+        }
+    }
+
+    private long transfersPerRound() {
+        return Math.max(TRANSFERS_PER_ROUND, (groups.hosted().size() + MAX_ROUNDS - 1) / MAX_ROUNDS);
+    }
+
     private void transferAway(HostedGroup group, String logMessage) {
         String target = chooseTarget(group);
         if (target != null) {
-            LOG.atInfo()
-                    .addKeyValue("segment", group.segment())
-                    .addKeyValue("to", target)
-                    .log(logMessage);
-            var unused = transfer(group.segment(), target);
+            transferTo(target, group, logMessage);
         }
+    }
+
+    private void transferTo(String target, HostedGroup group, String logMessage) {
+        LOG.atInfo()
+                .addKeyValue("segment", group.segment())
+                .addKeyValue("to", target)
+                .log(logMessage);
+        var unused = transfer(group.segment(), target);
     }
 
     /** Transfers all of this node's leaderships in parallel, before a shutdown. Blocks until done or timed out. */
@@ -250,7 +306,11 @@ public final class LeaderBalancer {
                 .toList();
         Set<String> respondingIds = group.followersRespondingWithin(RESPONSIVE_FOLLOWER_WINDOW);
         List<String> responsive = alive.stream().filter(respondingIds::contains).toList();
-        List<String> candidates = responsive.isEmpty() ? alive : responsive;
+        return pick(group, responsive.isEmpty() ? alive : responsive);
+    }
+
+    /** Returns the preferred leader if it is a candidate, and otherwise spreads the Raft groups over the candidates. */
+    private @Nullable String pick(HostedGroup group, List<String> candidates) {
         String preferred = preferredLeader(group.segment());
         if (preferred != null && candidates.contains(preferred)) {
             return preferred;

@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,12 +31,15 @@ final class Upstreams {
         this.progress = progress;
     }
 
-    /** Applies {@link UpstreamPolicy#choose} to the peers that are not known to be down. */
+    /** Applies {@link UpstreamPolicy#choose} to the peers that answer heartbeats, or else to those not known to be down. */
     Optional<Upstream> choose(
             int stream, UpstreamPolicy.Constraints constraints, Position localPosition, boolean replace) {
-        UpstreamPolicy.Constraints alive = new UpstreamPolicy.Constraints(
-                notDown().and(constraints.reachable()), constraints.tooOld(), constraints.suggested());
-        return UpstreamPolicy.choose(candidates(stream), alive, localPosition, replace);
+        return Stream.of(up(), notDown())
+                .map(alive -> new UpstreamPolicy.Constraints(
+                        alive.and(constraints.reachable()), constraints.tooOld(), constraints.suggested()))
+                .flatMap(narrowed ->
+                        UpstreamPolicy.choose(candidates(stream), narrowed, localPosition, replace).stream())
+                .findFirst();
     }
 
     /**
@@ -45,7 +49,7 @@ final class Upstreams {
      */
     boolean hasBetterUpstream(int stream, String upstream, Predicate<String> allowed, Predicate<String> tooOld) {
         List<String> voters = voters(stream);
-        Predicate<String> better = notDown().and(allowed).and(tooOld.negate());
+        Predicate<String> better = up().and(allowed).and(tooOld.negate());
         return !voters.contains(upstream) && voters.stream().anyMatch(m -> !m.equals(peers.selfId()) && better.test(m));
     }
 
@@ -76,6 +80,10 @@ final class Upstreams {
                 .filter(notDown())
                 .sorted(Comparator.comparing((String n) -> !n.equals(leader)).thenComparing(n -> !voters.contains(n)))
                 .toList();
+    }
+
+    private Predicate<String> up() {
+        return node -> cluster.liveness(node).state() == ClusterView.State.UP;
     }
 
     private Predicate<String> notDown() {

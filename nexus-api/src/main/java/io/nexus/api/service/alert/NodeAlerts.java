@@ -1,5 +1,6 @@
 package io.nexus.api.service.alert;
 
+import io.nexus.api.cluster.BrokenLink;
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.common.Remedy;
 import io.nexus.api.common.Warning;
@@ -17,7 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the nodes that are down, the stalled disks of all nodes, and this node's wrong clock and expiring certificates.
+ * Finds the nodes that are down, the broken links, the stalled disks of all nodes, and this node's wrong clock and expiring certificates.
  * Heartbeats report a peer's stalled disk.
  *
  * @param warnings this node's warnings
@@ -43,7 +44,11 @@ public record NodeAlerts(ClusterView cluster, Supplier<List<Warning>> warnings, 
                 alerts.add(certificate(name(warning.nodeId()), warning));
             }
         }
-        members(ClusterView.State.DOWN).filter(id -> !stalled.contains(id)).forEach(id -> alerts.add(down(name(id))));
+        members(ClusterView.State.DOWN)
+                .filter(id -> !stalled.contains(id) && !cluster.hasBrokenLinkTo(id))
+                .forEach(id -> alerts.add(down(name(id))));
+        cluster.brokenLinks()
+                .forEach(link -> alerts.add(brokenLink(link, cluster.plan().nodes())));
         return alerts;
     }
 
@@ -65,6 +70,17 @@ public record NodeAlerts(ClusterView cluster, Supplier<List<Warning>> warnings, 
                 .setAdvice(
                         "Start it or repair its network, and restart no other node until it is ready. If it is lost for good,"
                                 + " see \"Replace a failed node\" in docs/operations/membership.md.")
+                .addCommands(Remedy.nexus("doctor").text())
+                .build();
+    }
+
+    static Alert brokenLink(BrokenLink link, List<NodeEntry> nodes) {
+        String ends = link.describeEnds(nodes);
+        return AlertKind.LINK_BROKEN
+                .alert(Severity.WARNING, ends, "The link between nodes " + ends + " is broken")
+                .setAdvice("Both nodes are running, but " + link.describeFailures(nodes)
+                        + ". Repair the network or the firewall between them. Until then, restart no node, because the others"
+                        + " may not form a quorum without it.")
                 .addCommands(Remedy.nexus("doctor").text())
                 .build();
     }

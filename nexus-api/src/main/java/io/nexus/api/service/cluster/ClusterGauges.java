@@ -10,6 +10,7 @@ import io.nexus.api.service.directory.PoolDirectory.PoolUsage;
 import io.nexus.statemachine.model.NodeEntry;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.storage.NodeStore;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -39,6 +40,17 @@ public final class ClusterGauges {
                                 gaugeValue(node.liveness().state()),
                                 "peer",
                                 node.node().name())));
+        meters.family(
+                MetricNames.LINK_BROKEN,
+                samples -> cluster.linkFailures()
+                        .forEach(failure -> samples.add(
+                                1,
+                                "from",
+                                failure.from(),
+                                "to",
+                                failure.to(),
+                                "port",
+                                failure.port().name().toLowerCase(Locale.ROOT))));
         meters.family(
                 MetricNames.HASHRING_POOLS,
                 samples -> poolsByLeader(cluster).forEach((leader, count) -> samples.add(count, "owner", leader)));

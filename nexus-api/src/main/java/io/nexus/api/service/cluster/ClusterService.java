@@ -1,5 +1,6 @@
 package io.nexus.api.service.cluster;
 
+import io.nexus.api.cluster.BrokenLink;
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.cluster.ClusterView.Liveness;
 import io.nexus.api.cluster.ReplicaIntegrity;
@@ -60,6 +61,16 @@ public final class ClusterService {
         this.version = version;
         this.nanoClock = nanoClock;
         this.startNanos = nanoClock.getAsLong();
+    }
+
+    /** Returns the failing calls between running nodes, with node names in place of the ids. */
+    List<BrokenLink.Failure> linkFailures() {
+        List<NodeEntry> nodes = sources.cluster().plan().nodes();
+        return sources.cluster().brokenLinks().stream()
+                .flatMap(link -> link.failures().stream())
+                .map(failure -> new BrokenLink.Failure(
+                        NodeEntry.nameOf(failure.from(), nodes), NodeEntry.nameOf(failure.to(), nodes), failure.port()))
+                .toList();
     }
 
     /** Returns the software version. */

@@ -29,6 +29,7 @@ public final class ClusterObserver {
     /** These warnings describe incidents. The others describe the configuration, or repeat another kind of event. */
     private static final Set<Warning.Kind> INCIDENTS = EnumSet.of(
             Warning.Kind.NO_MAJORITY,
+            Warning.Kind.LINK_BROKEN,
             Warning.Kind.DISK_STALLED,
             Warning.Kind.CLOCK_OFFSET,
             Warning.Kind.PEER_TLS_FAILED,

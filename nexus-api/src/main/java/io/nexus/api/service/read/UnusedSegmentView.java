@@ -2,11 +2,13 @@ package io.nexus.api.service.read;
 
 import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 
+import io.nexus.api.cluster.BrokenLink;
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.statemachine.model.ClusterChanges;
 import io.nexus.statemachine.model.ClusterPlan;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * The view of the cluster from which lookups, watches and backups take the staleness that they report. In this view, an
@@ -52,5 +54,10 @@ public record UnusedSegmentView(ClusterView cluster, PoolDirectory pools) implem
     @Override
     public Liveness liveness(String nodeId) {
         return cluster.liveness(nodeId);
+    }
+
+    @Override
+    public List<BrokenLink> brokenLinks() {
+        return cluster.brokenLinks();
     }
 }

@@ -119,10 +119,11 @@ public final class GrpcServer implements AutoCloseable {
                 new HandshakeFailures(meters, "grpc"));
     }
 
-    /** Makes the health service names {@code ready} and {@code writable} follow the given checks, which must not block. */
-    public void reportReadiness(BooleanSupplier ready, BooleanSupplier writable) {
+    /** Makes the health service names {@code ready}, {@code writable} and {@code connected} follow the given checks, which must not block. */
+    public void reportReadiness(BooleanSupplier ready, BooleanSupplier writable, BooleanSupplier connected) {
         health.follow("ready", ready);
         health.follow("writable", writable);
+        health.follow("connected", connected);
     }
 
     /** Makes the empty health service name, and the name of each service, follow the check, which must not block. */

@@ -13,6 +13,7 @@ const STANDINGS = {
 const SILENT = "does not answer: ";
 /** The kinds of the status's warnings that the alerts cover in more detail. */
 const ALERTED = [
+  "LINK_BROKEN",
   "DISK_STALLED", "POOL_LEARNING", "BNG_REPORTS", "CLOCK_UNCONFIRMED", "LOG_AHEAD", "CREDENTIAL_EXPIRY", "CERTIFICATE_EXPIRY",
   "RADIUS_UPSTREAM_SILENT",
 ];

@@ -13,7 +13,7 @@ final class ObservedClusterTest extends KeptSeats {
     @Test
     void copyThatIsBeingReplaced_hasNoAge() {
         founded();
-        ObservedCluster cluster = new ObservedCluster(self, layout, watch, freshness);
+        ObservedCluster cluster = new ObservedCluster(self, layout, watch, freshness, List::of);
         store.at(SEGMENT, 1, 10);
         freshness.observe(SEGMENT, 1, 10, now);
         groups.installs(SEGMENT);

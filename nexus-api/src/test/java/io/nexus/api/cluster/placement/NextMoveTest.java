@@ -253,7 +253,7 @@ final class NextMoveTest {
     }
 
     private Degradation degraded() {
-        return Degradation.of(sight(), wanted, segment -> false);
+        return Degradation.of(sight(), wanted, segment -> false, node -> false);
     }
 
     private PlacementSnapshot sight() {

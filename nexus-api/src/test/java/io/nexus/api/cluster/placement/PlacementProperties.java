@@ -145,7 +145,8 @@ final class PlacementProperties {
         assertThat(Degradation.of(
                         cluster.sight(),
                         new TargetPlacement(new PlacementSettings(ReplicationFactor.fixed(3), java.time.Duration.ZERO)),
-                        segment -> false))
+                        segment -> false,
+                        node -> false))
                 .as("none is one member short, and the pools that are away are told")
                 .satisfies(degraded -> {
                     assertThat(degraded.segments()).isEmpty();

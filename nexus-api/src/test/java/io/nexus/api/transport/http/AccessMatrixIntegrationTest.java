@@ -55,6 +55,7 @@ class AccessMatrixIntegrationTest {
             "GET /health",
             "GET /ready",
             "GET /writable",
+            "GET /connected",
             "GET /forwarding",
             "GET /",
             "GET /page/{file}",

@@ -276,10 +276,12 @@ final class OpenApiAnswersTest {
         get("/health");
         get("/ready");
         get("/writable");
+        get("/connected");
         get("/forwarding");
         nexus.cluster.notReady.add("not yet");
         get("/forwarding");
         get("/writable");
+        get("/connected");
         get("/ready");
         nexus.cluster.notReady.clear();
         get("/metrics");

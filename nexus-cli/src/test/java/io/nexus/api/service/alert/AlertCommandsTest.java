@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.util.JsonFormat;
+import io.nexus.api.cluster.BrokenLink;
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.common.Warning;
 import io.nexus.api.peer.v1.UpstreamHealth;
@@ -275,6 +276,8 @@ final class AlertCommandsTest {
         NodeAlerts nodes = new NodeAlerts(new LoneNode("n1"), () -> warnings, () -> false);
         List<Alert> alerts = new ArrayList<>(nodes.alerts());
         alerts.add(nodes.down("n2"));
+        alerts.add(NodeAlerts.brokenLink(
+                new BrokenLink(List.of(new BrokenLink.Failure("n1", "n2", BrokenLink.Port.PEER))), List.of()));
         alerts.add(QuorumAlerts.alert(1, List.of("-homes"), List.of("n2")));
         alerts.add(CollisionAlerts.alert(POOL, new CollisionRow(5, "ann", "bob", 1), true));
         alerts.add(CollisionAlerts.count("-homes", 1));

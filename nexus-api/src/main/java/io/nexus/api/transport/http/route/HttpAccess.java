@@ -32,7 +32,8 @@ public final class HttpAccess {
     private static final String ADMISSION_ATTRIBUTE = "nexus.admission";
 
     /** Load balancers probe under any host name. */
-    private static final Set<String> PROBES = Set.of("GET /health", "GET /ready", "GET /writable", "GET /forwarding");
+    private static final Set<String> PROBES =
+            Set.of("GET /health", "GET /ready", "GET /writable", "GET /connected", "GET /forwarding");
 
     private final AccessControl access;
     private final BrowserGuard browsers;

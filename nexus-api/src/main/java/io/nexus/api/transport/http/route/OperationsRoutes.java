@@ -28,7 +28,12 @@ public final class OperationsRoutes {
         // A BNG considers itself partitioned after three failed checks, so /health only says that lookups are served.
         routes.get("/health", this::health);
         routes.get("/ready", this::ready);
-        routes.get("/writable", this::writable);
+        routes.get(
+                "/writable",
+                exchange -> probe(exchange, "writable", cluster.readiness().writeObstacles()));
+        routes.get(
+                "/connected",
+                exchange -> probe(exchange, "connected", cluster.readiness().connectionObstacles()));
         routes.get("/forwarding", this::forwarding);
         routes.get(
                 "/cluster/status",
@@ -52,9 +57,8 @@ public final class OperationsRoutes {
         return hasLeft ? "no longer a member\n" : "starting\n";
     }
 
-    private void writable(Exchange exchange) {
-        List<String> reasons = cluster.readiness().writeObstacles();
-        ObjectNode json = JsonNodeFactory.instance.objectNode().put("writable", reasons.isEmpty());
+    private static void probe(Exchange exchange, String name, List<String> reasons) {
+        ObjectNode json = JsonNodeFactory.instance.objectNode().put(name, reasons.isEmpty());
         reasons.forEach(json.putArray("reasons")::add);
         exchange.json(reasons.isEmpty() ? 200 : 503, json);
     }
