@@ -24,7 +24,12 @@ public interface PeerProgress {
                 PeerReport.Replica replica = report.replicas().get(segment);
                 if (replica != null) {
                     reported.add(new Progress(
-                            report.nodeId(), replica.incarnation(), replica.seq(), replica.intact(), replica.digest()));
+                            report.nodeId(),
+                            replica.incarnation(),
+                            replica.seq(),
+                            replica.intact(),
+                            replica.digest(),
+                            replica.logIndex()));
                 }
             }
             return reported;
@@ -36,15 +41,17 @@ public interface PeerProgress {
      *
      * @param live false while the replica is suspect or being replaced
      * @param digest the digest at {@code seq}, or null if the node reported none
+     * @param logIndex the last log entry that a voting replica has applied, or 0 if the node reported none
      */
     record Progress(
             String nodeId,
             int incarnation,
             long seq,
             boolean live,
-            @Nullable Digest digest) {
+            @Nullable Digest digest,
+            long logIndex) {
         public Progress(String nodeId, int incarnation, long seq, boolean live) {
-            this(nodeId, incarnation, seq, live, null);
+            this(nodeId, incarnation, seq, live, null, 0);
         }
     }
 }

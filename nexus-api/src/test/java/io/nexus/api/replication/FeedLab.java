@@ -188,7 +188,12 @@ public final class FeedLab {
                 Position position = node.store.segment(segment).position();
                 if (!id.equals(self) && !down.contains(id) && position != null) {
                     heard.add(new PeerProgress.Progress(
-                            id, position.incarnation(), position.seq(), !node.suspect(), position.digest()));
+                            id,
+                            position.incarnation(),
+                            position.seq(),
+                            !node.suspect(),
+                            position.digest(),
+                            position.index()));
                 }
             });
             return heard;

@@ -5,14 +5,17 @@ import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.replication.PeerProgress;
 import io.nexus.api.replication.source.FeedHub;
 import io.nexus.crdt.Digest;
+import io.nexus.crdt.Position;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the digests of local replicas with those that peers report in their heartbeats. Two digests are comparable
- * only at the same seq of the same incarnation. Thread-safe and non-blocking.
+ * Compares the local replicas with those that peers report in their heartbeats. Two replicas of one incarnation have diverged if
+ * their digests differ at the same seq. They have also diverged if one has a lower seq although it has applied at least as many
+ * log entries: it has skipped a change, or the other has made one too many. In an idle segment, such replicas never reach a seq at
+ * which their digests differ. Thread-safe and non-blocking.
  */
 final class DigestComparison {
     private final FeedHub hub;
@@ -27,16 +30,16 @@ final class DigestComparison {
         this.groups = groups;
     }
 
-    /** Returns a peer whose digest of the segment differs from the local one at the same position, if one is known. */
+    /** Returns a peer whose replica of the segment has diverged from the local one, if one is known. */
     Optional<PeerProgress.Progress> findDivergentPeer(int segment) {
         return progress.of(segment).stream()
-                .filter(peer -> differs(segment, peer))
+                .filter(peer -> peer.live() && compare(segment, peer) == Result.DIFFERENT)
                 .findFirst();
     }
 
     /**
      * Decides whether the local replica is the wrong one when two replicas differ although each matches its own
-     * position. The voting replicas with a comparable digest vote, and the minority is wrong, together with the read
+     * position. The voting replicas that can be compared vote, and the minority is wrong, together with the read
      * replicas that agree with it. In a tie, the side without the leader is wrong.
      */
     boolean isOutvoted(int segment) {
@@ -47,13 +50,11 @@ final class DigestComparison {
         List<String> disagreeing = new ArrayList<>();
         int agreeing = 1;
         for (PeerProgress.Progress peer : others) {
-            Digest localDigest = hub.digestAt(segment, peer.incarnation(), peer.seq());
-            if (localDigest != null && peer.digest() != null) {
-                if (localDigest.equals(peer.digest())) {
-                    agreeing++;
-                } else {
-                    disagreeing.add(peer.nodeId());
-                }
+            Result result = compare(segment, peer);
+            if (result == Result.EQUAL) {
+                agreeing++;
+            } else if (result == Result.DIFFERENT) {
+                disagreeing.add(peer.nodeId());
             }
         }
         agreeing -= voters.contains(cluster.selfId()) ? 0 : 1;
@@ -62,9 +63,30 @@ final class DigestComparison {
                 || (disagreeing.size() == agreeing && leader != null && disagreeing.contains(leader));
     }
 
-    private boolean differs(int segment, PeerProgress.Progress peer) {
+    private enum Result {
+        EQUAL,
+        DIFFERENT,
+        UNKNOWN
+    }
+
+    private Result compare(int segment, PeerProgress.Progress peer) {
+        if (contradictsLog(hub.position(segment), peer)) {
+            return Result.DIFFERENT;
+        }
         Digest localDigest = hub.digestAt(segment, peer.incarnation(), peer.seq());
-        return peer.live() && localDigest != null && peer.digest() != null && !localDigest.equals(peer.digest());
+        if (localDigest == null || peer.digest() == null) {
+            return Result.UNKNOWN;
+        }
+        return localDigest.equals(peer.digest()) ? Result.EQUAL : Result.DIFFERENT;
+    }
+
+    private static boolean contradictsLog(@Nullable Position local, PeerProgress.Progress peer) {
+        return local != null
+                && local.incarnation() == peer.incarnation()
+                && peer.live()
+                && peer.logIndex() > 0
+                && ((local.seq() < peer.seq() && local.index() >= peer.logIndex())
+                        || (local.seq() > peer.seq() && local.index() <= peer.logIndex()));
     }
 
     private List<String> voters(int segment) {

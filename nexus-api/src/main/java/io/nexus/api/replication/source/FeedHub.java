@@ -83,6 +83,11 @@ public final class FeedHub implements FeedListener {
         corruptionListener.onCorruption(segment);
     }
 
+    /** Returns the position of the local replica, or null if it has no rows yet. */
+    public @Nullable Position position(int stream) {
+        return store.segment(stream).position();
+    }
+
     /**
      * Returns the digest that the local replica had at this position, or null if it never was there or no longer
      * remembers.

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.replication.FeedLab;
 import io.nexus.api.replication.FeedNode;
+import io.nexus.crdt.Step;
 import io.nexus.statemachine.storage.InMemoryNodeStore;
 import io.nexus.statemachine.storage.Recount;
 import io.nexus.statemachine.storage.SegmentStore;
@@ -89,6 +90,26 @@ class ScrubberTest {
         follower.applyQuietly(1, "other");
         assertThat(differences(owner)).as("where it was is no longer known").isFalse();
         assertThat(wrong(follower)).isFalse();
+    }
+
+    @Test
+    void voterWithTheSameLogIndexAndALowerSeq_isTheWrongOne_butOneThatLagsIsNot() {
+        FeedNode a = lab.member("a");
+        FeedNode b = lab.member("b");
+        FeedNode c = lab.member("c");
+        Step first = a.apply(1, "one");
+        c.replicate(first);
+        b.replicate(first);
+        Step second = a.apply(2, "two");
+        b.replicate(second);
+        assertThat(List.of(a, b, c)).noneMatch(this::differences);
+
+        c.store.segment(FeedLab.STREAM).advance(1, second.after().index(), 0);
+
+        assertThat(List.of(a, b, c))
+                .allMatch(this::differences)
+                .filteredOn(this::wrong)
+                .containsExactly(c);
     }
 
     @Test
