@@ -14,10 +14,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +35,7 @@ public final class Lab implements AutoCloseable {
     private final @Nullable LocalSecurity security;
     private final List<LabNode> hosts = new ArrayList<>();
     private final List<LabNode> nodes;
+    private final Set<Set<Integer>> brokenLinks = new HashSet<>();
 
     /**
      * How a lab is set up.
@@ -243,13 +246,30 @@ public final class Lab implements AutoCloseable {
 
     /** @param shape of the network between the {@link #nodes}, by their places; the other hosts are not touched */
     public void shape(Shape shape) {
-        network.shape(
-                shape.among(hosts.size(), nodes.stream().map(LabNode::number).toList()));
+        shapeHosts(shape.among(hosts.size(), nodes.stream().map(LabNode::number).toList()));
+    }
+
+    private void shapeHosts(Shape shape) {
+        network.shape(shape);
+        brokenLinks.clear();
+        for (int from = 0; from < hosts.size(); from++) {
+            for (int to = 0; to < hosts.size(); to++) {
+                if (from != to && shape.link(from, to).isCut()) {
+                    brokenLinks.add(Set.of(from, to));
+                }
+            }
+        }
+    }
+
+    /** Returns whether two nodes can call each other in both directions and on both ports. */
+    public boolean areLinked(LabNode a, LabNode b) {
+        return a == b || !brokenLinks.contains(Set.of(a.number(), b.number()));
     }
 
     /** Drops the packets that one node sends to a port of another, until the network is shaped or healed. */
     public void dropPackets(LabNode from, LabNode to, Port port) {
         network.dropPackets(from.number(), to.number(), port);
+        brokenLinks.add(Set.of(from.number(), to.number()));
     }
 
     /** The network of a lab that was created {@link #withHostNames}. */
@@ -258,7 +278,7 @@ public final class Lab implements AutoCloseable {
     }
 
     public void healNetwork() {
-        network.shape(Shape.clear(hosts.size()));
+        shapeHosts(Shape.clear(hosts.size()));
     }
 
     /**

@@ -213,6 +213,7 @@ final class Nemesis implements AutoCloseable {
         LabNode victim = victim(faults);
         Scene injected = faults.size() > 1 && lab.size() >= 5 ? scene.sparingVotersBeside(victim) : scene;
         String name = Report.name(faults);
+        ServiceProbe service = cutsLinksOnly(faults) ? new ServiceProbe(lab) : null;
         report.begin(name, victim.name());
         load.pauses().watch();
         long now = System.nanoTime();
@@ -224,6 +225,9 @@ final class Nemesis implements AutoCloseable {
         load.pauses().mark();
         Duration limit = limit(faults);
         boolean resumed = Scene.await(limit, () -> load.pauses().firstMillis() > 0);
+        if (service != null) {
+            service.awaitService().forEach(problem -> report.violation("during " + name + ", " + problem));
+        }
         int hold = faults.stream().mapToInt(Fault::holdMillis).max().orElse(0);
         scene.letLoadRun(hold + (hold == 0 ? 0 : random.nextInt(hold)));
         if (faults.stream().allMatch(fault -> fault.layer() == Fault.Layer.NETWORK)) {
@@ -247,6 +251,11 @@ final class Nemesis implements AutoCloseable {
         scene.letLoadRun(1000);
         report.end(name, load.pauses().longestMillis(), resumed, limit);
         usages.sample(lab);
+    }
+
+    private static boolean cutsLinksOnly(List<Fault> faults) {
+        return faults.stream()
+                .allMatch(fault -> fault.layer() == Fault.Layer.NETWORK && !fault.has(Fault.Trait.DEGRADES_ALL_LINKS));
     }
 
     /** The last fault's outage stays open until the replicas have caught up. */

@@ -31,6 +31,7 @@ class NemesisSystemTest {
             "stalled disk of a leader",
             "kill -9",
             "pause",
+            "partition: bridge",
             "disk full",
             "a node joins, one leaves");
 

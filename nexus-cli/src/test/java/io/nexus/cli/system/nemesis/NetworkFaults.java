@@ -1,6 +1,7 @@
 package io.nexus.cli.system.nemesis;
 
 import io.nexus.cli.system.lab.LabNode;
+import io.nexus.cli.system.lab.Port;
 import io.nexus.cli.system.lab.Shape;
 import io.nexus.cli.system.lab.Shape.Link;
 import io.nexus.cli.system.nemesis.Fault.Layer;
@@ -35,6 +36,16 @@ final class NetworkFaults {
                 fault("partition: half", 4, RESUME, NetworkFaults::half),
                 fault("partition: bridge", 3, RESUME_ONE_WAY, NetworkFaults::bridge),
                 fault("partition: majority ring", 5, RESUME_ONE_WAY, (nodes, victim) -> Shape.ring(nodes)),
+                new Fault(
+                        "partition: one port in one direction",
+                        Layer.NETWORK,
+                        Reach.ONE,
+                        Set.of(),
+                        3,
+                        HOLD,
+                        RESUME_ONE_WAY,
+                        NetworkFaults::blockPort,
+                        (scene, victim) -> scene.lab().healNetwork()),
                 fault("one-way: hears nobody", 2, RESUME_ONE_WAY, Shape::deaf),
                 fault("one-way: heard by nobody", 2, RESUME_ONE_WAY, Shape::mute),
                 fault("20 % loss, 200 ms delay", 2, RESUME_LOSSY, (nodes, victim) -> lossy(nodes))
@@ -48,6 +59,17 @@ final class NetworkFaults {
     /** The victim is beside the bridge, so that a quorum remains if a second fault stops the victim. */
     private static Shape bridge(int nodes, int victim) {
         return Shape.bridge(nodes, (victim + 1) % nodes);
+    }
+
+    /** Breaks what a leader on the victim needs: a node cannot forward to it, or it cannot replicate to that node. */
+    private static void blockPort(Scene scene, LabNode victim) {
+        LabNode other =
+                scene.others(victim).get(scene.random().nextInt(scene.lab().size() - 1));
+        if (scene.random().nextBoolean()) {
+            scene.lab().dropPackets(other, victim, Port.PEER);
+        } else {
+            scene.lab().dropPackets(victim, other, Port.RAFT);
+        }
     }
 
     private static Shape half(int nodes, int victim) {

@@ -51,7 +51,7 @@ final class ProxyLoad {
     }
 
     /** Returns this process's address in the lab's network. */
-    private static InetAddress ownAddress(LabNode node) throws IOException {
+    static InetAddress ownAddress(LabNode node) throws IOException {
         try (DatagramSocket probe = new DatagramSocket()) {
             probe.connect(node.radiusAuthAddress());
             return probe.getLocalAddress();

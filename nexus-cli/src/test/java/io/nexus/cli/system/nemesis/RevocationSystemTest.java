@@ -172,6 +172,15 @@ class RevocationSystemTest {
                 lab.dropPackets(other, victim, Port.PEER);
                 lab.dropPackets(other, victim, Port.RAFT);
             }
+            // The victim would hand over to a node whose links to the others are intact. The meta group does not use
+            // this route.
+            LabNode metaLeader = others().stream()
+                    .filter(node -> leads(node, META_SEGMENT))
+                    .findFirst()
+                    .orElseThrow();
+            others().stream()
+                    .filter(node -> node != metaLeader)
+                    .forEach(node -> lab.dropPackets(node, metaLeader, Port.RAFT));
 
             assertThat(revoke()).containsExactly(victim.name());
 

@@ -6,6 +6,7 @@ import io.nexus.api.v1.CreatePoolRequest;
 import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.api.v1.ReleaseRequest;
+import io.nexus.cli.system.lab.Lab;
 import io.nexus.cli.system.lab.LabNode;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,7 +37,7 @@ final class SegmentProbe implements AutoCloseable {
      * @param timeout of a call; a call that hangs hides for this long that its segment has resumed
      */
     SegmentProbe(Scene scene, List<LabNode> nodes, Duration timeout) {
-        Map<Integer, String> pools = poolsBySegment(scene);
+        Map<Integer, String> pools = poolsBySegment(scene.lab());
         this.client =
                 scene.load().client(nodes.stream().map(LabNode::grpcAddress).toList(), timeout);
         String run = "probe-" + scene.report().steps() + "-";
@@ -55,8 +56,8 @@ final class SegmentProbe implements AutoCloseable {
     }
 
     /** Creates pools until every segment has one. Later probes reuse them. */
-    private static Map<Integer, String> poolsBySegment(Scene scene) {
-        try (NexusClient admin = scene.client()) {
+    static Map<Integer, String> poolsBySegment(Lab lab) {
+        try (NexusClient admin = lab.adminClient(lab.servers(), Duration.ofSeconds(20))) {
             int segments = admin.status().join().getSegmentsCount() - 1; // without the meta group
             List<Pool> existing = admin.listPools("").join().getPoolsList().stream()
                     .filter(pool -> pool.getSpec().getId().startsWith(POOL_PREFIX))
