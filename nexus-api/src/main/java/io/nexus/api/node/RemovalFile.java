@@ -2,10 +2,13 @@ package io.nexus.api.node;
 
 import io.nexus.api.cluster.identity.DataDirectoryException;
 import io.nexus.api.common.DurableFile;
+import io.nexus.api.common.FileContent;
+import io.nexus.api.common.UnreadableFileException;
 import io.nexus.statemachine.codec.ChangesCodec;
 import io.nexus.statemachine.model.ClusterChanges;
 import io.nexus.statemachine.model.NodeStanding;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,10 +33,12 @@ final class RemovalFile {
         this.file = file;
         try {
             saved = Files.exists(file)
-                    ? ChangesCodec.decode(ByteBuffer.wrap(Files.readAllBytes(file)))
+                    ? ChangesCodec.decode(ByteBuffer.wrap(FileContent.read(file)))
                     : ClusterChanges.NONE;
-        } catch (IOException | RuntimeException e) {
+        } catch (UnreadableFileException | RuntimeException e) {
             throw new DataDirectoryException(file + " cannot be read: " + e + ". Check the disk, and delete the file.");
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read " + file, e);
         }
     }
 

@@ -5,6 +5,8 @@ import io.nexus.api.cluster.identity.DataDirectory;
 import io.nexus.api.cluster.identity.DataDirectoryException;
 import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.common.DurableFile;
+import io.nexus.api.common.FileContent;
+import io.nexus.api.common.UnreadableFileException;
 import io.nexus.api.common.concurrent.ShutdownSequence;
 import io.nexus.api.consensus.FatalHandler;
 import io.nexus.api.replication.records.RecordSalvage;
@@ -61,7 +63,7 @@ final class StoreOpener {
         if (CorruptStoreReader.isCorruption(failure)) {
             LOG.atError()
                     .log(
-                            "A table file is corrupt. Start the node again, which then tries to repair it. {}",
+                            "A file of a store is corrupt. Start the node again, which then tries to repair it. {}",
                             SEE_MANUAL);
             try {
                 Files.write(directory.verificationRequest(), new byte[0]);
@@ -72,6 +74,7 @@ final class StoreOpener {
     }
 
     RocksNodeStore openSegments() throws IOException {
+        deleteUnreadableDatabaseId(directory.store());
         RocksNodeStore store = null;
         try {
             store = openSegments(directory.store());
@@ -132,6 +135,7 @@ final class StoreOpener {
     }
 
     RocksRecordStore openRecords() throws IOException {
+        deleteUnreadableDatabaseId(directory.records());
         RocksRecordStore store = null;
         try {
             store = openRecords(directory.records());
@@ -163,6 +167,22 @@ final class StoreOpener {
         RecordSalvage.markPending(directory.records());
         Path copy = copies.setAside(directory.records());
         LOG.atError().log("{} The node moved it to {}, and fetches the records from its peers", fault, copy);
+    }
+
+    /**
+     * RocksDB writes its file {@code IDENTITY} again if that is damaged or missing, but cannot open a store at all if the file is
+     * unreadable. The file holds no data, so the store need not be replaced for it.
+     */
+    private static void deleteUnreadableDatabaseId(Path store) throws IOException {
+        Path file = store.resolve("IDENTITY");
+        try {
+            if (Files.isReadable(file)) {
+                FileContent.read(file);
+            }
+        } catch (UnreadableFileException e) {
+            LOG.atWarn().log("{} is unreadable ({}), so RocksDB writes it again. Check the disk.", file, e.getMessage());
+            Files.delete(file);
+        }
     }
 
     private boolean hasPeers() {

@@ -29,11 +29,11 @@ public final class CorruptStoreReader implements AutoCloseable {
     private static final int OPEN_FILES_MAX = 512;
 
     /**
-     * Matches a failed read of an open table file, such as {@code While pread offset 0 len 4096: store/000012.sst: Input/output
+     * Matches a failed read of an open file, such as {@code While pread offset 0 len 4096: store/000012.sst: Input/output
      * error}. A disk reports a bad sector in this way, and ZFS and Btrfs a wrong checksum. RocksDB does not pass on the errno,
      * and its text depends on the locale.
      */
-    private static final Pattern FAILED_TABLE_READ = Pattern.compile("While (pread|prefetching) offset .*\\.sst: ");
+    private static final Pattern FAILED_READ = Pattern.compile("While (pread|prefetching|reading file sequentially)\\b");
 
     private final NativeResources natives = new NativeResources("the corrupt store");
     private final List<ColumnFamilyHandle> handles = new ArrayList<>();
@@ -53,7 +53,7 @@ public final class CorruptStoreReader implements AutoCloseable {
                 Status status = rocks.getStatus();
                 return status.getCode() == Status.Code.Corruption
                         || (status.getCode() == Status.Code.IOError
-                                && FAILED_TABLE_READ
+                                && FAILED_READ
                                         .matcher(String.valueOf(status.getState()))
                                         .find());
             }

@@ -19,6 +19,9 @@ final class CorruptStoreReaderTest {
     @CsvSource({
         "While pread offset 0 len 4096: store/000012.sst: Input/output error, true",
         "While pread offset 0 len 4096: store/000012.sst: Eingabe-/Ausgabefehler, true",
+        "While reading file sequentially: store/MANIFEST-000017: Input/output error, true",
+        "While opening a file for sequentially reading: store/000016.log: Permission denied, false",
+        "While opening a file for sequentially reading: store/CURRENT: Transport endpoint is not connected, false",
         "While open a file for random read: store/000012.sst: Permission denied, false",
         "While appending to file: store/000012.sst: No space left on device, false",
         "While fdatasync: store/000012.sst: Input/output error, false"

@@ -11,6 +11,7 @@ import io.nexus.statemachine.model.Invariant;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +23,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.zip.CRC32C;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Detects that a node's disk was rolled back to an earlier copy. A rolled-back replica has lost Raft votes and log
@@ -48,6 +51,7 @@ import java.util.zip.CRC32C;
  * <p>Thread-safe. Only {@link #open} and {@link #advance} block on disk.
  */
 public final class DiskMarks {
+    private static final Logger LOG = LoggerFactory.getLogger(DiskMarks.class);
     private static final int BLOCK_BYTES = 4096;
     private static final int HEADER_BYTES = 2 * Integer.BYTES;
     /** The number of runs kept. A peer's mark from an earlier run can no longer be checked. */
@@ -77,7 +81,7 @@ public final class DiskMarks {
     /**
      * Reads the file, which need not exist.
      *
-     * @throws UncheckedIOException if the disk fails
+     * @throws UncheckedIOException if the file cannot be opened
      */
     public static DiskMarks open(Path file, String nodeId) {
         try {
@@ -182,13 +186,25 @@ public final class DiskMarks {
     private static KeptMarks read(Path file) throws IOException {
         KeptMarks newest = KeptMarks.getDefaultInstance();
         if (Files.exists(file)) {
-            ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
-            for (int offset = 0; offset + BLOCK_BYTES <= bytes.capacity(); offset += BLOCK_BYTES) {
-                KeptMarks found = decode(bytes.slice(offset, BLOCK_BYTES)).orElse(newest);
-                newest = found.getVersion() > newest.getVersion() ? found : newest;
+            try (FileChannel channel = FileChannel.open(file, READ)) {
+                for (int offset = 0; offset < 2 * BLOCK_BYTES; offset += BLOCK_BYTES) {
+                    KeptMarks found = readBlock(file, channel, offset).orElse(newest);
+                    newest = found.getVersion() > newest.getVersion() ? found : newest;
+                }
             }
         }
         return newest;
+    }
+
+    /** An unreadable block counts as a damaged one. Each block has its own read, so that the other one remains usable. */
+    private static Optional<KeptMarks> readBlock(Path file, FileChannel channel, int offset) {
+        try {
+            byte[] block = Channels.newInputStream(channel.position(offset)).readNBytes(BLOCK_BYTES);
+            return block.length == BLOCK_BYTES ? decode(ByteBuffer.wrap(block)) : Optional.empty();
+        } catch (IOException e) {
+            LOG.atWarn().log("The block at byte {} of {} is unreadable ({}). Check the disk.", offset, file, e.getMessage());
+            return Optional.empty();
+        }
     }
 
     /** Returns empty for a block that was never written or was only partly written. */

@@ -1,6 +1,8 @@
 package io.nexus.api.cluster.identity;
 
 import io.nexus.api.common.DurableFile;
+import io.nexus.api.common.FileContent;
+import io.nexus.api.common.UnreadableFileException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -39,10 +41,19 @@ public final class FormerMembership {
         try {
             if (Files.exists(file)) {
                 state = new State(
-                        new String(Files.readAllBytes(file), StandardCharsets.UTF_8), nanos.getAsLong(), true);
+                        readReason(file), nanos.getAsLong(), true);
             }
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot read " + file, e);
+        }
+    }
+
+    /** The existence of the file is the state, so an unreadable file loses only the explanation. */
+    private static String readReason(Path file) throws IOException {
+        try {
+            return new String(FileContent.read(file), StandardCharsets.UTF_8);
+        } catch (UnreadableFileException e) {
+            return "this node is no longer a member of its cluster (the explanation in " + file + " is unreadable)";
         }
     }
 

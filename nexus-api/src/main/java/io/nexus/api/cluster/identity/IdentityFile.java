@@ -5,9 +5,10 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import io.nexus.api.common.DurableFile;
+import io.nexus.api.common.FileContent;
+import io.nexus.api.common.UnreadableFileException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -28,18 +29,23 @@ public final class IdentityFile {
 
     public Optional<StoredIdentity> read() {
         try {
-            return Optional.of(json.readValue(Files.readAllBytes(path), StoredIdentity.class));
+            return Optional.of(json.readValue(FileContent.read(path), StoredIdentity.class));
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (JacksonException e) {
-            throw new DataDirectoryException(
-                    path + " cannot be read: " + e.getOriginalMessage()
-                            + ". Restore it from a backup, or empty the data"
-                            + " directory and start again as a new node.",
-                    e);
+            throw damaged(e.getOriginalMessage(), e);
+        } catch (UnreadableFileException e) {
+            throw damaged(String.valueOf(e.getMessage()), e);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read " + path, e);
         }
+    }
+
+    private DataDirectoryException damaged(String fault, IOException cause) {
+        return new DataDirectoryException(
+                path + " cannot be read: " + fault + ". Restore it from a backup, or empty the data"
+                        + " directory and start again as a new node.",
+                cause);
     }
 
     /** Returns once the content is durable. */

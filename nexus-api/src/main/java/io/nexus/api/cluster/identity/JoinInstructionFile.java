@@ -1,7 +1,10 @@
 package io.nexus.api.cluster.identity;
 
+import io.nexus.api.common.FileContent;
+import io.nexus.api.common.UnreadableFileException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -38,12 +41,18 @@ public final class JoinInstructionFile {
         }
     }
 
+    /** @throws DataDirectoryException if the file is unreadable, because the node must not start without the instruction */
     public Optional<JoinInstruction> read() {
         try {
-            List<String> lines = Files.readAllLines(path);
+            List<String> lines = new String(FileContent.read(path), StandardCharsets.UTF_8).lines().toList();
             return lines.size() < 2 ? Optional.empty() : Optional.of(new JoinInstruction(lines.get(0), lines.get(1)));
         } catch (NoSuchFileException e) {
             return Optional.empty();
+        } catch (UnreadableFileException e) {
+            throw new DataDirectoryException(
+                    path + " cannot be read: " + e.getMessage()
+                            + ". Check the disk, delete the file, and run `nexus join` again before you start the node.",
+                    e);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read " + path, e);
         }

@@ -1,6 +1,8 @@
 package io.nexus.api.raft.log;
 
 import io.nexus.api.common.DurableFile;
+import io.nexus.api.common.FileContent;
+import io.nexus.api.common.UnreadableFileException;
 import io.nexus.statemachine.ratis.GroupIds;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,6 +16,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.util.ProtoUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,6 +25,9 @@ import org.slf4j.LoggerFactory;
 public record RaftGroupDirectory(Path root, UUID clusterId) {
     private static final Logger LOG = LoggerFactory.getLogger(RaftGroupDirectory.class);
     private static final String CONFIGURATION_FILE = "raft-meta.conf";
+    private static final String REPLACE_NODE = "Check the disk. This node must not vote again without that file. Empty its"
+            + " data directory and start it, and it will join the cluster as a new node. If it has the only replica of any"
+            + " segment, first read \"Other damaged files\" in docs/operations/troubleshooting.md.";
     /**
      * The log index of the saved initial configuration. It is below every real index, so the configuration survives a
      * truncation of the first entries. It is not -1, which Ratis treats as "no configuration".
@@ -92,8 +98,15 @@ public record RaftGroupDirectory(Path root, UUID clusterId) {
         if (!Files.exists(file)) {
             return false;
         }
-        RaftConfigurationProto members =
-                LogEntryProto.parseFrom(Files.readAllBytes(file)).getConfigurationEntry();
+        RaftConfigurationProto members;
+        try {
+            members = LogEntryProto.parseFrom(FileContent.read(file)).getConfigurationEntry();
+        } catch (InvalidProtocolBufferException | UnreadableFileException e) {
+            throw new IOException(
+                    "The Raft configuration of segment " + GroupIds.segment(group) + " is lost: " + file + " is damaged ("
+                            + e.getMessage() + "). " + REPLACE_NODE,
+                    e);
+        }
         return members.getOldPeersCount() == 0
                 && members.getPeersCount() == 1
                 && members.getPeers(0).getId().toStringUtf8().equals(nodeId);
@@ -108,8 +121,7 @@ public record RaftGroupDirectory(Path root, UUID clusterId) {
         Path file = RaftMeta.pathIn(group);
         if (Files.exists(file) && RaftMeta.read(file) == null) {
             throw new IOException("The term and vote of segment " + GroupIds.segment(id(group)) + " are lost: " + file
-                    + " is damaged or empty, which a full or failing disk can cause. This node must not vote"
-                    + " again. Empty its data directory and start it, and it will join the cluster as a new node.");
+                    + " is damaged or empty, or a read of it fails, which a full or failing disk can cause. " + REPLACE_NODE);
         }
     }
 

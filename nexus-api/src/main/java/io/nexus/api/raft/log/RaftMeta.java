@@ -1,9 +1,9 @@
 package io.nexus.api.raft.log;
 
+import io.nexus.api.common.FileContent;
+import io.nexus.api.common.UnreadableFileException;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.Reader;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Properties;
 import org.jspecify.annotations.Nullable;
@@ -22,15 +22,15 @@ public record RaftMeta(long term, String votedFor) {
         return group.resolve("current").resolve("raft-meta");
     }
 
-    /** Reads the file, or returns null if it is empty or malformed. Blocks on disk. */
+    /** Reads the file, or returns null if it is empty, malformed or unreadable. Blocks on disk. */
     public static @Nullable RaftMeta read(Path file) throws IOException {
         Properties properties = new Properties();
-        try (Reader reader = Files.newBufferedReader(file, StandardCharsets.ISO_8859_1)) {
-            properties.load(reader);
+        try {
+            properties.load(new ByteArrayInputStream(FileContent.read(file)));
             String votedFor = properties.getProperty(VOTED_FOR);
             long term = Long.parseLong(properties.getProperty(TERM, ""));
             return votedFor == null ? null : new RaftMeta(term, votedFor);
-        } catch (IllegalArgumentException malformed) {
+        } catch (IllegalArgumentException | UnreadableFileException damaged) {
             return null;
         }
     }

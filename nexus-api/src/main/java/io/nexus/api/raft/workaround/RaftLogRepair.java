@@ -1,6 +1,8 @@
 package io.nexus.api.raft.workaround;
 
 import io.nexus.api.common.DurableFile;
+import io.nexus.api.common.FileContent;
+import io.nexus.api.common.UnreadableFileException;
 import io.nexus.api.raft.log.LogFileScan;
 import io.nexus.api.raft.log.LogFileScan.Tail;
 import io.nexus.statemachine.ratis.StoreAheadFlag;
@@ -24,7 +26,7 @@ import org.slf4j.LoggerFactory;
  *   <caption>The states of a log, in the order in which they are handled</caption>
  *   <tr><th>State<th>Ratis alone<th>Here
  *   <tr><td>A power failure tore the last append<td>Never starts again<td>The open file is cut before the torn entry
- *   <tr><td>Any other damage, or a torn entry that the store has applied<td>Stops, or silently drops entries
+ *   <tr><td>Any other damage, a failed read, or a torn entry that the store has applied<td>Stops, or silently drops entries
  *       <td>The node refuses to start and says what to do
  *   <tr><td>The process ended before its last append was synced<td>Acknowledges the entries from the page cache
  *       <td>The open file is written and synced again
@@ -127,7 +129,7 @@ public final class RaftLogRepair {
 
     /** Ratis syncs a file before it closes it, so a closed file cannot be torn. */
     private LogFile checkClosed(Path path, long start, long end) throws IOException {
-        byte[] bytes = Files.readAllBytes(path);
+        byte[] bytes = read(path, start, false);
         LogFileScan scan = LogFileScan.of(bytes, end - start + 1);
         long last = bytes.length == 0 ? end : start + scan.entries() - 1; // Ratis deletes an empty file
         LogFile file = new LogFile(path, start, last, scan.length(), false, last < end);
@@ -138,7 +140,7 @@ public final class RaftLogRepair {
     }
 
     private LogFile repairOpen(Path path, long start) throws IOException {
-        byte[] bytes = Files.readAllBytes(path);
+        byte[] bytes = read(path, start, true);
         LogFileScan scan = LogFileScan.of(bytes, Long.MAX_VALUE);
         LogFile file = new LogFile(path, start, start + scan.entries() - 1, scan.length(), true, false);
         boolean applied = file.end < syncedIndex;
@@ -162,6 +164,20 @@ public final class RaftLogRepair {
                     .log("Removed a torn append from the end of a Raft log");
         }
         return file;
+    }
+
+    /** An unreadable part may hold acknowledged entries, so it never counts as a torn append or as the end of the log. */
+    private byte[] read(Path path, long start, boolean open) throws IOException {
+        try {
+            return FileContent.read(path);
+        } catch (UnreadableFileException e) {
+            byte[] readable = e.readablePart();
+            LogFileScan scan = LogFileScan.of(readable, Long.MAX_VALUE);
+            int length = Math.min(scan.length(), readable.length); // even the header may be unreadable
+            throw damaged(
+                    new LogFile(path, start, start + scan.entries() - 1, length, open, false),
+                    "the rest of the file is unreadable (" + e.getMessage() + ")");
+        }
     }
 
     /** Also sets the marker, because the operator may cut the log. */

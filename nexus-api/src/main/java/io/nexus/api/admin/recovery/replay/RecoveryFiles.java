@@ -1,6 +1,9 @@
 package io.nexus.api.admin.recovery.replay;
 
+import io.nexus.api.cluster.identity.DataDirectoryException;
 import io.nexus.api.common.DurableFile;
+import io.nexus.api.common.FileContent;
+import io.nexus.api.common.UnreadableFileException;
 import io.nexus.statemachine.codec.IncarnationCodec;
 import io.nexus.statemachine.model.Incarnation;
 import java.io.IOException;
@@ -9,7 +12,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -41,17 +43,19 @@ public final class RecoveryFiles {
         this.groupsFile = directory.resolve("groups");
         try {
             acceptedMeta = Files.exists(metaFile)
-                    ? IncarnationCodec.decode(ByteBuffer.wrap(Files.readAllBytes(metaFile)))
+                    ? IncarnationCodec.decode(ByteBuffer.wrap(FileContent.read(metaFile)))
                     : null;
-            for (String line : Files.exists(groupsFile) ? Files.readAllLines(groupsFile) : List.<String>of()) {
+            String groups = Files.exists(groupsFile) ? new String(FileContent.read(groupsFile), StandardCharsets.UTF_8) : "";
+            for (String line : groups.lines().toList()) {
                 String[] words = line.split(" ", 0);
                 createdGroups.put(Integer.parseInt(words[0]), Integer.parseInt(words[1]));
             }
+        } catch (UnreadableFileException | RuntimeException e) {
+            throw new DataDirectoryException(
+                    directory + " is corrupt (" + e
+                            + "). Check the disk. Replace this node, as described in docs/operations/membership.md.");
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot read " + directory, e);
-        } catch (RuntimeException e) {
-            throw new IllegalStateException(
-                    directory + " is corrupt. Replace this node, as described in docs/operations/membership.md.", e);
         }
     }
 
