@@ -50,12 +50,7 @@ final class LeaseSourceSelector {
             LoginOptions options,
             CallContext context) {
         String space = options.space();
-        List<RadiusAttribute> named = new ArrayList<>();
-        for (RadiusAttribute attribute : RadiusAttribute.values()) {
-            if (!options.isStaticOnly() && !namedPool(packet, attribute).isEmpty()) {
-                named.add(attribute);
-            }
-        }
+        List<RadiusAttribute> named = withNamedPool(packet, options);
         List<CompletableFuture<LeaseSource>> candidates = new ArrayList<>();
         for (RadiusAttribute attribute : named) {
             String id = namedPool(packet, attribute);
@@ -80,6 +75,22 @@ final class LeaseSourceSelector {
                     withStatics(packet, options.isStaticOnly() ? Map.of() : first, staticSpace, context);
             return routes.addTo(selected, packet, options.netmask(), staticSpace, context);
         });
+    }
+
+    /** Returns whether the reply names a pool that the local catalogue lacks, and that {@link #select} leaves to the BNG. */
+    boolean namesUnknownPool(RadiusPacket packet, LoginOptions options, CallContext context) {
+        return withNamedPool(packet, options).stream()
+                .anyMatch(attribute -> !leases.isKnown(namedPool(packet, attribute), context));
+    }
+
+    private static List<RadiusAttribute> withNamedPool(RadiusPacket packet, LoginOptions options) {
+        List<RadiusAttribute> named = new ArrayList<>();
+        for (RadiusAttribute attribute : RadiusAttribute.values()) {
+            if (!options.isStaticOnly() && !namedPool(packet, attribute).isEmpty()) {
+                named.add(attribute);
+            }
+        }
+        return named;
     }
 
     /** Keeps a login from being admitted without an address, only because its ISP or pool group is not restored yet. */

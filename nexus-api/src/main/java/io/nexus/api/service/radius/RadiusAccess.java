@@ -5,7 +5,6 @@ import io.nexus.api.common.concurrent.Scheduler;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.Problems;
 import io.nexus.api.error.StatusTable;
-import io.nexus.api.service.Requests;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.allocation.AllocationService;
@@ -59,6 +58,7 @@ public final class RadiusAccess {
     private final CatalogueServices catalogue;
     private final RadiusLevels levels;
     private final LeaseSourceSelector selector;
+    private final LoginCatchUp catchUp;
     private final RefusalQueue refusals;
 
     private final Scheduler scheduler;
@@ -69,7 +69,7 @@ public final class RadiusAccess {
         this(allocations, pools, catalogue, levels, Scheduler.SYSTEM);
     }
 
-    /** @param scheduler ends a response's wait for its rollback */
+    /** @param scheduler ends a response's wait for its rollback or for the catalogue */
     public RadiusAccess(
             AllocationService allocations,
             PoolService pools,
@@ -83,6 +83,7 @@ public final class RadiusAccess {
         this.refusals = allocations.refusals();
 
         this.selector = new LeaseSourceSelector(pools, catalogue, leases);
+        this.catchUp = new LoginCatchUp(catalogue.replicaFreshness(), scheduler);
     }
 
     public LoginObserver observer() {
@@ -128,7 +129,7 @@ public final class RadiusAccess {
         volatile String blamedPoolId;
 
         /** The login has waited for the replica of the catalogue. */
-        volatile boolean hasCaughtUp;
+        volatile boolean hasWaited;
 
         Attempt(RadiusPacket packet, List<String> poolIds, CallContext context) {
             this.packet = packet;
@@ -163,8 +164,18 @@ public final class RadiusAccess {
             }
         }
         List<String> poolIds = options.poolIds().isEmpty() && isp != null ? isp.pools() : options.poolIds();
+        boolean namesUnknownPool = selector.namesUnknownPool(packet, options, context);
         return selector.select(packet, poolIds, isp, options, context).thenCompose(sources -> {
-            if (!isUnmanaged || !sources.isEmpty()) {
+            boolean hasNoPool = isUnmanaged && sources.isEmpty();
+            boolean mayBeNew = namesUnknownPool || (hasNoPool && !packet.realm().isEmpty());
+            if (mayBeNew && !attempt.hasWaited) {
+                attempt.hasWaited = true;
+                CompletableFuture<?> caughtUp = hasNoPool && !options.acceptsUnmanaged()
+                        ? catchUp.beforeRefusal(context)
+                        : catchUp.beforeAcceptance(context);
+                return caughtUp.thenCompose(done -> accept(attempt, options, fitsPacket, context));
+            }
+            if (!hasNoPool) {
                 context.scope()
                         .requireRealmOf(packet.requireSubscriber()
                                 .subscriber()); // the subscriber id may differ from the user name
@@ -179,13 +190,6 @@ public final class RadiusAccess {
                     observer().passedWithoutPool(packet);
                 }
                 return CompletableFuture.completedFuture(Map.of());
-            }
-            if (!packet.realm().isEmpty() && !attempt.hasCaughtUp) { // the ISP may be new
-                attempt.hasCaughtUp = true;
-                return catalogue
-                        .replicaFreshness()
-                        .awaitCatalogue(Requests.Freshness.LINEARIZABLE, context.deadlineNanos())
-                        .thenCompose(replicas -> accept(attempt, options, fitsPacket, context));
             }
             if (!packet.realm().isEmpty() && !context.scope().isUnlimited()) {
                 throw Scope.outside("Realm " + packet.realm()); // the same error as for another tenant's realm

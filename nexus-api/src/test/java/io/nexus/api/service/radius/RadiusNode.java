@@ -35,7 +35,7 @@ final class RadiusNode implements AutoCloseable {
         return new RadiusAccounting(levels());
     }
 
-    private RadiusLevels levels() {
+    RadiusLevels levels() {
         return new RadiusLevels(
                 cluster.allocations,
                 cluster.lookupService,
