@@ -180,7 +180,8 @@ final class StoreOpener {
                 FileContent.read(file);
             }
         } catch (UnreadableFileException e) {
-            LOG.atWarn().log("{} is unreadable ({}), so RocksDB writes it again. Check the disk.", file, e.getMessage());
+            LOG.atWarn()
+                    .log("{} is unreadable ({}), so RocksDB writes it again. Check the disk.", file, e.getMessage());
             Files.delete(file);
         }
     }

@@ -33,7 +33,8 @@ public final class CorruptStoreReader implements AutoCloseable {
      * error}. A disk reports a bad sector in this way, and ZFS and Btrfs a wrong checksum. RocksDB does not pass on the errno,
      * and its text depends on the locale.
      */
-    private static final Pattern FAILED_READ = Pattern.compile("While (pread|prefetching|reading file sequentially)\\b");
+    private static final Pattern FAILED_READ =
+            Pattern.compile("While (pread|prefetching|reading file sequentially)\\b");
 
     private final NativeResources natives = new NativeResources("the corrupt store");
     private final List<ColumnFamilyHandle> handles = new ArrayList<>();

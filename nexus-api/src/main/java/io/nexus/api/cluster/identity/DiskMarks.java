@@ -202,7 +202,12 @@ public final class DiskMarks {
             byte[] block = Channels.newInputStream(channel.position(offset)).readNBytes(BLOCK_BYTES);
             return block.length == BLOCK_BYTES ? decode(ByteBuffer.wrap(block)) : Optional.empty();
         } catch (IOException e) {
-            LOG.atWarn().log("The block at byte {} of {} is unreadable ({}). Check the disk.", offset, file, e.getMessage());
+            LOG.atWarn()
+                    .log(
+                            "The block at byte {} of {} is unreadable ({}). Check the disk.",
+                            offset,
+                            file,
+                            e.getMessage());
             return Optional.empty();
         }
     }

@@ -40,8 +40,7 @@ public final class FormerMembership {
         this.nanos = nanos;
         try {
             if (Files.exists(file)) {
-                state = new State(
-                        readReason(file), nanos.getAsLong(), true);
+                state = new State(readReason(file), nanos.getAsLong(), true);
             }
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot read " + file, e);

@@ -44,7 +44,9 @@ public final class JoinInstructionFile {
     /** @throws DataDirectoryException if the file is unreadable, because the node must not start without the instruction */
     public Optional<JoinInstruction> read() {
         try {
-            List<String> lines = new String(FileContent.read(path), StandardCharsets.UTF_8).lines().toList();
+            List<String> lines = new String(FileContent.read(path), StandardCharsets.UTF_8)
+                    .lines()
+                    .toList();
             return lines.size() < 2 ? Optional.empty() : Optional.of(new JoinInstruction(lines.get(0), lines.get(1)));
         } catch (NoSuchFileException e) {
             return Optional.empty();

@@ -25,9 +25,10 @@ import org.slf4j.LoggerFactory;
 public record RaftGroupDirectory(Path root, UUID clusterId) {
     private static final Logger LOG = LoggerFactory.getLogger(RaftGroupDirectory.class);
     private static final String CONFIGURATION_FILE = "raft-meta.conf";
-    private static final String REPLACE_NODE = "Check the disk. This node must not vote again without that file. Empty its"
-            + " data directory and start it, and it will join the cluster as a new node. If it has the only replica of any"
-            + " segment, first read \"Other damaged files\" in docs/operations/troubleshooting.md.";
+    private static final String REPLACE_NODE =
+            "Check the disk. This node must not vote again without that file. Empty its"
+                    + " data directory and start it, and it will join the cluster as a new node. If it has the only replica of any"
+                    + " segment, first read \"Other damaged files\" in docs/operations/troubleshooting.md.";
     /**
      * The log index of the saved initial configuration. It is below every real index, so the configuration survives a
      * truncation of the first entries. It is not -1, which Ratis treats as "no configuration".
@@ -103,8 +104,8 @@ public record RaftGroupDirectory(Path root, UUID clusterId) {
             members = LogEntryProto.parseFrom(FileContent.read(file)).getConfigurationEntry();
         } catch (InvalidProtocolBufferException | UnreadableFileException e) {
             throw new IOException(
-                    "The Raft configuration of segment " + GroupIds.segment(group) + " is lost: " + file + " is damaged ("
-                            + e.getMessage() + "). " + REPLACE_NODE,
+                    "The Raft configuration of segment " + GroupIds.segment(group) + " is lost: " + file
+                            + " is damaged (" + e.getMessage() + "). " + REPLACE_NODE,
                     e);
         }
         return members.getOldPeersCount() == 0
@@ -121,7 +122,8 @@ public record RaftGroupDirectory(Path root, UUID clusterId) {
         Path file = RaftMeta.pathIn(group);
         if (Files.exists(file) && RaftMeta.read(file) == null) {
             throw new IOException("The term and vote of segment " + GroupIds.segment(id(group)) + " are lost: " + file
-                    + " is damaged or empty, or a read of it fails, which a full or failing disk can cause. " + REPLACE_NODE);
+                    + " is damaged or empty, or a read of it fails, which a full or failing disk can cause. "
+                    + REPLACE_NODE);
         }
     }
 

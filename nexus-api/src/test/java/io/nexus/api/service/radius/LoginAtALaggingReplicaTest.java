@@ -29,11 +29,7 @@ class LoginAtALaggingReplicaTest {
     private final CompletableFuture<Map<Integer, Long>> barrier = cluster.lookups.holdBarriers();
     private final CompletableFuture<Void> timer = new CompletableFuture<>();
     private final RadiusAccess access = new RadiusAccess(
-            cluster.allocations,
-            cluster.pools,
-            cluster.catalogue,
-            node.levels(),
-            (delayMillis, task) -> {
+            cluster.allocations, cluster.pools, cluster.catalogue, node.levels(), (delayMillis, task) -> {
                 var unused = timer.thenRun(task);
             });
 
@@ -106,7 +102,10 @@ class LoginAtALaggingReplicaTest {
     private void createIsp() {
         node.createPool("homes", "10.1.0.0/29", 3_600);
         var isp = new IspService.Request("new", "", "new.example", List.of("homes"), List.of(), Map.of(), "", "");
-        cluster.catalogue.isps().put(isp, null, Idempotency.NONE, LocalCluster.deadline()).join();
+        cluster.catalogue
+                .isps()
+                .put(isp, null, Idempotency.NONE, LocalCluster.deadline())
+                .join();
     }
 
     private CompletableFuture<Map<String, List<String>>> login(

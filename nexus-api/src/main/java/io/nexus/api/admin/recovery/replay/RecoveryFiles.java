@@ -45,15 +45,15 @@ public final class RecoveryFiles {
             acceptedMeta = Files.exists(metaFile)
                     ? IncarnationCodec.decode(ByteBuffer.wrap(FileContent.read(metaFile)))
                     : null;
-            String groups = Files.exists(groupsFile) ? new String(FileContent.read(groupsFile), StandardCharsets.UTF_8) : "";
+            String groups =
+                    Files.exists(groupsFile) ? new String(FileContent.read(groupsFile), StandardCharsets.UTF_8) : "";
             for (String line : groups.lines().toList()) {
                 String[] words = line.split(" ", 0);
                 createdGroups.put(Integer.parseInt(words[0]), Integer.parseInt(words[1]));
             }
         } catch (UnreadableFileException | RuntimeException e) {
-            throw new DataDirectoryException(
-                    directory + " is corrupt (" + e
-                            + "). Check the disk. Replace this node, as described in docs/operations/membership.md.");
+            throw new DataDirectoryException(directory + " is corrupt (" + e
+                    + "). Check the disk. Replace this node, as described in docs/operations/membership.md.");
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot read " + directory, e);
         }
