@@ -29,6 +29,11 @@ cluster:
   # grow, set its final number of nodes. More segments than nodes cost throughput. (whole number
   # from 1 to 64, or auto; NEXUS_SEGMENTS)
   segments: auto
+  # Raft election timeout. A follower waits between this time and twice as long for a silent leader,
+  # and a leader steps down after twice this time without replies from a majority. A higher value
+  # suits links that lose packets, and makes a failover slower. (duration from 1s to 5s;
+  # NEXUS_ELECTION_TIMEOUT)
+  election_timeout: 1s
 
 clset:
   # Nodes with different namespaces refuse to bootstrap or join together, also after a disk loss. A

@@ -48,6 +48,13 @@ public enum ConfigKey {
             "Number of segments, each a Raft group. Fixed at bootstrap. auto: a new cluster gets one per founding"
                     + " node, at least 3, and any other node takes its cluster's number. If the cluster will grow,"
                     + " set its final number of nodes. More segments than nodes cost throughput."),
+    ELECTION_TIMEOUT(
+            "cluster.election_timeout",
+            ValueKind.duration("1s", "5s"),
+            "1s",
+            "Raft election timeout. A follower waits between this time and twice as long for a silent leader, and a"
+                    + " leader steps down after twice this time without replies from a majority. A higher value suits"
+                    + " links that lose packets, and makes a failover slower."),
     NAMESPACE(
             "clset.namespace",
             ValueKind.name(),

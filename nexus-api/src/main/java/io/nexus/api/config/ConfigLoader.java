@@ -249,7 +249,8 @@ public final class ConfigLoader {
                         get(ConfigKey.ADVERTISE_HOST),
                         segments.orElse(NodeConfig.Cluster.AUTO_SEGMENTS),
                         autoJoin(),
-                        Boolean.parseBoolean(get(ConfigKey.BOOTSTRAP))),
+                        Boolean.parseBoolean(get(ConfigKey.BOOTSTRAP)),
+                        get(ConfigKey.ELECTION_TIMEOUT)),
                 new NodeConfig.Clset(
                         get(ConfigKey.NAMESPACE),
                         get(ConfigKey.SYNC_INTERVAL),

@@ -1,6 +1,7 @@
 package io.nexus.api.config;
 
 import io.nexus.api.cluster.PeerAddresses;
+import io.nexus.api.raft.group.RatisSettings;
 import io.nexus.statemachine.model.ExpiryLimits;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -62,6 +63,7 @@ public record NodeConfig(
      * @param segments the number of segments, or {@link #AUTO_SEGMENTS}
      * @param autoJoin whether this node admits new nodes without a join token
      * @param mayBootstrap whether this node, while it has no data, may take part in the bootstrap of a new cluster
+     * @param electionTimeout the shortest time for which a Raft follower waits for a silent leader
      */
     public record Cluster(
             String peerId,
@@ -71,12 +73,35 @@ public record NodeConfig(
             String advertiseHost,
             int segments,
             boolean autoJoin,
-            boolean mayBootstrap) {
+            boolean mayBootstrap,
+            Duration electionTimeout) {
         /** The value of {@code segments} if the configuration leaves the number to the cluster. */
         public static final int AUTO_SEGMENTS = 0;
 
         public Cluster {
             peers = peers.stream().distinct().toList();
+        }
+
+        /** Creates the settings of a node with the default election timeout. */
+        public Cluster(
+                String peerId,
+                List<HostPort> peers,
+                HostPort peerAddr,
+                HostPort raftAddr,
+                String advertiseHost,
+                int segments,
+                boolean autoJoin,
+                boolean mayBootstrap) {
+            this(
+                    peerId,
+                    peers,
+                    peerAddr,
+                    raftAddr,
+                    advertiseHost,
+                    segments,
+                    autoJoin,
+                    mayBootstrap,
+                    RatisSettings.DEFAULT_ELECTION_TIMEOUT);
         }
 
         /** Creates the settings of a node that may bootstrap a cluster. */

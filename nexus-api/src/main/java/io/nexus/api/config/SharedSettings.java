@@ -72,6 +72,7 @@ public final class SharedSettings {
             // auto agrees with every number
             case SEGMENTS ->
                 config.cluster().hasAutoSegments() ? null : config.cluster().segments();
+            case ELECTION_TIMEOUT -> config.cluster().electionTimeout();
             case NAMESPACE -> config.clset().namespace();
             case SYNC_INTERVAL -> config.clset().syncInterval();
             case MAX_CLOCK_OFFSET -> config.clset().maxClockOffset();

@@ -11,6 +11,7 @@ import io.nexus.api.cluster.placement.PlacementSettings;
 import io.nexus.api.cluster.ring.ReplicationFactor;
 import io.nexus.api.config.HostPort;
 import io.nexus.api.config.NodeConfig;
+import io.nexus.api.raft.group.RatisSettings;
 import io.nexus.api.replication.records.RecordSettings;
 import io.nexus.api.tls.NodeTls;
 import io.nexus.api.transport.grpc.GrpcServer;
@@ -19,6 +20,8 @@ import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.NodeEntry;
 import io.nexus.statemachine.storage.StoreOptions;
 import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Derives the settings of each component from the node's configuration. It has no side effects. */
@@ -159,6 +162,19 @@ record NodeSetup(NodeConfig config, String machineName) {
                 config.snapshots().logBytes(),
                 config.snapshots().interval(),
                 config.leases());
+    }
+
+    Map<String, String> ratisProperties() {
+        return RatisSettings.forElectionTimeout(config.cluster().electionTimeout());
+    }
+
+    /**
+     * Returns how long a node may be without contact with a leader before it reports that. This is longer than an election, so
+     * that a failover takes no healthy node out of service. Ratis checks for a silent leader only once in each randomized
+     * timeout, so an election can begin almost four election timeouts after the last heartbeat.
+     */
+    Duration leaderContactLimit() {
+        return config.cluster().electionTimeout().multipliedBy(5);
     }
 
     ClockGuard.Settings clock() {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param directory holds the Raft logs and nothing else; created if it is missing
  * @param host the address to listen on, or {@code 0.0.0.0} for all; peers dial the address in the topology
- * @param overrides Ratis properties that replace those of {@code RatisSettings}; for tests
+ * @param overrides Ratis properties that replace the defaults of {@code RatisSettings}
  * @param incarnations returns the newest incarnation of a segment that this node knows; must not block
  * @param tls null if this node has no certificate
  */

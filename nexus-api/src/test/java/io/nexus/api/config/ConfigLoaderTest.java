@@ -129,6 +129,18 @@ final class ConfigLoaderTest {
     }
 
     @Test
+    void electionTimeout_hasBounds() throws IOException {
+        assertThat(good(load("cluster: {election_timeout: 2500ms}")).cluster().electionTimeout())
+                .hasMillis(2_500);
+        for (String value : List.of("999ms", "6s")) {
+            assertThat(read(null, Map.of("NEXUS_ELECTION_TIMEOUT", value)).errors())
+                    .singleElement()
+                    .asString()
+                    .startsWith("NEXUS_ELECTION_TIMEOUT (cluster.election_timeout): expected a duration from 1s to 5s");
+        }
+    }
+
+    @Test
     void booleans_haveAnyCase() throws IOException {
         NodeConfig.Cluster file = good(load("cluster: {auto_join: True, bootstrap: FALSE, peers: [a, b]}"))
                 .cluster();

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.nexus.api.cluster.TestCluster;
 import io.nexus.api.node.RaftTuning;
+import io.nexus.api.raft.workaround.PromptAppender;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -26,6 +27,7 @@ class CommitNewsIntegrationTest {
         try (TestCluster cluster = new TestCluster(directory, RaftTuning.DEFAULT, ABC, List.of(ABC))) {
             cluster.overrides().put("raft.server.rpc.timeout.min", "20s");
             cluster.overrides().put("raft.server.rpc.timeout.max", "21s");
+            cluster.overrides().put(PromptAppender.HEARTBEAT_MILLIS_KEY, "10000");
             cluster.found();
             TestNode owner = cluster.owner(0);
 

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Stores recent notices that a leader's process has died, by dead node and sender. A notice expires after two seconds:
- * by then the Ratis election timeout has fired, and the dead node may soon restart. Confined to one thread.
+ * Stores recent notices that a leader's process has died, by dead node and sender. A notice expires after two seconds,
+ * because the dead node may soon restart. Survivors that have not agreed by then wait for the election timeout. Confined to one thread.
  */
 final class FailoverNotices {
     private static final long NOTICE_TTL_NANOS = TimeUnit.SECONDS.toNanos(2);

@@ -33,8 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts an election as soon as the leader's process has died, instead of after the Ratis election timeout of one to
- * two seconds.
+ * Starts an election as soon as the leader's process has died, instead of after the election timeout.
  *
  * <p>A follower considers the leader dead if the leader's Raft connection has closed and its Raft port refuses new
  * ones. The follower then notifies the other replicas. When all survivors have sent a notice, the one that

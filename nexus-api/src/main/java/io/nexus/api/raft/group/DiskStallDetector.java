@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * <p>One thread calls {@link #tick} several times a second. Any thread may call the other methods. None of them blocks.
  */
 public final class DiskStallDetector {
-    /** Leaves ten seconds for an election and a retry, if writes are to resume within fifteen. */
+    /** At the default election timeout, writes resume within fifteen seconds: ten are left for an election and a retry. */
     public static final Duration LIMIT = Duration.ofSeconds(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskStallDetector.class);

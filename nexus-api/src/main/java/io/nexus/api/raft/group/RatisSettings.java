@@ -2,6 +2,7 @@ package io.nexus.api.raft.group;
 
 import io.nexus.api.raft.transport.RaftRpcType;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.ratis.conf.RaftProperties;
@@ -13,6 +14,11 @@ import org.apache.ratis.server.RaftServerConfigKeys;
  * throughput.
  */
 public final class RatisSettings {
+    /** Fails over in 1 to 2.5 s, and outlasts the pauses of a busy machine. */
+    public static final Duration DEFAULT_ELECTION_TIMEOUT = Duration.ofSeconds(1);
+
+    private static final long STEP_DOWN_WAIT_MILLIS_MIN = 3_000;
+
     /**
      * One Ratis property.
      *
@@ -21,19 +27,10 @@ public final class RatisSettings {
     record Setting(String key, String value, String reason) {}
 
     private static final List<Setting> ALL = List.of(
-            // elections
-            set("raft.server.rpc.timeout.min", "1s", "the default of 150 ms spends half a core on heartbeats"),
-            set(
-                    "raft.server.rpc.timeout.max",
-                    "2s",
-                    "fails over in 1 to 2.5 s and outlasts the pauses of a busy machine"),
+            // elections; see also forElectionTimeout
             set("raft.server.rpc.first-election.timeout.min", "300ms", "a cold start need not wait for a dead leader"),
             set("raft.server.rpc.first-election.timeout.max", "1s", "as above"),
             set("raft.server.rpc.request.timeout", "3s", "an append without a response is sent again after this time"),
-            set(
-                    "raft.server.leaderelection.leader.step-down.wait-time",
-                    "3s",
-                    "a leader that was paused for longer steps down"),
             set(
                     "raft.server.sleep.deviation.threshold",
                     "1s",
@@ -127,17 +124,35 @@ public final class RatisSettings {
      *
      * @param directory holds one subdirectory for each Raft group and nothing else
      * @param port the port on which this node listens for other replicas
-     * @param overrides properties that replace the values above; for tests
+     * @param overrides properties that replace the defaults, such as those of {@link #forElectionTimeout}
      */
     public static RaftProperties properties(Path directory, String host, int port, Map<String, String> overrides) {
         RaftProperties properties = new RaftProperties();
         ALL.forEach(setting -> properties.set(setting.key(), setting.value()));
+        forElectionTimeout(DEFAULT_ELECTION_TIMEOUT).forEach(properties::set);
         RaftServerConfigKeys.setStorageDir(properties, List.of(directory.toFile()));
         properties.set("raft.rpc.type", RaftRpcType.class.getName());
         properties.set("raft.grpc.server.host", host);
         properties.set("raft.grpc.server.port", Integer.toString(port));
         overrides.forEach(properties::set);
         return properties;
+    }
+
+    /**
+     * Returns the properties that follow from an election timeout.
+     *
+     * <p>A follower waits for a random time between the minimum and the maximum, and a leader steps down after the maximum
+     * without replies from a majority. A leader also steps down after a pause of its JVM that exceeds the step-down wait time,
+     * so that time must not be shorter than the timeout. It is no longer than necessary, because a deposed leader starts no
+     * election for as long, and it may have the only complete log.
+     */
+    public static Map<String, String> forElectionTimeout(Duration timeout) {
+        long millis = timeout.toMillis();
+        return Map.of(
+                "raft.server.rpc.timeout.min", millis + "ms",
+                "raft.server.rpc.timeout.max", 2 * millis + "ms",
+                "raft.server.leaderelection.leader.step-down.wait-time",
+                        Math.max(STEP_DOWN_WAIT_MILLIS_MIN, millis) + "ms");
     }
 
     private static Setting set(String key, String value, String reason) {

@@ -13,7 +13,7 @@ import org.apache.ratis.util.AwaitForSignal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replicates a Raft log to one follower. It differs from the appender of Ratis 3.3.0 in seven ways.
+ * Replicates a Raft log to one follower. It differs from the appender of Ratis 3.3.0 in eight ways.
  *
  * <ul>
  *   <li>Its thread is woken only if there is something to send. Ratis wakes it five times for each entry, which is a
@@ -25,20 +25,29 @@ import org.jspecify.annotations.Nullable;
  *       {@code TruncatedFollowerLogIntegrationTest} covers this.
  *   <li>It resends an entry whose acknowledgement was lost; see {@link #resendIfUnacknowledged}.
  *       {@code LostAcknowledgementIntegrationTest} covers this.
+ *   <li>Its heartbeat interval does not grow with the election timeout; see {@link #getHeartbeatWaitTimeMs}.
+ *       {@code ElectionTimeoutIntegrationTest} covers this.
  *   <li>It sends nothing while the disk is stalled; see {@link ElectionGuard}.
  *   <li>It omits the replicas' commit indexes while the follower has acknowledged an uncommitted entry. Ratis keeps
  *       matchIndex when a follower restarts, so the leader may commit an entry that the follower has lost; see
  *       {@link TornAppendTracker}. {@code RequiredEntryIntegrationTest} covers this.
  * </ul>
  *
- * <p>This class can go when the classes above have gone, and {@code RaftBench} shows no gain over Ratis' appender.
+ * <p>This class can go when the classes above have gone, Ratis has a setting for the heartbeat interval, and {@code RaftBench} shows no gain over Ratis' appender.
  */
 public final class PromptAppender extends GrpcLogAppender {
+    /** The property with which a test can replace the heartbeat interval. */
+    public static final String HEARTBEAT_MILLIS_KEY = "nexus.raft.heartbeat.millis";
+
+    /** The 75 ms that follow from Ratis' default election timeout spend half a core on heartbeats. */
+    private static final long HEARTBEAT_MILLIS = 500;
+
     private static final long STALL_POLL_MILLIS = 100;
     private static final long RESEND_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final CommitIndexNotifier commitNotifier;
     private final ElectionGuard guard;
+    private final long heartbeatMillis;
     private final LostEntryDetector lostEntries = new LostEntryDetector();
     private final LatchedSignal wakeUp = new LatchedSignal(getFollower().getName());
     /** The highest commit index that a request to the follower has carried so far. */
@@ -55,6 +64,21 @@ public final class PromptAppender extends GrpcLogAppender {
         super(group, leader, follower);
         this.commitNotifier = commitNotifier;
         this.guard = guard;
+        this.heartbeatMillis = group.getRaftServer().getProperties().getLong(HEARTBEAT_MILLIS_KEY, HEARTBEAT_MILLIS);
+    }
+
+    /**
+     * Ratis sends a heartbeat after half of the leader's own election timeout, so followers with a shorter timeout would depose
+     * a healthy leader. This override applies Ratis' rule to a fixed interval: a heartbeat is due one interval after the last
+     * reply, but no sooner than half an interval after the last heartbeat.
+     */
+    @Override
+    public long getHeartbeatWaitTimeMs() {
+        long afterReply =
+                heartbeatMillis - getFollower().getLastRpcResponseTime().elapsedTimeMs();
+        long afterHeartbeat =
+                heartbeatMillis / 2 - getFollower().getLastHeartbeatSendTime().elapsedTimeMs();
+        return Math.min(super.getHeartbeatWaitTimeMs(), Math.max(afterReply, afterHeartbeat));
     }
 
     @Override
