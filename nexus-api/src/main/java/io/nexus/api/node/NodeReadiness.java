@@ -32,9 +32,7 @@ import java.util.stream.IntStream;
  * Requiring all of them would take every node out of service when a single segment loses its quorum.
  */
 final class NodeReadiness implements Readiness {
-    /** Longer than an election, so that a failover takes no healthy node out of service. */
-    private static final Duration CONTACT_LIMIT = Duration.ofSeconds(5);
-
+    private final Duration contactLimit;
     private final NodeBase base;
     private final StartupGate gate;
     private final CredentialCatchUp credentials;
@@ -63,6 +61,7 @@ final class NodeReadiness implements Readiness {
         this.forwardsRadius = forwardsRadius;
         this.backlog = backlog;
         this.base = base;
+        this.contactLimit = base.setup().leaderContactLimit();
         this.gate = base.gate();
         this.credentials = credentials;
         this.formerMembership = base.bootstrap().formerMembership();
@@ -99,7 +98,7 @@ final class NodeReadiness implements Readiness {
     public List<Warning> warnings() {
         List<Warning> all = new ArrayList<>(warnings.get());
         List<Integer> lost = replicatedGroups()
-                .filter(segment -> cluster.stalenessMillis(segment) > CONTACT_LIMIT.toMillis())
+                .filter(segment -> cluster.stalenessMillis(segment) > contactLimit.toMillis())
                 .boxed()
                 .toList();
         if (!lost.isEmpty() && ready()) {
@@ -125,10 +124,10 @@ final class NodeReadiness implements Readiness {
         boolean inContact = replicatedGroups()
                 .filter(segment -> segment != ClusterPlan.META_SEGMENT)
                 .mapToLong(cluster::stalenessMillis)
-                .anyMatch(millis -> millis >= 0 && millis <= CONTACT_LIMIT.toMillis());
+                .anyMatch(millis -> millis >= 0 && millis <= contactLimit.toMillis());
         return inContact || !reasons.isEmpty()
                 ? reasons
-                : List.of("this node has had no contact with a leader for " + CONTACT_LIMIT.toSeconds() + " s");
+                : List.of("this node has had no contact with a leader for " + contactLimit.toSeconds() + " s");
     }
 
     private IntStream replicatedGroups() {

@@ -63,7 +63,6 @@ import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
@@ -444,7 +443,7 @@ final class RunningNode implements AutoCloseable {
                 setup.directory().raft(),
                 listen.isWildcard() ? "0.0.0.0" : listen.host(),
                 listen.port(),
-                Map.of(),
+                setup.ratisProperties(),
                 incarnations::number,
                 base.peerTls());
     }
