@@ -7,10 +7,10 @@ import java.util.stream.Stream;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 
 /** Finds the log appenders of a leader, which Ratis does not expose. */
-final class Appenders {
+public final class Appenders {
     private Appenders() {}
 
-    static PromptAppender first(HostedGroup leader) throws ReflectiveOperationException {
+    public static PromptAppender first(HostedGroup leader) throws ReflectiveOperationException {
         Object leaderState = call(call(leader.division(), "getRole"), "getLeaderStateNonNull");
         return (PromptAppender)
                 ((Stream<?>) call(leaderState, "getLogAppenders")).findFirst().orElseThrow();
