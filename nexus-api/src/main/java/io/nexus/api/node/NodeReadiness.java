@@ -35,9 +35,7 @@ import java.util.stream.IntStream;
  * segment's voters. Without such a link, the segment is unavailable through the other nodes too.
  */
 final class NodeReadiness implements Readiness {
-    /** Longer than an election, so that a failover takes no healthy node out of service. */
-    private static final Duration CONTACT_LIMIT = Duration.ofSeconds(5);
-
+    private final Duration contactLimit;
     private final NodeBase base;
     private final StartupGate gate;
     private final CredentialCatchUp credentials;
@@ -66,6 +64,7 @@ final class NodeReadiness implements Readiness {
         this.forwardsRadius = forwardsRadius;
         this.backlog = backlog;
         this.base = base;
+        this.contactLimit = base.setup().leaderContactLimit();
         this.gate = base.gate();
         this.credentials = credentials;
         this.formerMembership = base.bootstrap().formerMembership();
@@ -102,7 +101,7 @@ final class NodeReadiness implements Readiness {
     public List<Warning> warnings() {
         List<Warning> all = new ArrayList<>(warnings.get());
         List<Integer> lost = replicatedGroups()
-                .filter(segment -> cluster.stalenessMillis(segment) > CONTACT_LIMIT.toMillis())
+                .filter(segment -> cluster.stalenessMillis(segment) > contactLimit.toMillis())
                 .boxed()
                 .toList();
         if (!lost.isEmpty() && ready()) {
@@ -135,7 +134,7 @@ final class NodeReadiness implements Readiness {
 
     private boolean isInContact(int segment) {
         long millis = cluster.stalenessMillis(segment);
-        return millis >= 0 && millis <= CONTACT_LIMIT.toMillis();
+        return millis >= 0 && millis <= contactLimit.toMillis();
     }
 
     /** Like {@link #writable}, but also true during the start's backlog, which the RADIUS endpoint must serve as usual. */
@@ -149,7 +148,7 @@ final class NodeReadiness implements Readiness {
                 .anyMatch(this::isInContact);
         return inContact || !reasons.isEmpty()
                 ? reasons
-                : List.of("this node has had no contact with a leader for " + CONTACT_LIMIT.toSeconds() + " s");
+                : List.of("this node has had no contact with a leader for " + contactLimit.toSeconds() + " s");
     }
 
     private IntStream replicatedGroups() {
