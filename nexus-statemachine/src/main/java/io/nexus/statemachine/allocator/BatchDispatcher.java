@@ -212,7 +212,7 @@ final class BatchDispatcher {
             state.guard.called(sender.pool(), sender.bng(), 0);
             // A release does not state its caller's scope.
             boolean isRelease = command instanceof Command.Release || command instanceof Command.Decline;
-            if (wrapper != null && !isRelease && !sender.isInferred()) {
+            if (caller.recordsScope() && !isRelease && !sender.isInferred()) {
                 state.guard.usedBy(sender.pool(), sender.bng(), caller.tenant(), false);
             }
             learning.onCall(sender);

@@ -100,6 +100,11 @@ public sealed interface ClaimCommand extends Command.Further {
             this(tenant, synchronizes, FeatureLevel.LEVEL_4);
         }
 
+        /** True if a pool records the scope of this call. A call of feature level 4 keeps the effect that it has at that level. */
+        public boolean recordsScope() {
+            return featureLevel >= FeatureLevel.LEVEL_5;
+        }
+
         /** Returns the caller in the newest form that a cluster at this feature level can store. */
         public static Caller of(long tenant, boolean synchronizes, int clusterLevel) {
             return new Caller(
