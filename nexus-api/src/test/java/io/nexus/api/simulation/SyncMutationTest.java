@@ -59,7 +59,7 @@ public class SyncMutationTest {
                 HarmSearch.afterLoss(Variation.WRONG_TABLE)),
         NO_RIVALS(
                 "sync/Namesakes.java",
-                "other.checks().pools().contains(instance)",
+                "isCalling(other, instance, millis)",
                 "false",
                 HarmSearch.afterLoss(Variation.NAMESAKE, Variation.WRONG_TABLE)),
         NO_FOREIGN_POOLS(

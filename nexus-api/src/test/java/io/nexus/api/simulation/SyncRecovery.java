@@ -76,6 +76,7 @@ record SyncRecovery(
         }
         topology.sessions().filter(ApiSession::isStale).toList().forEach(stale -> stale.bng.hangUp(stale));
         topology.bngs.stream().filter(ApiBng::synchronizes).forEach(this::releaseWhatItsOldKeyHasLeft);
+        topology.bngs.stream().filter(ApiBng::synchronizes).forEach(this::waiveItsOldKey);
         awaitTables();
     }
 
@@ -99,6 +100,18 @@ record SyncRecovery(
                         new Command.ReleaseGateway(pool.instance(), bng.id, 0, Command.ReleaseGateway.UNDIVIDED);
                 long id = cluster.nodes().get(0).context().ids().next();
                 cluster.commit(pool.segment(), id, new ClaimCommand.Call(release, ClaimCommand.Caller.PLAIN));
+            }
+        }
+    }
+
+    /** A pool that two keys of a BNG have used frees nothing, so the operator follows the alert. That excuses no result. */
+    private void waiveItsOldKey(ApiBng bng) {
+        for (PoolEntry pool : cluster.pools()) {
+            BngRow row = cluster.bngRow(pool, bng.id);
+            if (row != null && row.onApi().tenants().size() > 1) {
+                run.trace().log(null, () -> "the operator waives " + bng.name + " in " + pool.spec().id());
+                long id = cluster.nodes().get(0).context().ids().next();
+                cluster.commit(pool.segment(), id, new SyncCommand.Waive(pool.instance(), bng.id));
             }
         }
     }

@@ -83,6 +83,11 @@ public record BngRow(
         public boolean belongsToOtherThan(long tenant) {
             return !tenants.isEmpty() && !tenants.contains(tenant);
         }
+
+        /** True if a caller with another scope has used the pool under this gateway id, so that some claims may be its own. */
+        public boolean isUsedByOtherThan(long tenant) {
+            return tenants.size() > (tenants.contains(tenant) ? 1 : 0);
+        }
     }
 
     public BngRow(

@@ -57,6 +57,8 @@ final class TableCheckScenarios {
         s.usually(() -> other.sendTable(jane.of("john").on(ScenarioPool.OTHER_ADDRESS)));
         s.pauseMillis(0, 29_999, 30_000);
         other.sendTable();
+        s.maybe(() -> pool.script().apply(new SyncCommand.Waive(pool.instance(), "bng-1")));
+        s.maybe(() -> other.sendTable());
         bng.call();
     }
 

@@ -82,18 +82,20 @@ final class GatewayIdSurvey {
         return callers.map(caller -> caller.key().tenant());
     }
 
-    /** Returns the pools in which one of the two rules of {@link Namesakes} keeps a table from freeing addresses. */
+    /** Returns the pools in which one of the rules of {@link Namesakes} keeps a table from freeing addresses. */
     private List<PoolEntry> duplicateIdPools(List<PoolEntry> pools) {
-        Stream<PoolEntry> foreign = rows.stream()
-                .filter(row -> callers.stream()
-                        .anyMatch(caller -> caller.reaches(row.pool())
-                                && row.value()
-                                        .onApi()
-                                        .belongsToOtherThan(caller.key().tenant())))
-                .map(Row::pool);
-        return Stream.concat(foreign, callers.size() > 1 ? pools.stream().filter(this::hasRivals) : Stream.empty())
+        Stream<PoolEntry> usedByOthers =
+                rows.stream().filter(this::isUsedByOtherThanLatestCaller).map(Row::pool);
+        return Stream.concat(usedByOthers, callers.size() > 1 ? pools.stream().filter(this::hasRivals) : Stream.empty())
                 .distinct()
                 .toList();
+    }
+
+    /** An earlier caller may be a key that has just been replaced. If it goes on calling, it is a rival. */
+    private boolean isUsedByOtherThanLatestCaller(Row row) {
+        return tenantsOf(callers.stream().filter(caller -> caller.reaches(row.pool())))
+                .limit(1)
+                .anyMatch(row.value().onApi()::isUsedByOtherThan);
     }
 
     private boolean hasRivals(PoolEntry pool) {

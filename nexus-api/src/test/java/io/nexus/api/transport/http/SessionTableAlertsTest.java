@@ -99,6 +99,20 @@ final class SessionTableAlertsTest {
     }
 
     @Test
+    void replacedKeyWhoseTableLacksASession_raisesAnAlertUntilTheWaiver() {
+        Caller after = nexus.bng("bng-1", "homes");
+        nexus.bng("bng-1").sendTable(ANN, session("gone", "homes", "10.0.0.3"));
+        nexus.pass(10);
+        after.sendTable(ANN);
+        nexus.pass(60, after);
+        assertThat(nexus.alert("BNG_DUPLICATE_ID")).contains("in pool homes", "--waive");
+
+        nexus.post("pools/homes/repair", "{'action':'waive','gateway_id':'bng-1'}");
+
+        assertThat(nexus.alertKinds()).isEmpty();
+    }
+
+    @Test
     void poolThatLeavesTheScope_raisesAnAlertAlthoughTheBngCalls() {
         nexus.post("groups", "{'id':'town','pools':['homes','flats']}");
         Caller bng = nexus.bng("bng-1", "town");

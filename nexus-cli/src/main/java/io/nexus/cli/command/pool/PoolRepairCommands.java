@@ -94,7 +94,7 @@ final class PoolRepairCommands {
                 converter = NonEmptyConverter.class,
                 description =
                         "Stop waiting only for the BNG with this name or NAS address. This also applies to new addresses"
-                                + " that wait for its table.")
+                                + " that wait for its table, and to addresses that a pool keeps for its earlier key.")
         String waived = "";
 
         @Option(names = "--accept-risk", description = "Accept that two sessions may get one address.")

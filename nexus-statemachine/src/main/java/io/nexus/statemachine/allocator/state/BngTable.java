@@ -116,8 +116,8 @@ public final class BngTable {
     /**
      * Records that a caller with this scope uses the pool under the BNG's id.
      *
-     * @param isOnlyOne the caller's table has accounted for all claims, so none remains of another scope. Such a table is no
-     *     use of the pool, because a namesake with a wider scope sends one too.
+     * @param isOnlyOne no claim remains of another scope, as the caller's table or the operator has shown. That is no use of the
+     *     pool, because a namesake with a wider scope sends tables too.
      */
     void usedBy(Bng bng, long tenant, boolean isOnlyOne) {
         BngRow row = rows.get(bng);

@@ -14,7 +14,7 @@ import org.roaringbitmap.RoaringBitmap;
 
 /**
  * Tells a BNG from the callers that have its gateway id and another scope. A claim names only the id, so the table of one such
- * caller could end the claims of another. Two rules prevent that:
+ * caller could end the claims of another. Three rules prevent that:
  *
  * <ol>
  *   <li>Two callers are <em>rivals</em> in every pool that both reach, for as long as both keep calling. Neither frees an
@@ -22,6 +22,9 @@ import org.roaringbitmap.RoaringBitmap;
  *   <li>A pool is <em>foreign</em> to a caller if only other scopes have used it under this id. Their BNG may be cut off, or may
  *       renew instead of calling. The caller neither frees nor keeps the claims there until it requests or lists an address.
  *       After a restore, the pool has no record of the scopes. It is then foreign to all callers if the BNG with this id renews.
+ *   <li>A pool is <em>shared</em> if several scopes have used it under this id. A table frees nothing there even if the other
+ *       scope is silent, because Nexus cannot tell a replaced key from a BNG that is cut off. The pool forgets the other scope
+ *       when a table lists all claims of the id, or when the operator waives the BNG.
  * </ol>
  *
  * <p>Rows below feature level 5 record neither pools nor scopes, so no rule applies to them. Pure.
@@ -37,10 +40,12 @@ public record Namesakes(SyncRow.Key caller, List<SyncRow> others) {
 
     /** Returns the others that reach the pool and have called since shortly before this time. */
     public List<SyncRow> rivalsAt(int instance, long millis) {
-        return filter(
-                others,
-                other -> other.checks().pools().contains(instance)
-                        && millis - other.caller().calledAtMillis() < SyncCommand.OUTAGE_MILLIS);
+        return filter(others, other -> isCalling(other, instance, millis));
+    }
+
+    static boolean isCalling(SyncRow row, int instance, long millis) {
+        return row.checks().pools().contains(instance)
+                && millis - row.caller().calledAtMillis() < SyncCommand.OUTAGE_MILLIS;
     }
 
     boolean isForeign(PoolState pool, SegmentRules rules) {
@@ -53,6 +58,11 @@ public record Namesakes(SyncRow.Key caller, List<SyncRow> others) {
                 : row.onApi().belongsToOtherThan(caller.tenant());
     }
 
+    boolean isShared(PoolState pool) {
+        BngRow row = pool.bngTable().get(Bng.ofApi(caller.gateway()));
+        return row != null && row.onApi().tenants().size() > 1;
+    }
+
     /** True if a namesake renews leases in the pool. A learning pool then has to await its renewals, and not the caller's tables. */
     boolean isRenewedByOther(PoolState pool, SegmentRules rules) {
         return isForeign(pool, rules)
@@ -62,7 +72,7 @@ public record Namesakes(SyncRow.Key caller, List<SyncRow> others) {
 
     /** True if a table that the caller has read after this time may end claims in the pool. */
     boolean mayFree(PoolState pool, SegmentRules rules, long millis) {
-        return !isForeign(pool, rules) && rivalsAt(pool.instance(), millis).isEmpty();
+        return !isForeign(pool, rules) && !isShared(pool) && rivalsAt(pool.instance(), millis).isEmpty();
     }
 
     /** Returns when the last rivalry in these pools ended, or 0. An earlier table has freed nothing, so another one is due. */

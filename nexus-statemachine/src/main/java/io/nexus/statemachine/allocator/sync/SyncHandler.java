@@ -192,10 +192,30 @@ public final class SyncHandler {
             boolean wasLearning = learning.stopAwaiting(pool, bng -> bng.hasLabel(waive.bng()));
             boolean hadGained = parts.awaited.stopAwaiting(
                     pool, each -> each.bng().gateway().equals(waive.bng()));
-            return wasLearning || hadGained ? Outcome.Accepted.CHANGED : Outcome.Accepted.UNCHANGED;
+            boolean wasShared = forgetSilentScopes(pool, waive.bng());
+            return wasLearning || hadGained || wasShared ? Outcome.Accepted.CHANGED : Outcome.Accepted.UNCHANGED;
         }
         SyncCommand.RequestTable request = (SyncCommand.RequestTable) command;
         return Outcome.Accepted.counted(requestTable(request.gateway(), request.tenant()));
+    }
+
+    /**
+     * Leaves a {@linkplain Namesakes shared pool} to the only scope that still calls there, and asks for its table. Returns false
+     * if nothing changes.
+     */
+    private boolean forgetSilentScopes(PoolState pool, String gateway) {
+        List<SyncRow> calling = filter(rows.named(gateway), row -> Namesakes.isCalling(row, pool.instance(), now));
+        if (calling.size() != 1) {
+            return false;
+        }
+        SyncRow caller = calling.get(0);
+        Namesakes namesakes = Namesakes.of(caller.key(), List.of());
+        if (!namesakes.isShared(pool) || namesakes.isForeign(pool, transaction.rules())) {
+            return false;
+        }
+        transaction.guard().usedBy(pool, Bng.ofApi(gateway), caller.key().tenant(), true);
+        rows.put(caller.wantingTable(now));
+        return true;
     }
 
     /** Returns the number of BNGs whose table is now due. A caller without limits reaches the BNGs of all scopes. */

@@ -17,6 +17,7 @@ import io.nexus.statemachine.rows.TablePageRow;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import org.roaringbitmap.RoaringBitmap;
 
 /**
  * Takes the page of one call, and applies the table once it is complete. {@link ListedSessions} gives each listed session a
@@ -185,15 +186,12 @@ final class TableReceiver {
         TableChecks checks = row.checks().askedAt(0).after(row.complete(), shrinkage(row, table));
         SyncRow completed = rows.close(new SyncRow(key, row.caller(), wantedAt, table, table, checks), Phase.DONE);
         for (PoolState pool : covered) {
-            parts.awaited()
-                    .onTable(
-                            pool,
-                            completed,
-                            Objects.requireNonNull(whole.units().get(pool.instance())),
-                            namesakes);
+            RoaringBitmap listed = Objects.requireNonNull(whole.units().get(pool.instance()));
+            parts.awaited().onTable(pool, completed, listed, namesakes);
+            if (RoaringBitmap.andNotCardinality(pool.bngs().claims().unitsOf(key.gateway()), listed) == 0) {
+                transaction.guard().usedBy(pool, Bng.ofApi(key.gateway()), key.tenant(), true);
+            }
         }
-        freeable(covered, table.token())
-                .forEach(pool -> transaction.guard().usedBy(pool, Bng.ofApi(key.gateway()), key.tenant(), true));
     }
 
     /** A restart explains a table that lacks most sessions. Otherwise the BNG may have a fault, which the operator should see. */

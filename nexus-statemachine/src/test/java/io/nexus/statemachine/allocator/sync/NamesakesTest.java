@@ -6,6 +6,8 @@ import io.nexus.statemachine.allocator.ClaimSegment;
 import io.nexus.statemachine.allocator.TestBng;
 import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
@@ -60,32 +62,60 @@ final class NamesakesTest {
         assertThat(pool.isLeased(ann)).isFalse();
     }
 
-    @Test
-    void rivalsThatBothUseThePool_freeNothingUntilOneHasStopped() {
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevel.LEVEL_4, FeatureLevel.LEVEL_5})
+    void sharedPool_keepsTheLeasesOfABngThatIsCutOff(int level) {
+        ClaimSegment pool = new ClaimSegment(level);
+        TestBng ofOperator = pool.bng("bng-1");
+        TestBng ofTenant = ofOperator.ofTenant(5);
         ofTenant.list();
         ofOperator.list();
         Allocation ann = ofTenant.allocate("ann");
         Allocation bob = ofOperator.allocate("bob");
-        for (int round = 0; round < 3; round++) {
+
+        for (int round = 0; round < 4; round++) {
+            pool.run(30, ofTenant);
             ofTenant.list(ann);
-            ofOperator.list(bob);
         }
-        assertThat(List.of(ann, bob)).allMatch(pool::isLeased);
 
-        pool.run(30, ofTenant);
-
-        assertThat(ofTenant.call().wantsTable()).isTrue();
-        ofTenant.list(ann);
-        assertThat(pool.isLeased(bob)).isFalse();
+        assertThat(pool.isLeased(bob)).isEqualTo(level == FeatureLevel.LEVEL_5);
+        assertThat(pool.fill().contains(bob.prefix())).isEqualTo(level == FeatureLevel.LEVEL_4);
     }
 
     @Test
-    void bngWithAKeyOfAnotherScope_takesOverItsClaims() {
+    void sharedPool_keepsTheLeasesOfABngThatRenews() {
+        ofOperator.list();
+        Allocation bob = ofOperator.allocate("bob");
+        Allocation ann = ofTenant.allocate("ann");
+
+        ofOperator.list(bob);
+        ofOperator.list(bob);
+
+        assertThat(pool.isLeased(ann)).isTrue();
+    }
+
+    @Test
+    void waiver_changesNothing_whileBothCallOrIfTheCallerHasNotUsedThePool() {
+        ofTenant.list();
+        Allocation ann = ofTenant.allocate("ann");
+        pool.run(60, ofOperator);
+        assertThat(waive()).isEqualTo(Outcome.Accepted.UNCHANGED);
+
+        Allocation bob = ofOperator.allocate("bob");
+        ofTenant.list(ann);
+        ofOperator.list(bob);
+
+        assertThat(waive()).isEqualTo(Outcome.Accepted.UNCHANGED);
+        assertThat(List.of(ann, bob)).allMatch(pool::isLeased);
+    }
+
+    @Test
+    void bngWithAKeyOfAnotherScope_takesOverItsClaims_ifItListsThemAll() {
         ofOperator.list();
         Allocation ann = ofOperator.allocate("ann");
         Allocation gone = ofOperator.allocate("gone");
 
-        ofTenant.list(ann);
+        ofTenant.list(ann, gone);
         pool.run(30, ofTenant);
         ofTenant.list(ann);
         ofTenant.deny(gone);
@@ -93,6 +123,28 @@ final class NamesakesTest {
         assertThat(pool.fill()).contains(gone.prefix()).doesNotContain(ann.prefix());
         pool.run(ClaimSegment.SILENCE + 60, ofTenant);
         assertThat(pool.isLeased(ann)).isTrue();
+    }
+
+    @Test
+    void bngWithAKeyOfAnotherScope_freesTheSessionsThatItHasLost_afterAWaiver() {
+        ofOperator.list();
+        Allocation ann = ofOperator.allocate("ann");
+        Allocation gone = ofOperator.allocate("gone");
+        ofTenant.list(ann);
+        pool.run(30, ofTenant);
+        ofTenant.list(ann);
+        assertThat(pool.isLeased(gone)).isTrue();
+
+        assertThat(waive()).isEqualTo(Outcome.Accepted.CHANGED);
+
+        assertThat(ofTenant.call().wantsTable()).isTrue();
+        ofTenant.list(ann);
+        ofTenant.deny(gone);
+        assertThat(pool.fill()).contains(gone.prefix()).doesNotContain(ann.prefix());
+    }
+
+    private Outcome waive() {
+        return pool.segment.apply(new SyncCommand.Waive(ClaimSegment.POOL, "bng-1"));
     }
 
     /** The pool has no record of the scopes at first, as after a restore, so the order of the first calls matters. */
