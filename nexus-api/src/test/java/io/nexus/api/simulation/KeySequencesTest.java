@@ -9,6 +9,8 @@ import io.nexus.api.v1.TablePage;
 import io.nexus.statemachine.model.Credential.Limits;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.rows.FormerRow;
+import io.nexus.statemachine.rows.UnitRow;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -147,6 +149,29 @@ class KeySequencesTest {
         }
 
         assertThat(newcomer().refusal()).isEqualTo(Reason.SEGMENT_RECOVERING);
+    }
+
+    @Test
+    void releaseWithoutId_isProofOnlyWithTheScopeOfTheBng() {
+        assertThat(isSuspectAfterReleaseWithoutId(narrow, narrow)).isFalse();
+        assertThat(isSuspectAfterReleaseWithoutId(narrow, wide)).isTrue();
+    }
+
+    @Test
+    void releaseWithoutId_isNoProofIfTheKeyOfTheBngIsBound() {
+        Limits bound = new Limits(List.of(), List.of(), List.of(), wide.grants(), "a");
+
+        assertThat(isSuspectAfterReleaseWithoutId(bound, wide)).isTrue();
+    }
+
+    private boolean isSuspectAfterReleaseWithoutId(Limits ofBng, Limits ofRelease) {
+        Map<String, UnitRow> rows = new HashMap<>();
+        cluster.listenToRows(rows::put);
+        Allocation lease =
+                call(ofBng, ApiRequest.allocate("user-" + requests, pool, "a")).allocation();
+        assertThat(call(ofRelease, ApiRequest.releaseWithoutId(lease, pool, true)))
+                .isEqualTo(ApiReply.DONE);
+        return rows.get(lease.getIp()) instanceof FormerRow former && former.suspicion() != null;
     }
 
     /** This is a limit of the guarantee; see {@link Exemption#UNKNOWN_CUT_OFF_BNG}. */

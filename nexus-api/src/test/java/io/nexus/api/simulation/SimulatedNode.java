@@ -155,8 +155,8 @@ final class SimulatedNode {
         return contexts.create(Scope.ALL, LocalCluster.deadlineNanos());
     }
 
-    CallContext contextWithBngRole() {
-        return contexts.create(Scope.ALL, Author.NONE, /* hasBngRole= */ true, LocalCluster.deadlineNanos());
+    CallContext contextWithBngRole(Scope scope) {
+        return contexts.create(scope, Author.NONE, /* hasBngRole= */ true, LocalCluster.deadlineNanos());
     }
 
     /** A partition separates the node from the majority. The BNGs still reach it. */

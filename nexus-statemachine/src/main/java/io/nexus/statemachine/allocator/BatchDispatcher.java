@@ -210,10 +210,10 @@ final class BatchDispatcher {
         ApiCall.Sender sender = call.sender();
         if (sender != null) {
             state.guard.called(sender.pool(), sender.bng(), 0);
-            // A release does not state its caller's scope.
+            // A release with a gateway id does not state its caller's scope.
             boolean isRelease = command instanceof Command.Release || command instanceof Command.Decline;
             if (caller.recordsScope() && !isRelease && !sender.isInferred()) {
-                state.guard.usedBy(sender.pool(), sender.bng(), caller.tenant(), false);
+                state.guard.requestedBy(sender.pool(), sender.bng(), caller);
             }
             learning.onCall(sender);
         }

@@ -2,8 +2,10 @@ package io.nexus.statemachine.codec;
 
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.command.ClaimCommand;
+import io.nexus.statemachine.command.ClaimCommand.Caller.Key;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.model.FeatureLevel;
+import java.util.List;
 
 /** Encodes {@link ClaimCommand}. */
 final class ClaimCommandCodec {
@@ -11,6 +13,8 @@ final class ClaimCommandCodec {
     static final int DISCONNECT = 152;
     static final int RELEASE_DECLINES = 153;
     static final int CALL_5 = 166;
+
+    private static final List<Key> KEYS = List.of(Key.values());
 
     private ClaimCommandCodec() {}
 
@@ -25,7 +29,7 @@ final class ClaimCommandCodec {
             }
             writer.svint(call.caller().tenant()).bool(call.caller().synchronizes());
             if (call.requiredFeatureLevel() >= FeatureLevel.LEVEL_5) {
-                writer.bool(call.caller().hasBngRole());
+                writer.vint(call.caller().key().ordinal());
             }
             CommandCodec.write(writer, call.step());
         } else if (command instanceof ClaimCommand.Disconnect disconnect) {
@@ -47,10 +51,11 @@ final class ClaimCommandCodec {
     }
 
     private static Command readCall(ByteReader reader, int featureLevel) {
+        boolean isLevel5 = featureLevel >= FeatureLevel.LEVEL_5;
         boolean hasBindingGeneration = reader.bool();
         Token token = reader.bool() ? new Token(reader.vint31(), reader.vint31(), reader.vint()) : null;
         ClaimCommand.Caller caller = new ClaimCommand.Caller(
-                reader.svint(), reader.bool(), featureLevel, featureLevel >= FeatureLevel.LEVEL_5 && reader.bool());
+                reader.svint(), reader.bool(), featureLevel, isLevel5 ? KEYS.get(reader.vint(KEYS.size() - 1)) : Key.UNSTATED);
         int inner = reader.u8();
         if (DedupCodec.isWrapper(inner)
                 || inner == CALL

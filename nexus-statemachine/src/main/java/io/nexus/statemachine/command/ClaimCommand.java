@@ -74,30 +74,50 @@ public sealed interface ClaimCommand extends Command.Further {
      * @param tenant as in {@link SyncCommand.Call}
      * @param synchronizes the request says that its BNG synchronizes, so a grant gets no deadline
      * @param featureLevel 4 or 5. The call raises its segment to that level, because it may arrive before the leader has done so.
-     * @param hasBngRole a release has no gateway id, but its credential has the role {@code bng}; needs feature level 5
+     * @param key needs feature level 5 unless it is UNSTATED
      */
-    record Caller(long tenant, boolean synchronizes, int featureLevel, boolean hasBngRole) {
+    record Caller(long tenant, boolean synchronizes, int featureLevel, Key key) {
         public static final Caller PLAIN = new Caller(0, false);
 
-        /** The sender of a release that has no gateway id, if its credential has the role {@code bng}. */
-        public static final Caller WITH_BNG_ROLE = new Caller(0, false, FeatureLevel.LEVEL_5, true);
+        /** What the credential shows besides its scope. The order is part of the durable format. */
+        public enum Key {
+            UNSTATED,
+            /** A release has no gateway id, but its credential has the role {@code bng}. */
+            BNG_ROLE,
+            /** The credential is bound to the request's gateway id, so it cannot send a release without that id. */
+            BOUND
+        }
 
         public Caller {
             if (featureLevel < FeatureLevel.LEVEL_4 || featureLevel > FeatureLevel.LEVEL_5) {
                 throw new IllegalArgumentException("A call cannot have feature level " + featureLevel);
             }
-            if (hasBngRole && featureLevel < FeatureLevel.LEVEL_5) {
-                throw new IllegalArgumentException("A call of feature level 4 cannot state a role");
+            if (key != Key.UNSTATED && featureLevel < FeatureLevel.LEVEL_5) {
+                throw new IllegalArgumentException("A call of feature level 4 cannot describe its key");
             }
         }
 
         public Caller(long tenant, boolean synchronizes, int featureLevel) {
-            this(tenant, synchronizes, featureLevel, false);
+            this(tenant, synchronizes, featureLevel, Key.UNSTATED);
         }
 
         /** Creates a caller of feature level 4. */
         public Caller(long tenant, boolean synchronizes) {
             this(tenant, synchronizes, FeatureLevel.LEVEL_4);
+        }
+
+        /** Returns the sender of a release that has no gateway id, if its credential has the role {@code bng}. */
+        public static Caller withBngRole(long tenant) {
+            return new Caller(tenant, false, FeatureLevel.LEVEL_5, Key.BNG_ROLE);
+        }
+
+        /** Returns this caller with a credential that is bound to its gateway id. Feature level 4 cannot state that. */
+        public Caller withBoundKey() {
+            return recordsScope() ? new Caller(tenant, synchronizes, featureLevel, Key.BOUND) : this;
+        }
+
+        public boolean hasBngRole() {
+            return key == Key.BNG_ROLE;
         }
 
         /** True if a pool records the scope of this call. A call of feature level 4 keeps the effect that it has at that level. */

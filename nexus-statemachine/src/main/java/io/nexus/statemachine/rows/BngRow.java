@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * | version | bng | has alias: bool | [alias] | leases | conflicts | reported at | requested interval | observed interval |
  * | heard since | heard until | longest wait | longest wait at |          numbers are vints, times in ms
  * version 2 appends the {@link BngPaths}
- * version 3 then appends | kept | count | tenants: u64 ... |, and needs feature level 5
+ * version 3 then appends | kept | count | tenants: u64 ... | has bound key: bool |, and needs feature level 5
  * </pre>
  *
  * @param bng exactly as the sessions store it, so a BNG behind two proxies has two rows
@@ -68,9 +68,10 @@ public record BngRow(
      * @param kept the addresses that the BNG keeps from other subscribers although it has no lease of them. It lags like the leases.
      * @param tenants the scopes under which a caller with this gateway id has requested or listed addresses of the pool. It is
      *     empty until the first such call after an upgrade or a restore.
+     * @param hasBoundKey the BNG's latest request came with a credential that is bound to its gateway id
      */
-    public record OnApi(long kept, List<Long> tenants) {
-        public static final OnApi NONE = new OnApi(0, List.of());
+    public record OnApi(long kept, List<Long> tenants, boolean hasBoundKey) {
+        public static final OnApi NONE = new OnApi(0, List.of(), false);
 
         /** A further scope replaces the oldest one. */
         public static final int TENANTS_MAX = 4;
@@ -82,6 +83,11 @@ public record BngRow(
         /** True if only callers with other scopes have used the pool under this gateway id, so that the claims are theirs. */
         public boolean belongsToOtherThan(long tenant) {
             return !tenants.isEmpty() && !tenants.contains(tenant);
+        }
+
+        /** True if a credential with this scope that is not bound to a gateway id may be the BNG's own. */
+        public boolean mayHaveUnboundKeyOf(long tenant) {
+            return !hasBoundKey && tenants.contains(tenant);
         }
 
         /** True if a caller with another scope has used the pool under this gateway id, so that some claims may be its own. */
@@ -179,6 +185,7 @@ public record BngRow(
         if (version >= VERSION_ON_API) {
             out.vint(onApi.kept).vint(onApi.tenants.size());
             onApi.tenants.forEach(out::u64);
+            out.bool(onApi.hasBoundKey);
         }
         return out.toByteArray();
     }
@@ -211,6 +218,6 @@ public record BngRow(
         for (int left = in.vint(OnApi.TENANTS_MAX); left > 0; left--) {
             tenants.add(in.u64());
         }
-        return new OnApi(kept, tenants);
+        return new OnApi(kept, tenants, in.bool());
     }
 }

@@ -72,11 +72,18 @@ public final class RandomModel {
                 step,
                 random.nextBoolean(),
                 maybe(() -> new Token(random.nextInt(256), 1 + random.nextInt(9), number())),
-                random.nextInt(4) == 0
-                        ? ClaimCommand.Caller.WITH_BNG_ROLE
-                        : new ClaimCommand.Caller(
-                                random.nextLong(1L << 62), random.nextBoolean(), 4 + random.nextInt(2)));
+                caller());
         return random.nextBoolean() ? call : new LastResort(call);
+    }
+
+    private ClaimCommand.Caller caller() {
+        ClaimCommand.Caller caller =
+                new ClaimCommand.Caller(random.nextLong(1L << 62), random.nextBoolean(), 4 + random.nextInt(2));
+        return switch (random.nextInt(4)) {
+            case 0 -> ClaimCommand.Caller.withBngRole(caller.tenant());
+            case 1 -> caller.withBoundKey();
+            default -> caller;
+        };
     }
 
     public TableToken tableToken() {

@@ -39,6 +39,8 @@ final class ApiSession implements Cloneable {
     int generation;
     long renewedAtSeconds;
 
+    long tenant;
+    boolean hasBoundKey;
     boolean synchronizes;
     boolean namesAddress = true;
     boolean quotesToken;
@@ -149,7 +151,7 @@ final class ApiSession implements Cloneable {
     /** Releases without a gateway id, and with a credential that has the role {@code bng}. */
     void releaseWithBngRole() {
         Command release = new Command.Release(pool.instance(), holder, requested(), generation, "");
-        copy().send(new ClaimCommand.Call(release, ClaimCommand.Caller.WITH_BNG_ROLE));
+        copy().send(new ClaimCommand.Call(release, ClaimCommand.Caller.withBngRole(tenant)));
     }
 
     void disconnect() {
@@ -180,8 +182,8 @@ final class ApiSession implements Cloneable {
 
     private ApiSession call(Command step) {
         Token quoted = quotesToken && step instanceof Command.Release ? token : null;
-        Command call = new ClaimCommand.Call(
-                step, false, quoted, ClaimCommand.Caller.of(0, synchronizes, HighestLevels.CLUSTER));
+        ClaimCommand.Caller caller = ClaimCommand.Caller.of(tenant, synchronizes, HighestLevels.CLUSTER);
+        Command call = new ClaimCommand.Call(step, false, quoted, hasBoundKey ? caller.withBoundKey() : caller);
         send(isLastResort ? new LastResort(call) : call);
         return this;
     }

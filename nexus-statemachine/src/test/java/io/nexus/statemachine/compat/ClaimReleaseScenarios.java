@@ -32,9 +32,19 @@ final class ClaimReleaseScenarios {
                         Scenario.logs("release-listed-session", ClaimReleaseScenarios::listedSession),
                         Scenario.logs("release-without-claim", ClaimReleaseScenarios::withoutClaim),
                         Scenario.logs("release-with-bng-role", ClaimReleaseScenarios::withBngRole),
+                        Scenario.logs("release-with-other-key", ClaimReleaseScenarios::withOtherKey),
                         Scenario.logs("release-to-successor", ClaimReleaseScenarios::toSuccessor),
                         Scenario.logs("release-suspect-address", ClaimReleaseScenarios::suspectAddress))
                 .flatMap(Function.identity());
+    }
+
+    /** A release with the role {@code bng} may have another scope than the BNG, whose key may be bound to its id. */
+    private static void withOtherKey(Scenario s) {
+        ApiSession session = ScenarioPool.open(s).renewingSession();
+        s.maybe(() -> session.hasBoundKey = true);
+        session.allocate();
+        s.maybe(() -> session.tenant = 5);
+        session.releaseWithBngRole();
     }
 
     private static void changedLease(Scenario s, boolean synchronizes) {

@@ -84,6 +84,11 @@ public final class Scope {
         return limited == null;
     }
 
+    /** Returns whether the caller's credential is bound to a gateway id. */
+    public boolean isBound() {
+        return !gateway.isEmpty();
+    }
+
     /** Returns a number that is equal for credentials with equal limits; 0 for an unlimited one. */
     public long tenant() {
         return limited == null

@@ -196,7 +196,7 @@ public final class AllocationService {
                                         request,
                                         isOffer,
                                         router.featureLevel(),
-                                        context.scope().tenant()),
+                                        context.scope()),
                                 context)),
                         context)
                 .thenApply(granted -> granted.requestedAs(request.getSubscriberId()))
@@ -250,7 +250,7 @@ public final class AllocationService {
 
     public CompletableFuture<Renewed> confirm(ConfirmRequest request, CallContext context) {
         return guarded(() -> renew(
-                RenewalSpec.of(request, router.featureLevel(), context.scope().tenant()), context));
+                RenewalSpec.of(request, router.featureLevel(), context.scope()), context));
     }
 
     public CompletableFuture<Renewed> renew(RenewRequest request, CallContext context) {
@@ -258,7 +258,7 @@ public final class AllocationService {
                 request,
                 guarded(() -> renew(
                         RenewalSpec.of(
-                                request, router.featureLevel(), context.scope().tenant()),
+                                request, router.featureLevel(), context.scope()),
                         context)),
                 context);
     }

@@ -3,6 +3,7 @@ package io.nexus.api.service.allocation;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.RequestValidator;
 import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.pool.SplitFence;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.statemachine.command.ClaimCommand;
@@ -58,7 +59,7 @@ record AllocationSpec(
     private static final long PROVISIONAL_OFFER_SECONDS = 30;
 
     /** Throws a {@code ProblemException} for the first invalid field. Clients can observe the order of the checks. */
-    static AllocationSpec of(AllocateRequest request, boolean isOffer, int featureLevel, long tenant) {
+    static AllocationSpec of(AllocateRequest request, boolean isOffer, int featureLevel, Scope scope) {
         AllocType type = RequestValidator.type(request.getAllocType());
         long ttl = request.getTtlSeconds();
         return new AllocationSpec(
@@ -79,8 +80,14 @@ record AllocationSpec(
                         && featureLevel >= FeatureLevel.LEVEL_3,
                 request.getRunningSession(),
                 !request.getGatewayId().isEmpty() && featureLevel >= FeatureLevel.LEVEL_4
-                        ? ClaimCommand.Caller.of(tenant, request.getSynchronizes(), featureLevel)
+                        ? callerOf(scope, request.getSynchronizes(), featureLevel)
                         : null);
+    }
+
+    /** Describes the sender of a request for an address, or of a renewal. */
+    static ClaimCommand.Caller callerOf(Scope scope, boolean synchronizes, int featureLevel) {
+        ClaimCommand.Caller caller = ClaimCommand.Caller.of(scope.tenant(), synchronizes, featureLevel);
+        return scope.isBound() ? caller.withBoundKey() : caller;
     }
 
     /** Returns the same request for the stored spelling of the subscriber id. */

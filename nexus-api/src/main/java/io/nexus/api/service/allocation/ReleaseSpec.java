@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param unusedSince the time for a {@link ReleaseUnused}; 0 for an ordinary release
  * @param token the token of the grant that the caller releases; null for none
  * @param hasClaims the cluster is at feature level 4
- * @param hasBngRole the caller's credential has the role {@code bng}, and the cluster is at feature level 5
+ * @param withBngRole the caller if its credential has the role {@code bng} and the cluster is at feature level 5; otherwise null
  */
 record ReleaseSpec(
         Identity identity,
@@ -40,7 +40,7 @@ record ReleaseSpec(
         Idempotency idempotency,
         @Nullable Token token,
         boolean hasClaims,
-        boolean hasBngRole) {
+        ClaimCommand.@Nullable Caller withBngRole) {
     /** Throws a {@code ProblemException} for the first invalid field. */
     static ReleaseSpec of(ReleaseRequest request, boolean isDecline, int featureLevel, CallContext context) {
         return new ReleaseSpec(
@@ -59,19 +59,20 @@ record ReleaseSpec(
                                 .orElseThrow(() -> Problem.field("token", "The value is not the token of a response.")
                                         .exception()),
                 featureLevel >= FeatureLevel.LEVEL_4,
-                statesBngRole(featureLevel, context));
+                withBngRole(featureLevel, context));
     }
 
-    private static boolean statesBngRole(int featureLevel, CallContext context) {
-        return featureLevel >= FeatureLevel.LEVEL_5 && context.hasBngRole();
+    private static ClaimCommand.@Nullable Caller withBngRole(int featureLevel, CallContext context) {
+        return featureLevel >= FeatureLevel.LEVEL_5 && context.hasBngRole()
+                ? ClaimCommand.Caller.withBngRole(context.scope().tenant())
+                : null;
     }
 
     /** Builds the command for an allocation that the node has found, and whose generation the caller has therefore not stated. */
     static Command commandFor(Allocation found, int featureLevel, CallContext context) {
         Command release = new Command.Release(found.instance(), found.holder(), found.prefix(), found.generation());
-        return statesBngRole(featureLevel, context)
-                ? new ClaimCommand.Call(release, true, null, ClaimCommand.Caller.WITH_BNG_ROLE)
-                : release;
+        ClaimCommand.Caller caller = withBngRole(featureLevel, context);
+        return caller == null ? release : new ClaimCommand.Call(release, true, null, caller);
     }
 
     /** The kind of request. It is hashed into the command id, so it must never change. */
@@ -92,8 +93,8 @@ record ReleaseSpec(
         if (!isDecline && unusedSince != 0) {
             return new ReleaseUnused(release, unusedSince);
         }
-        if (hasBngRole && !isDecline && bng.isEmpty()) {
-            return new ClaimCommand.Call(release, expected != generation, null, ClaimCommand.Caller.WITH_BNG_ROLE);
+        if (withBngRole != null && !isDecline && bng.isEmpty()) {
+            return new ClaimCommand.Call(release, expected != generation, null, withBngRole);
         }
         Command step = isDecline ? new Command.Decline(pool.instance(), holder, prefix, expected, bng) : release;
         // A token of another segment, as from before a pool was split, tells nothing.

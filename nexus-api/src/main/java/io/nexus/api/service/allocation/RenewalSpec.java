@@ -3,6 +3,7 @@ package io.nexus.api.service.allocation;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.RequestValidator;
+import io.nexus.api.service.access.Scope;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.ConfirmRequest;
 import io.nexus.api.v1.RenewRequest;
@@ -43,7 +44,7 @@ record RenewalSpec(
         @Nullable Allocation inUse,
         boolean hasClaims,
         ClaimCommand.Caller caller) {
-    static RenewalSpec of(ConfirmRequest request, int featureLevel, long tenant) {
+    static RenewalSpec of(ConfirmRequest request, int featureLevel, Scope scope) {
         AllocType type = RequestValidator.type(request.getAllocType());
         return new RenewalSpec(
                 RequestValidator.identity(
@@ -58,10 +59,10 @@ record RenewalSpec(
                 Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
                 null,
                 featureLevel >= FeatureLevel.LEVEL_4,
-                ClaimCommand.Caller.of(tenant, request.getSynchronizes(), featureLevel));
+                AllocationSpec.callerOf(scope, request.getSynchronizes(), featureLevel));
     }
 
-    static RenewalSpec of(RenewRequest request, int featureLevel, long tenant) {
+    static RenewalSpec of(RenewRequest request, int featureLevel, Scope scope) {
         return new RenewalSpec(
                 RequestValidator.identity(
                         request.getSubscriberId(), request.getDuid(), request.getIaid(), featureLevel),
@@ -75,7 +76,7 @@ record RenewalSpec(
                 Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
                 request.hasInUse() && featureLevel >= FeatureLevel.LEVEL_3 ? request.getInUse() : null,
                 featureLevel >= FeatureLevel.LEVEL_4,
-                ClaimCommand.Caller.of(tenant, false, featureLevel));
+                AllocationSpec.callerOf(scope, false, featureLevel));
     }
 
     /** The kind of request. It is hashed into the command id, so it must never change. */

@@ -35,7 +35,7 @@ final class RestoredBngSurveyTest {
     private static boolean synchronizes(long kept, BngProgress... awaited) {
         PoolEntry pool = null; // a survey without callers does not read it
         BngRow row = new BngRow(BNG, null, 1, 0, 0, 30_000, 0, new BngRow.Heard(0, 0, 0, 0), BngPaths.NONE)
-                .with(new BngRow.OnApi(kept, List.of()));
+                .with(new BngRow.OnApi(kept, List.of(), false));
         LearningRow learning = new LearningRow(
                 new LearningRow.Loss(1, 1, 1, 0, 0, 0, 0), LearningRow.Phase.LEARNING, 0, List.of(awaited));
         GatewayIdSurvey survey = new GatewayIdSurvey();

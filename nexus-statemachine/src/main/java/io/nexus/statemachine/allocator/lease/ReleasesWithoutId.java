@@ -5,16 +5,18 @@ import static io.nexus.statemachine.allocator.session.Loops.filter;
 import io.nexus.statemachine.allocator.session.ReleaseRule;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.UnitState;
+import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.Claims;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.BngRow;
 import java.util.List;
 
 /**
  * Decides what a release without a gateway id does to the claims on an address. Lives for one batch.
  *
  * <p>Such a release always ends the lease, and no session can reclaim it, because the caller may be a billing system that ends a
- * service. The caller's role decides only how long the address stays suspect.
+ * service. The caller's credential decides only how long the address stays suspect.
  */
 record ReleasesWithoutId(BatchTransaction transaction) {
     /** Returns the claims that the release of this lease leaves. The caller has stated this generation or 0. */
@@ -58,6 +60,10 @@ record ReleasesWithoutId(BatchTransaction transaction) {
                 || lease.usage().binding() != null
                 || unit.pool().lostWrites().isAvoiding()) {
             return ReleaseRule.NO_ID_UNATTRIBUTED;
+        }
+        BngRow bng = unit.pool().bngTable().get(Bng.ofApi(claim.gateway()));
+        if (bng == null || !bng.onApi().mayHaveUnboundKeyOf(transaction.call().tenant())) {
+            return ReleaseRule.NO_ID_FROM_OTHER_KEY;
         }
         ReleaseRule withId = BngRelease.of(transaction, unit.pool(), claims, claim.gateway(), generation)
                 .judge(claim);

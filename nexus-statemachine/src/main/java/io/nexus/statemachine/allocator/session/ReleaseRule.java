@@ -4,7 +4,7 @@ import io.nexus.crdt.Internal;
 
 /**
  * What the release of a BNG on the API means for one claim, or for a lease on which that BNG has none. {@code BngRelease} tries the
- * rules in this order, and {@code ReleasesWithoutId} the last four. A grant is a <em>repeat</em> if an earlier session at that BNG may have had the same generation.
+ * rules in this order, and {@code ReleasesWithoutId} the last five. A grant is a <em>repeat</em> if an earlier session at that BNG may have had the same generation.
  */
 @Internal
 public enum ReleaseRule {
@@ -71,6 +71,11 @@ public enum ReleaseRule {
      * the lease is permanent and the release is no proof.
      */
     NO_ID_UNATTRIBUTED(Effect.ORDER),
+    /**
+     * The release has the role `bng` but no gateway id, and its credential is not that of the claim's BNG. That BNG has not used
+     * the pool with this scope, or its own credential is bound to its gateway id.
+     */
+    NO_ID_FROM_OTHER_KEY(Effect.ORDER),
     /**
      * The release has the role `bng` but no gateway id, and would be proof with the id of the only claim. It states a generation,
      * and no other BNG has had a claim on the lease.

@@ -70,6 +70,12 @@ public final class ApiCall {
         return call != null && call.caller().hasBngRole();
     }
 
+    /** Returns the scope that the command states, or 0. */
+    public long tenant() {
+        ClaimCommand.Call call = wrapper();
+        return call == null ? 0 : call.caller().tenant();
+    }
+
     /** True if the command is a release that names no address. */
     public boolean releasesAnyAddress() {
         ClaimCommand.Call call = wrapper();

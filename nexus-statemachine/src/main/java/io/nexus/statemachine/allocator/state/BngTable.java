@@ -129,7 +129,13 @@ public final class BngTable {
             tenants.remove(0);
         }
         tenants.add(tenant);
-        put(row.with(new BngRow.OnApi(row.onApi().kept(), tenants)));
+        put(row.with(new BngRow.OnApi(row.onApi().kept(), tenants, row.onApi().hasBoundKey())));
+    }
+
+    /** Records whether the credential of the BNG, which must have a row, is bound to its gateway id. */
+    void setBoundKey(Bng bng, boolean isBound) {
+        BngRow row = Objects.requireNonNull(rows.get(bng));
+        put(row.with(new BngRow.OnApi(row.onApi().kept(), row.onApi().tenants(), isBound)));
     }
 
     /** True if the row shows a call that is recent enough to stand for this one. */
@@ -312,7 +318,8 @@ public final class BngTable {
                             bng.isOnApi() && rules.checksTables()
                                     ? new BngRow.OnApi(
                                             index.claims().countKept(bng.name()),
-                                            row.onApi().tenants())
+                                            row.onApi().tenants(),
+                                            row.onApi().hasBoundKey())
                                     : row.onApi());
             if (next != null) {
                 load(next);

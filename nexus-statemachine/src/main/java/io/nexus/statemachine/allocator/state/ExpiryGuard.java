@@ -9,6 +9,7 @@ import io.nexus.statemachine.allocator.index.ExpiryIndex;
 import io.nexus.statemachine.allocator.legacy.RulesByLevel;
 import io.nexus.statemachine.allocator.session.SegmentRules;
 import io.nexus.statemachine.allocator.session.SessionLiveness;
+import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Envelope;
 import io.nexus.statemachine.command.ExpiryCommand;
@@ -407,6 +408,17 @@ public final class ExpiryGuard {
         if (known != null && rules().checksTables() && !known.onApi().tenants().equals(List.of(tenant))) {
             touched.put(pool.instance(), pool);
             pool.bngTable().usedBy(bng, tenant, isOnlyOne);
+        }
+    }
+
+    /** Records the scope and the binding of the credential with which a BNG on the API has requested an address. */
+    public void requestedBy(PoolState pool, Bng bng, ClaimCommand.Caller caller) {
+        usedBy(pool, bng, caller.tenant(), false);
+        BngRow known = pool.bngTable().get(bng);
+        boolean isBound = caller.key() == ClaimCommand.Caller.Key.BOUND;
+        if (known != null && known.onApi().hasBoundKey() != isBound) {
+            touched.put(pool.instance(), pool);
+            pool.bngTable().setBoundKey(bng, isBound);
         }
     }
 

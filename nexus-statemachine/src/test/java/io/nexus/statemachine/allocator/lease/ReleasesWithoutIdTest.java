@@ -12,6 +12,7 @@ import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.Suspicion.Cause;
@@ -59,6 +60,27 @@ final class ReleasesWithoutIdTest {
         release(ann, 0);
 
         assertThat(TestBng.refused(first.send(first.inUse(ann)))).isEqualTo(Reason.NO_SUCH_ALLOCATION);
+    }
+
+    @Test
+    void keyWithAnotherScopeThanTheBngs_endsAsByAnOperator() {
+        Allocation ann = first.ofTenant(5).allocate("ann");
+
+        release(ann, ann.generation());
+
+        assertThat(cause(ann)).isEqualTo(Cause.RELEASED);
+    }
+
+    @Test
+    void leaseOfABngWithABoundKey_endsAsByAnOperator() {
+        Allocation ann = TestBng.granted(pool.segment.apply(new ClaimCommand.Call(
+                first.request(Identity.of("ann"), null, 0),
+                ClaimCommand.Caller.of(0, false, FeatureLevel.HIGHEST).withBoundKey())));
+        pool.segment.restart();
+
+        release(ann, ann.generation());
+
+        assertThat(cause(ann)).isEqualTo(Cause.RELEASED);
     }
 
     @Test
@@ -137,7 +159,7 @@ final class ReleasesWithoutIdTest {
 
     private Outcome send(Allocation lease, int generation) {
         return pool.segment.apply(new ClaimCommand.Call(
-                new Command.Release(POOL, lease.holder(), null, generation, ""), ClaimCommand.Caller.WITH_BNG_ROLE));
+                new Command.Release(POOL, lease.holder(), null, generation, ""), ClaimCommand.Caller.withBngRole(0)));
     }
 
     private Cause cause(Allocation lease) {

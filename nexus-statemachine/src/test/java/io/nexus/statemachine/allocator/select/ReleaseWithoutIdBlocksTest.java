@@ -74,7 +74,7 @@ final class ReleaseWithoutIdBlocksTest {
             this.perRound = perRound;
             needsRenewals = ttlSeconds < LONG_LEASE_SECONDS;
             caller = ClaimCommand.Caller.of(0, false, featureLevel);
-            releaser = featureLevel == FeatureLevel.LEVEL_4 ? caller : ClaimCommand.Caller.WITH_BNG_ROLE;
+            releaser = featureLevel == FeatureLevel.LEVEL_4 ? caller : ClaimCommand.Caller.withBngRole(0);
             // An address stays suspect at least until its hold ends, so the hold is no longer than the lease.
             PoolTerms terms = new PoolTerms(AllocPolicy.ROTATE, HoldPolicy.SOFT, ttlSeconds, 0, 0, 60, 0, 0);
             segment.with(
