@@ -29,7 +29,7 @@ final class ClaimCommandCodec {
             }
             writer.svint(call.caller().tenant()).bool(call.caller().synchronizes());
             if (call.requiredFeatureLevel() >= FeatureLevel.LEVEL_5) {
-                writer.vint(call.caller().key().ordinal());
+                writer.vint(call.caller().key().ordinal()).bool(call.needsOwnToken());
             }
             CommandCodec.write(writer, call.step());
         } else if (command instanceof ClaimCommand.Disconnect disconnect) {
@@ -56,6 +56,7 @@ final class ClaimCommandCodec {
         Token token = reader.bool() ? new Token(reader.vint31(), reader.vint31(), reader.vint()) : null;
         ClaimCommand.Caller caller = new ClaimCommand.Caller(
                 reader.svint(), reader.bool(), featureLevel, isLevel5 ? KEYS.get(reader.vint(KEYS.size() - 1)) : Key.UNSTATED);
+        boolean needsOwnToken = isLevel5 && reader.bool();
         int inner = reader.u8();
         if (DedupCodec.isWrapper(inner)
                 || inner == CALL
@@ -63,6 +64,6 @@ final class ClaimCommandCodec {
                 || SessionCommandCodec.isLogin(inner)) { // bounds the recursion
             throw reader.malformed("Call cannot wrap type " + inner);
         }
-        return new ClaimCommand.Call(CommandCodec.read(inner, reader), hasBindingGeneration, token, caller);
+        return new ClaimCommand.Call(CommandCodec.read(inner, reader), hasBindingGeneration, token, caller, needsOwnToken);
     }
 }

@@ -19,14 +19,20 @@ public sealed interface ClaimCommand extends Command.Further {
      *
      * @param hasBindingGeneration the step's generation comes from a pool group's binding and not from the caller, so it names
      *     the lease and no session
-     * @param token the token that a release quotes; null for none
+     * @param token the token that a release quotes; null for none, or for one of another segment
+     * @param needsOwnToken the step is a release with a token and without an address, for which a pool group has chosen the pool.
+     *     Only the token can then show that it means the lease in this pool. Needs feature level 5.
      */
     record Call(
             Command step,
             boolean hasBindingGeneration,
             @Nullable Token token,
-            Caller caller) implements ClaimCommand {
+            Caller caller,
+            boolean needsOwnToken) implements ClaimCommand {
         public Call {
+            if (needsOwnToken && caller.featureLevel < FeatureLevel.LEVEL_5) {
+                throw new IllegalArgumentException("A call of feature level 4 cannot state that it needs its token");
+            }
             if (!(step instanceof Command.Allocate
                     || step instanceof Command.Offer
                     || step instanceof Command.Confirm
@@ -42,6 +48,10 @@ public sealed interface ClaimCommand extends Command.Further {
             }
         }
 
+        public Call(Command step, boolean hasBindingGeneration, @Nullable Token token, Caller caller) {
+            this(step, hasBindingGeneration, token, caller, false);
+        }
+
         public Call(Command step) {
             this(step, Caller.PLAIN);
         }
@@ -52,6 +62,11 @@ public sealed interface ClaimCommand extends Command.Further {
 
         public Call(Command step, boolean hasBindingGeneration, @Nullable Token token) {
             this(step, hasBindingGeneration, token, Caller.PLAIN);
+        }
+
+        /** Wraps a release that {@linkplain #needsOwnToken needs its own token}. */
+        public static Call throughGroup(Command.Release step, boolean hasBindingGeneration, @Nullable Token token) {
+            return new Call(step, hasBindingGeneration, token, new Caller(0, false, FeatureLevel.LEVEL_5), true);
         }
 
         @Override

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * OFFERED              ACTIVE        A Confirm without a gateway id may have been this BNG's     ClaimGrants
  * CONTESTED            ACTIVE        The newer session's claim ends before that session came up  ClaimReleases
  * ACTIVE               HANDED_OVER   Another BNG renews, reclaims or lists the same session      LeaseClaims
- *                                    This BNG's release may be that of a lost session            ClaimReleases
+ *                                    This BNG's release may mean a lost session or another pool  ClaimReleases
  * ACTIVE, HANDED_OVER  CONTESTED     The holder gets a newer session at another BNG, by the API  LeaseClaims
  *                                    or by RADIUS, and this BNG synchronizes
  *                      DISPLACED     The same, and this BNG does not synchronize                 LeaseClaims
@@ -98,7 +98,7 @@ public record Claim(
         ACTIVE,
         /**
          * The session no longer owns the lease, but this BNG may take it back. A standby BNG has taken the same session over, or
-         * a release after lost writes may have been that of another session.
+         * a release after lost writes or through a pool group may have been that of another session.
          */
         HANDED_OVER,
         /** A newer session has the address, so the BNG has to end its own. */

@@ -68,11 +68,13 @@ public final class RandomModel {
             case 1 -> new Command.Renew(count(), identity(), number(), generation(), attachment());
             default -> new Command.Release(count(), identity(), maybe(this::prefix), generation(), text());
         };
+        ClaimCommand.Caller caller = caller();
         Command call = new ClaimCommand.Call(
                 step,
                 random.nextBoolean(),
                 maybe(() -> new Token(random.nextInt(256), 1 + random.nextInt(9), number())),
-                caller());
+                caller,
+                caller.recordsScope() && random.nextBoolean());
         return random.nextBoolean() ? call : new LastResort(call);
     }
 

@@ -132,6 +132,12 @@ final class ApiSession implements Cloneable {
         copy().call(new Command.Release(pool.instance(), holder, requested(), generation, gateway));
     }
 
+    /** Releases with the token, as a node does for a request that names a pool group and no address. */
+    void releaseThroughGroup() {
+        Command.Release release = new Command.Release(pool.instance(), holder, null, generation, gateway);
+        copy().send(ClaimCommand.Call.throughGroup(release, false, token));
+    }
+
     /** Without a generation or a token, the release of a BNG that synchronizes is no proof. */
     void releaseWithoutGeneration() {
         ApiSession vague = copy();

@@ -33,6 +33,7 @@ final class ClaimReleaseScenarios {
                         Scenario.logs("release-without-claim", ClaimReleaseScenarios::withoutClaim),
                         Scenario.logs("release-with-bng-role", ClaimReleaseScenarios::withBngRole),
                         Scenario.logs("release-with-other-key", ClaimReleaseScenarios::withOtherKey),
+                        Scenario.logs("release-through-group", ClaimReleaseScenarios::throughGroup),
                         Scenario.logs("release-to-successor", ClaimReleaseScenarios::toSuccessor),
                         Scenario.logs("release-suspect-address", ClaimReleaseScenarios::suspectAddress))
                 .flatMap(Function.identity());
@@ -45,6 +46,19 @@ final class ClaimReleaseScenarios {
         session.allocate();
         s.maybe(() -> session.tenant = 5);
         session.releaseWithBngRole();
+    }
+
+    /** The token of a release through a pool group is that of the latest response, an earlier one or a later one. */
+    private static void throughGroup(Scenario s) {
+        ScenarioPool pool = ScenarioPool.open(s);
+        ApiSession session = pool.renewingSession();
+        s.maybe(() -> session.type = AllocType.PERMANENT);
+        session.allocate();
+        s.pause(1);
+        s.maybeOneOf(session::renew, () -> session.copy().renew(), session::assumeLostToken);
+        s.maybe(() -> pool.expireAfter(TTL_SECONDS));
+        session.releaseThroughGroup();
+        s.oneStepOf(session::reclaim, () -> session.of("john").allocate());
     }
 
     private static void changedLease(Scenario s, boolean synchronizes) {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param bng the caller's BNG, whose request must not end an allocation that has moved to another BNG; empty for any
  * @param unusedSince the time for a {@link ReleaseUnused}; 0 for an ordinary release
  * @param token the token of the grant that the caller releases; null for none
- * @param hasClaims the cluster is at feature level 4
+ * @param featureLevel the level of the cluster
  * @param withBngRole the caller if its credential has the role {@code bng} and the cluster is at feature level 5; otherwise null
  */
 record ReleaseSpec(
@@ -39,7 +39,7 @@ record ReleaseSpec(
         long unusedSince,
         Idempotency idempotency,
         @Nullable Token token,
-        boolean hasClaims,
+        int featureLevel,
         ClaimCommand.@Nullable Caller withBngRole) {
     /** Throws a {@code ProblemException} for the first invalid field. */
     static ReleaseSpec of(ReleaseRequest request, boolean isDecline, int featureLevel, CallContext context) {
@@ -58,7 +58,7 @@ record ReleaseSpec(
                         : Token.decode(request.getToken())
                                 .orElseThrow(() -> Problem.field("token", "The value is not the token of a response.")
                                         .exception()),
-                featureLevel >= FeatureLevel.LEVEL_4,
+                featureLevel,
                 withBngRole(featureLevel, context));
     }
 
@@ -103,7 +103,11 @@ record ReleaseSpec(
         // lease.
         boolean hasBindingGeneration =
                 expected != generation || (hasOtherToken && generation != 0 && generation == defaultGeneration);
-        return hasClaims && (isDecline || !bng.isEmpty() || expected != generation)
+        boolean isChosenByGroup = !poolId.equals(pool.spec().id()) && prefix == null;
+        if (featureLevel >= FeatureLevel.LEVEL_5 && isChosenByGroup && token != null && !isDecline && !bng.isEmpty()) {
+            return ClaimCommand.Call.throughGroup(release, hasBindingGeneration, hasOtherToken ? null : token);
+        }
+        return featureLevel >= FeatureLevel.LEVEL_4 && (isDecline || !bng.isEmpty() || expected != generation)
                 ? new ClaimCommand.Call(step, hasBindingGeneration, hasOtherToken ? null : token)
                 : step;
     }

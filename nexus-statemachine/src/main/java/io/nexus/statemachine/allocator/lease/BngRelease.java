@@ -6,13 +6,14 @@ import io.nexus.statemachine.allocator.index.RecentCommands;
 import io.nexus.statemachine.allocator.session.ReleaseRule;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.LostWrites;
-import io.nexus.statemachine.allocator.state.PoolState;
 import io.nexus.statemachine.allocator.state.UnitState;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.Claim.State;
 import io.nexus.statemachine.model.Claims;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.UnitRow;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param hasOffer the BNG has an offer of the address
  * @param mayMeanOtherPool the release names no address, so a pool group may have led it to another lease than its sender means;
  *     false below feature level 5
+ * @param quotesOtherLease a pool group has led the release here, and its token is not that of the lease's latest change
  */
 record BngRelease(
         String gateway,
@@ -37,7 +39,8 @@ record BngRelease(
         LostWrites lost,
         boolean mayBeLost,
         boolean hasOffer,
-        boolean mayMeanOtherPool) {
+        boolean mayMeanOtherPool,
+        boolean quotesOtherLease) {
     /** The longest time for which a request can stay in the network. */
     private static final long DELAY_MILLIS_MAX = RecentCommands.RETENTION_MILLIS;
 
@@ -61,8 +64,8 @@ record BngRelease(
     }
 
     /** Describes the current command as a release of the address that has these claims. */
-    static BngRelease of(BatchTransaction transaction, PoolState pool, Claims claims, String gateway, int generation) {
-        LostWrites lost = pool.lostWrites();
+    static BngRelease of(BatchTransaction transaction, UnitState unit, Claims claims, String gateway, int generation) {
+        LostWrites lost = unit.pool().lostWrites();
         long sentMillis = transaction.clockMillis() - transaction.call().ageMillis();
         // A BNG that synchronizes has no claim with a log position for a lost session, so its later tokens do no harm.
         boolean synchronizes = claims.has(claim -> claim.isAt(gateway) && claim.isSynchronized());
@@ -73,8 +76,24 @@ record BngRelease(
                 lost.isAvoiding() && transaction.rules().ordersReleasesAfterLoss() ? AfterLoss.of(transaction) : null;
         boolean mayMeanOtherPool =
                 transaction.rules().tiesTokensToGrants() && transaction.call().releasesAnyAddress();
+        boolean quotesOtherLease = transaction.call().needsOwnToken()
+                && !isOfLatestChange(transaction.call().token(), unit);
         return new BngRelease(
-                gateway, generation, token, afterLoss, sentMillis, lost, mayBeLost, hasOffer, mayMeanOtherPool);
+                gateway, generation, token, afterLoss, sentMillis, lost, mayBeLost, hasOffer, mayMeanOtherPool, quotesOtherLease);
+    }
+
+    /**
+     * True if the token can come from the latest response about this lease. Each renewal rewrites the row, so the token of its
+     * response is the row's position. The renewal of a permanent allocation writes nothing, so any later token may be its own.
+     */
+    private static boolean isOfLatestChange(@Nullable Token token, UnitState unit) {
+        UnitRow row = Objects.requireNonNull(unit.currentRow());
+        AllocationRow lease = row instanceof AllocationRow own
+                ? own
+                : Objects.requireNonNull(row.suspicion()).lease();
+        return token != null
+                && token.incarnation() == lease.incarnation()
+                && (token.seq() == lease.seq() || (token.seq() > lease.seq() && lease.type() == AllocType.PERMANENT));
     }
 
     /** Judges the release of a lease on which the BNG has no claim. */
@@ -155,6 +174,9 @@ record BngRelease(
             if (mayEndLostSession(claim)) {
                 return ReleaseRule.MAY_END_LOST_SESSION;
             }
+        }
+        if (quotesOtherLease && claim.mayContinue()) {
+            return ReleaseRule.TOKEN_OF_OTHER_LEASE;
         }
         if (lost.precedesRepair(sentMillis)) {
             return ReleaseRule.SENT_BEFORE_REPAIR;

@@ -60,7 +60,7 @@ public record ClaimReleases(BatchTransaction transaction) {
         AllocationRow row = lease.row();
         boolean isOwner = row.attachment().gateway().equals(gateway);
         if (!claims.has(claim -> claim.isAt(gateway))) {
-            ReleaseRule rule = BngRelease.of(transaction, lease.pool(), claims, gateway, generation)
+            ReleaseRule rule = BngRelease.of(transaction, lease, claims, gateway, generation)
                     .judgeUnclaimed(lease, claims);
             transaction.claims().announce(rule, lease, row.holder().subscriber(), gateway);
             return switch (rule) {
@@ -153,7 +153,7 @@ public record ClaimReleases(BatchTransaction transaction) {
 
     /** Removes the claims whose end the release proves, and marks those that it may have ended. */
     private Claims afterRelease(UnitState unit, Identity holder, Claims claims, String gateway, int generation) {
-        BngRelease release = BngRelease.of(transaction, unit.pool(), claims, gateway, generation);
+        BngRelease release = BngRelease.of(transaction, unit, claims, gateway, generation);
         List<Claim> rest = new ArrayList<>();
         for (Claim claim : claims.all()) {
             ReleaseRule rule = release.judge(claim);

@@ -65,7 +65,7 @@ record ReleasesWithoutId(BatchTransaction transaction) {
         if (bng == null || !bng.onApi().mayHaveUnboundKeyOf(transaction.call().tenant())) {
             return ReleaseRule.NO_ID_FROM_OTHER_KEY;
         }
-        ReleaseRule withId = BngRelease.of(transaction, unit.pool(), claims, claim.gateway(), generation)
+        ReleaseRule withId = BngRelease.of(transaction, unit, claims, claim.gateway(), generation)
                 .judge(claim);
         // The history of a claim without a log position is unknown, so other BNGs may know its generation too.
         boolean isOnlyUser = !claims.isShared() && claim.grant().hasLogPosition();

@@ -31,6 +31,11 @@ public enum ReleaseRule {
      */
     MAY_END_LOST_SESSION(Effect.DOUBT_UNTIL_DEADLINE),
     /**
+     * The BNG renews, and the release names a pool group but no address. Its token is not that of the lease's latest grant or
+     * renewal, so it may mean a lease with the same generation in another pool.
+     */
+    TOKEN_OF_OTHER_LEASE(Effect.DOUBT_UNTIL_DEADLINE),
+    /**
      * The BNG synchronizes, and its claim comes from a table, an import or a restore, so no token can be compared with
      * it.
      */

@@ -82,6 +82,12 @@ public final class ApiCall {
         return call != null && call.step() instanceof Command.Release release && release.prefix() == null;
     }
 
+    /** See {@link ClaimCommand.Call#needsOwnToken}. */
+    public boolean needsOwnToken() {
+        ClaimCommand.Call call = wrapper();
+        return call != null && call.needsOwnToken();
+    }
+
     public @Nullable Token token() {
         ClaimCommand.Call call = wrapper();
         return call == null ? null : call.token();
