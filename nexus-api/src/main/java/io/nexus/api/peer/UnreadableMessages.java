@@ -1,14 +1,19 @@
 package io.nexus.api.peer;
 
 import io.grpc.BindableService;
+import io.grpc.Grpc;
 import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.nexus.api.error.GrpcErrors;
 import io.nexus.api.error.Problem;
+import io.nexus.api.peer.call.RefusableCall;
 import io.nexus.statemachine.model.Reason;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -16,6 +21,7 @@ import java.io.InputStream;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Ends a gRPC call whose request cannot be parsed, with a status that names the cause. gRPC parses a message before any
@@ -39,7 +45,7 @@ public final class UnreadableMessages {
      * @param onStart receives each call before its service does
      */
     public static ServerServiceDefinition guard(
-            BindableService service, ToIntFunction<String> bytesMax, Consumer<RefusableCall<?>> onStart) {
+            BindableService service, ToIntFunction<String> bytesMax, Consumer<RefusableCall<?, ?>> onStart) {
         RefusedMessageLog.SHARED.install();
         ServerServiceDefinition original = service.bindService();
         List<ServerMethodDefinition<?, ?>> methods = original.getMethods().stream()
@@ -57,7 +63,7 @@ public final class UnreadableMessages {
 
     @SuppressWarnings("unchecked") // The handler receives only requests that its own marshaller has parsed.
     private static <R> ServerMethodDefinition<Object, R> guardMethod(
-            ServerMethodDefinition<?, R> original, int bytesMax, Consumer<RefusableCall<?>> onStart) {
+            ServerMethodDefinition<?, R> original, int bytesMax, Consumer<RefusableCall<?, ?>> onStart) {
         ServerMethodDefinition<Object, R> untyped = (ServerMethodDefinition<Object, R>) original;
         MethodDescriptor<Object, R> method = untyped.getMethodDescriptor();
         ServerCallHandler<Object, R> handler = untyped.getServerCallHandler();
@@ -65,10 +71,19 @@ public final class UnreadableMessages {
                 method.toBuilder(new Parser(method.getRequestMarshaller(), bytesMax), method.getResponseMarshaller())
                         .build(),
                 (call, headers) -> {
-                    RefusableCall<R> refusable = new RefusableCall<>(call);
+                    RefusableCall<Object, R> refusable = new RefusableCall<>(call, reason -> log(call, reason));
                     onStart.accept(refusable);
-                    return refusable.listen(handler.startCall(refusable, headers));
+                    return refusable.listen(handler.startCall(refusable, headers), UnreadableMessages::errorOf);
                 });
+    }
+
+    private static @Nullable StatusRuntimeException errorOf(Object message) {
+        return message instanceof Problem problem ? GrpcErrors.of(problem) : null;
+    }
+
+    private static void log(ServerCall<?, ?> call, String reason) {
+        RefusedMessageLog.SHARED.record(call.getMethodDescriptor().getFullMethodName() + " from "
+                + call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) + ": " + reason);
     }
 
     /** Returns a {@link Problem} in place of a message that cannot be parsed. */

@@ -52,7 +52,10 @@ final class RaftSenderCheck extends ServerTransportFilter implements ServerInter
         return new CheckingListener<>(next.startCall(refusable, headers), refusable, caller);
     }
 
-    /** Drops the replies that Ratis sends from other threads after a refusal has closed the call. */
+    /**
+     * Drops the replies that Ratis sends from other threads after a refusal has closed the call. Ratis has a shaded copy of gRPC,
+     * so this class can share no code with its counterpart in {@code io.nexus.api.peer.call}.
+     */
     private static final class RefusableCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         private boolean closed;
 

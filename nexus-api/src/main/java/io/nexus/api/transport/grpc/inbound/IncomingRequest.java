@@ -5,8 +5,8 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.nexus.api.error.GrpcErrors;
 import io.nexus.api.error.Problem;
-import io.nexus.api.peer.RefusableCall;
 import io.nexus.api.peer.UnreadableMessages;
+import io.nexus.api.peer.call.RefusableCall;
 import io.nexus.api.transport.LargeRequestLimit;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +32,7 @@ final class IncomingRequest {
     private int announcedLength;
     private int missingBodyBytes;
 
-    private record Admitted(RefusableCall<?> call, MethodLimits limits) {
+    private record Admitted(RefusableCall<?, ?> call, MethodLimits limits) {
         boolean hasOneMessage() {
             return call.getMethodDescriptor().getType().clientSendsOneMessage();
         }
@@ -43,7 +43,7 @@ final class IncomingRequest {
     }
 
     /** Notes that the call has reached its service. A call of an unknown method, or without permission, never does. */
-    void admit(RefusableCall<?> call, MethodLimits limits) {
+    void admit(RefusableCall<?, ?> call, MethodLimits limits) {
         admitted = new Admitted(call, limits);
         // The client may send its next page as soon as it has the response, which is before the stream has closed here.
         call.beforeClose(this::releasePermit);

@@ -1,24 +1,30 @@
-package io.nexus.api.peer;
+package io.nexus.api.peer.call;
 
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
-import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.nexus.api.error.GrpcErrors;
-import io.nexus.api.error.Problem;
 import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
-/** A call that can be closed without the knowledge of its service, which may be sending on another thread. */
-public final class RefusableCall<R> extends SimpleForwardingServerCall<Object, R> {
+/**
+ * A call that can be closed without the knowledge of its service, which may be sending on another thread. The methods are
+ * synchronized because {@link ServerCall} is not thread-safe.
+ */
+public class RefusableCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
+    private final Consumer<String> log;
     private Runnable beforeClose = () -> {};
     private boolean closed;
     private volatile boolean refused;
 
-    RefusableCall(ServerCall<Object, R> call) {
+    /** @param log receives the description of the first refusal */
+    public RefusableCall(ServerCall<Q, A> call, Consumer<String> log) {
         super(call);
+        this.log = log;
     }
 
     /** Sets an action that runs just before the service or a refusal closes the call. It must not block. */
@@ -34,7 +40,7 @@ public final class RefusableCall<R> extends SimpleForwardingServerCall<Object, R
     }
 
     @Override
-    public synchronized void sendMessage(R message) {
+    public synchronized void sendMessage(A message) {
         if (!refused) {
             super.sendMessage(message);
         }
@@ -42,7 +48,7 @@ public final class RefusableCall<R> extends SimpleForwardingServerCall<Object, R
 
     @Override
     public synchronized void close(Status status, Metadata trailers) {
-        if (!refused) {
+        if (!closed) {
             closed = true;
             beforeClose.run();
             super.close(status, trailers);
@@ -53,31 +59,33 @@ public final class RefusableCall<R> extends SimpleForwardingServerCall<Object, R
      * Logs the error and closes the call with it. The service then sees a cancellation. Only the first refusal counts.
      */
     public synchronized void refuse(StatusRuntimeException error) {
-        if (refused) {
-            return;
-        }
-        RefusedMessageLog.SHARED.record(getMethodDescriptor().getFullMethodName() + " from "
-                + getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) + ": "
-                + error.getStatus().getDescription());
-        refused = true;
-        if (!closed) {
-            beforeClose.run();
-            super.close(error.getStatus(), Objects.requireNonNullElseGet(error.getTrailers(), Metadata::new));
+        if (!refused) {
+            refused = true;
+            log.accept(String.valueOf(error.getStatus().getDescription()));
+            close(error.getStatus(), Objects.requireNonNullElseGet(error.getTrailers(), Metadata::new));
         }
     }
 
-    /** Returns a listener that refuses the call if a {@link Problem} arrives in place of a message. */
-    ServerCall.Listener<Object> listen(ServerCall.Listener<Object> service) {
+    /** Refuses the call unless the error is null. Returns false if the call has been refused, now or earlier. */
+    protected final boolean passes(@Nullable StatusRuntimeException error) {
+        if (error != null) {
+            refuse(error);
+        }
+        return !refused;
+    }
+
+    /**
+     * Returns a listener that checks each request before the service gets it.
+     *
+     * @param check returns the error with which to refuse the call, or null
+     */
+    public ServerCall.Listener<Q> listen(
+            ServerCall.Listener<Q> service, Function<Q, @Nullable StatusRuntimeException> check) {
         return new SimpleForwardingServerCallListener<>(service) {
             @Override
-            public void onMessage(Object message) {
-                if (refused) {
-                    return;
-                }
-                if (message instanceof Problem problem) {
-                    refuse(GrpcErrors.of(problem));
-                } else {
-                    super.onMessage(message);
+            public void onMessage(Q request) {
+                if (!refused && passes(check.apply(request))) {
+                    super.onMessage(request);
                 }
             }
 
