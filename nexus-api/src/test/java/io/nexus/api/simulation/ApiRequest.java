@@ -155,7 +155,9 @@ record ApiRequest(String name, Type type, Call call) {
                 "Release g" + request.getGeneration() + " unnamed",
                 Type.RELEASE_WITHOUT_ID,
                 (node, context, id, age) -> node.allocations
-                        .release(request.setRequestId(id).setRetryAgeMs(age).build(), node.contextWithBngRole(context.scope()))
+                        .release(
+                                request.setRequestId(id).setRetryAgeMs(age).build(),
+                                node.contextWithBngRole(context.scope()))
                         .thenApply(released -> ApiReply.DONE));
     }
 

@@ -37,7 +37,8 @@ class GroupReleaseSequencesTest {
         setMembers(pools.stream().filter(pool -> !pool.equals(first)).toList());
         ApiReply running = call(ApiRequest.allocate("ann", GROUP, "a"));
         assertThat(running.address()).isNotEqualTo(earlier.address());
-        assertThat(running.allocation().getGeneration()).isEqualTo(earlier.allocation().getGeneration());
+        assertThat(running.allocation().getGeneration())
+                .isEqualTo(earlier.allocation().getGeneration());
         earlier = call(ApiRequest.renew(earlier.allocation(), first, "a"));
         running = call(ApiRequest.renew(running.allocation(), GROUP, "a"));
 
@@ -45,7 +46,8 @@ class GroupReleaseSequencesTest {
 
         boolean isProtected = level == FeatureLevel.LEVEL_5;
         assertThat(newcomer(running).refusal() != null).isEqualTo(isProtected);
-        assertThat(call(ApiRequest.reclaim(running.allocation(), "a")).refusal() == null).isEqualTo(isProtected);
+        assertThat(call(ApiRequest.reclaim(running.allocation(), "a")).refusal() == null)
+                .isEqualTo(isProtected);
     }
 
     @ParameterizedTest
@@ -59,7 +61,8 @@ class GroupReleaseSequencesTest {
 
         sessions.forEach(this::release);
 
-        assertThat(sessions).allSatisfy(session -> assertThat(newcomer(session).refusal()).isNull());
+        assertThat(sessions)
+                .allSatisfy(session -> assertThat(newcomer(session).refusal()).isNull());
     }
 
     /** The seed decides the ids of the pools, and with them their segments. */
@@ -73,7 +76,8 @@ class GroupReleaseSequencesTest {
                     random -> new Model(true, false, true, Set.of(), false, false),
                     random -> Faults.NONE));
             cluster = new SimulatedCluster(run, new Outages(run));
-            Isp.source(run, cluster, PoolSettings.DEFAULT, GROUP, List.of("10.0.0.0/30", "10.0.1.0/30"), 0, LEASE_SECONDS);
+            Isp.source(
+                    run, cluster, PoolSettings.DEFAULT, GROUP, List.of("10.0.0.0/30", "10.0.1.0/30"), 0, LEASE_SECONDS);
             pools = cluster.pools().stream().map(pool -> pool.spec().id()).toList();
             if ((cluster.pools().stream().map(PoolEntry::segment).distinct().count() == 1) == isOneSegment) {
                 return;
@@ -88,7 +92,8 @@ class GroupReleaseSequencesTest {
     }
 
     private void release(ApiReply session) {
-        assertThat(call(ApiRequest.release(session.allocation(), GROUP, "a", session.token()))).isEqualTo(ApiReply.DONE);
+        assertThat(call(ApiRequest.release(session.allocation(), GROUP, "a", session.token())))
+                .isEqualTo(ApiReply.DONE);
     }
 
     /** Asks for the only address of the session's pool. */
@@ -97,7 +102,8 @@ class GroupReleaseSequencesTest {
     }
 
     private ApiReply call(ApiRequest request) {
-        CompletableFuture<ApiReply> reply = request.serve(cluster.nodes().get(0), Limits.NONE, "request-" + requests++, 0);
+        CompletableFuture<ApiReply> reply =
+                request.serve(cluster.nodes().get(0), Limits.NONE, "request-" + requests++, 0);
         cluster.run(2_000);
         return reply.getNow(null);
     }

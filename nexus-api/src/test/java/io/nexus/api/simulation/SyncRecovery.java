@@ -109,7 +109,11 @@ record SyncRecovery(
         for (PoolEntry pool : cluster.pools()) {
             BngRow row = cluster.bngRow(pool, bng.id);
             if (row != null && row.onApi().tenants().size() > 1) {
-                run.trace().log(null, () -> "the operator waives " + bng.name + " in " + pool.spec().id());
+                run.trace()
+                        .log(
+                                null,
+                                () -> "the operator waives " + bng.name + " in "
+                                        + pool.spec().id());
                 long id = cluster.nodes().get(0).context().ids().next();
                 cluster.commit(pool.segment(), id, new SyncCommand.Waive(pool.instance(), bng.id));
             }

@@ -55,7 +55,10 @@ final class ClaimCommandCodec {
         boolean hasBindingGeneration = reader.bool();
         Token token = reader.bool() ? new Token(reader.vint31(), reader.vint31(), reader.vint()) : null;
         ClaimCommand.Caller caller = new ClaimCommand.Caller(
-                reader.svint(), reader.bool(), featureLevel, isLevel5 ? KEYS.get(reader.vint(KEYS.size() - 1)) : Key.UNSTATED);
+                reader.svint(),
+                reader.bool(),
+                featureLevel,
+                isLevel5 ? KEYS.get(reader.vint(KEYS.size() - 1)) : Key.UNSTATED);
         boolean needsOwnToken = isLevel5 && reader.bool();
         int inner = reader.u8();
         if (DedupCodec.isWrapper(inner)
@@ -64,6 +67,7 @@ final class ClaimCommandCodec {
                 || SessionCommandCodec.isLogin(inner)) { // bounds the recursion
             throw reader.malformed("Call cannot wrap type " + inner);
         }
-        return new ClaimCommand.Call(CommandCodec.read(inner, reader), hasBindingGeneration, token, caller, needsOwnToken);
+        return new ClaimCommand.Call(
+                CommandCodec.read(inner, reader), hasBindingGeneration, token, caller, needsOwnToken);
     }
 }

@@ -30,7 +30,13 @@ public final class GuardedCall<Q, A> extends RefusableCall<Q, A> {
     }
 
     public GuardedCall(ServerCall<Q, A> call, Guard guard, RefusalLog refusals, String port, String subject) {
-        super(call, description -> refusals.record(port, subject, call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), description.replace(REFUSED, "")));
+        super(
+                call,
+                description -> refusals.record(
+                        port,
+                        subject,
+                        call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
+                        description.replace(REFUSED, "")));
         this.guard = guard;
     }
 

@@ -192,12 +192,7 @@ public final class AllocationService {
                 .explain(
                         request.getPoolId(),
                         guarded(() -> allocate(
-                                AllocationSpec.of(
-                                        request,
-                                        isOffer,
-                                        router.featureLevel(),
-                                        context.scope()),
-                                context)),
+                                AllocationSpec.of(request, isOffer, router.featureLevel(), context.scope()), context)),
                         context)
                 .thenApply(granted -> granted.requestedAs(request.getSubscriberId()))
                 .whenComplete((granted, thrown) -> {
@@ -249,17 +244,13 @@ public final class AllocationService {
     }
 
     public CompletableFuture<Renewed> confirm(ConfirmRequest request, CallContext context) {
-        return guarded(() -> renew(
-                RenewalSpec.of(request, router.featureLevel(), context.scope()), context));
+        return guarded(() -> renew(RenewalSpec.of(request, router.featureLevel(), context.scope()), context));
     }
 
     public CompletableFuture<Renewed> renew(RenewRequest request, CallContext context) {
         return reclaimConflicts.observe(
                 request,
-                guarded(() -> renew(
-                        RenewalSpec.of(
-                                request, router.featureLevel(), context.scope()),
-                        context)),
+                guarded(() -> renew(RenewalSpec.of(request, router.featureLevel(), context.scope()), context)),
                 context);
     }
 

@@ -17,7 +17,8 @@ final class GuardedCallTest {
     private final List<String> events = new ArrayList<>();
     private final List<String> logged = new ArrayList<>();
     private final Meters meters = new Meters();
-    private final RefusalLog log = new RefusalLog(meters, (port, subject, source, reason) -> logged.add(reason), () -> 0);
+    private final RefusalLog log =
+            new RefusalLog(meters, (port, subject, source, reason) -> logged.add(reason), () -> 0);
     private final TestGuard guard = new TestGuard();
     private final GuardedCall<String, String> call = new GuardedCall<>(new RecordingCall(), guard, log, "peer", "n2");
 

@@ -79,7 +79,16 @@ record BngRelease(
         boolean quotesOtherLease = transaction.call().needsOwnToken()
                 && !isOfLatestChange(transaction.call().token(), unit);
         return new BngRelease(
-                gateway, generation, token, afterLoss, sentMillis, lost, mayBeLost, hasOffer, mayMeanOtherPool, quotesOtherLease);
+                gateway,
+                generation,
+                token,
+                afterLoss,
+                sentMillis,
+                lost,
+                mayBeLost,
+                hasOffer,
+                mayMeanOtherPool,
+                quotesOtherLease);
     }
 
     /**

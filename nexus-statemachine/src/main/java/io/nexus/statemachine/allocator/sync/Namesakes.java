@@ -72,7 +72,9 @@ public record Namesakes(SyncRow.Key caller, List<SyncRow> others) {
 
     /** True if a table that the caller has read after this time may end claims in the pool. */
     boolean mayFree(PoolState pool, SegmentRules rules, long millis) {
-        return !isForeign(pool, rules) && !isShared(pool) && rivalsAt(pool.instance(), millis).isEmpty();
+        return !isForeign(pool, rules)
+                && !isShared(pool)
+                && rivalsAt(pool.instance(), millis).isEmpty();
     }
 
     /** Returns when the last rivalry in these pools ended, or 0. An earlier table has freed nothing, so another one is due. */
