@@ -39,6 +39,8 @@ final class ApiSession implements Cloneable {
     int generation;
     long renewedAtSeconds;
 
+    long tenant;
+    boolean hasBoundKey;
     boolean synchronizes;
     boolean namesAddress = true;
     boolean quotesToken;
@@ -130,6 +132,12 @@ final class ApiSession implements Cloneable {
         copy().call(new Command.Release(pool.instance(), holder, requested(), generation, gateway));
     }
 
+    /** Releases with the token, as a node does for a request that names a pool group and no address. */
+    void releaseThroughGroup() {
+        Command.Release release = new Command.Release(pool.instance(), holder, null, generation, gateway);
+        copy().send(ClaimCommand.Call.throughGroup(release, false, token));
+    }
+
     /** Without a generation or a token, the release of a BNG that synchronizes is no proof. */
     void releaseWithoutGeneration() {
         ApiSession vague = copy();
@@ -149,7 +157,7 @@ final class ApiSession implements Cloneable {
     /** Releases without a gateway id, and with a credential that has the role {@code bng}. */
     void releaseWithBngRole() {
         Command release = new Command.Release(pool.instance(), holder, requested(), generation, "");
-        copy().send(new ClaimCommand.Call(release, ClaimCommand.Caller.WITH_BNG_ROLE));
+        copy().send(new ClaimCommand.Call(release, ClaimCommand.Caller.withBngRole(tenant)));
     }
 
     void disconnect() {
@@ -180,8 +188,8 @@ final class ApiSession implements Cloneable {
 
     private ApiSession call(Command step) {
         Token quoted = quotesToken && step instanceof Command.Release ? token : null;
-        Command call = new ClaimCommand.Call(
-                step, false, quoted, ClaimCommand.Caller.of(0, synchronizes, HighestLevels.CLUSTER));
+        ClaimCommand.Caller caller = ClaimCommand.Caller.of(tenant, synchronizes, HighestLevels.CLUSTER);
+        Command call = new ClaimCommand.Call(step, false, quoted, hasBoundKey ? caller.withBoundKey() : caller);
         send(isLastResort ? new LastResort(call) : call);
         return this;
     }
