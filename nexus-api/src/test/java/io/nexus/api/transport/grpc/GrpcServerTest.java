@@ -126,7 +126,7 @@ final class GrpcServerTest extends GrpcFixture {
         HealthCheckRequest request =
                 HealthCheckRequest.newBuilder().setService("ready").build();
         AtomicBoolean ready = new AtomicBoolean();
-        server.reportReadiness(ready::get, () -> false);
+        server.reportReadiness(ready::get, () -> false, () -> false);
         server.reportServing(() -> true);
         Iterator<HealthCheckResponse> watch =
                 health.withDeadlineAfter(20, TimeUnit.SECONDS).watch(request);
