@@ -55,7 +55,8 @@ final class SyncAlerts {
                                 + " each BNG its own gateway id, or limit the keys to scopes without a common pool. If one BNG"
                                 + " has only changed its key, this ends when its table lists all addresses that the id has in each"
                                 + " pool. If sessions have ended meanwhile and no other BNG has this id, let its table free"
-                                + " them with `nexus pool resume POOL --waive BNG --accept-risk`, once it uses that pool again.")
+                                + " them with `nexus pool resume POOL --waive BNG --accept-risk`, once it uses that pool again."
+                                + " If another BNG does have this id, that frees addresses which are in use.")
                 .build();
     }
 
