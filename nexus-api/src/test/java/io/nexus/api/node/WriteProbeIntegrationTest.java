@@ -52,8 +52,8 @@ class WriteProbeIntegrationTest {
             assertThat(get(nodes, "/connected").body()).contains("\"connected\":false", "no contact with a leader");
             assertThat(grpcHealth(nodes, "connected")).isEqualTo(ServingStatus.NOT_SERVING);
             assertThat(nodes.metric(0, "nexus_link_broken"))
-                    .as("a stopped node has no links")
-                    .isZero();
+                    .as("a stopped node has no links, so the series is absent")
+                    .isEqualTo(-1);
             assertThat(grpcHealth(nodes, "ready")).isEqualTo(ServingStatus.SERVING);
 
             nodes.start(1);
