@@ -73,7 +73,9 @@ public record ListingStep(
         REPORTED_SINCE,
         ON_TIME,
         OVERDUE,
-        ENDED
+        ENDED,
+        /** AGREED, for a lease that is newer than the writes that a learning pool has lost. The API calls it AGREED too. */
+        AGREED_AFTER_LOSS
     }
 
     /**

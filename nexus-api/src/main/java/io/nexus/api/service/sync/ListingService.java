@@ -137,12 +137,14 @@ public final class ListingService {
             response.setToken(new SyncToken(0, Map.of(pool.segment(), outcome.token())).encode());
         }
         for (ListingStep.Finding finding : outcome.findings()) {
+            boolean beganAfterLoss = finding.verdict() == ListingStep.Verdict.AGREED_AFTER_LOSS;
             response.addFindingsBuilder()
                     .setIp(
                             finding.address().isAddress()
                                     ? finding.address().address()
                                     : finding.address().toString())
-                    .setVerdict(finding.verdict().name())
+                    .setVerdict((beganAfterLoss ? ListingStep.Verdict.AGREED : finding.verdict()).name())
+                    .setBeganAfterLoss(beganAfterLoss)
                     .setSubscriberId(finding.subscriber())
                     .setGatewayId(finding.gateway())
                     .setSessionId(finding.session())

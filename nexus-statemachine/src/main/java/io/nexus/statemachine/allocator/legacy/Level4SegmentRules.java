@@ -28,6 +28,11 @@ class Level4SegmentRules extends SegmentRules {
     }
 
     @Override
+    public boolean qualifiesAgreedAddresses() {
+        return false;
+    }
+
+    @Override
     public boolean delaysNamedAddresses() {
         return false;
     }

@@ -34,6 +34,11 @@ public class SegmentRules {
         return true;
     }
 
+    /** A listed address of the holder is a conflict while another line reports it, and a learning pool tells whether its lease is new. */
+    public boolean qualifiesAgreedAddresses() {
+        return true;
+    }
+
     /** While a pool learns, a BNG's new session waits even if its request names an address. */
     public boolean delaysNamedAddresses() {
         return true;

@@ -99,7 +99,7 @@ final class ListedAddress {
 
     Verdict judgeListed(String name) {
         if (unit.isAllocated() && isOfHolder(unit.row(), name)) {
-            return Verdict.AGREED;
+            return transaction.rules().qualifiesAgreedAddresses() ? judgeHolders(unit.row()) : Verdict.AGREED;
         }
         if (hasStoppedSince(name)) {
             return Verdict.RECENT;
@@ -110,6 +110,15 @@ final class ListedAddress {
         return any(own, ListingMark::isMark) || pool.widePrefixes().covers(unit.unit())
                 ? Verdict.PROTECTED
                 : Verdict.ONLY_BNG;
+    }
+
+    private Verdict judgeHolders(AllocationRow row) {
+        if (any(row.usage().sessions(), session -> session.reportsFromOtherLine() && isOnTime(session))) {
+            return Verdict.CONFLICT;
+        }
+        return pool.lostWrites().isLearning() && pool.lostWrites().followsRepair(row.allocatedAtMillis())
+                ? Verdict.AGREED_AFTER_LOSS
+                : Verdict.AGREED;
     }
 
     Verdict protect(String name) {
