@@ -19,8 +19,10 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
@@ -55,7 +57,12 @@ public final class NexusCommand {
 
     /** Builds as much of the command tree as these arguments need, or all of it without arguments. */
     public static CommandLine commandLine(String... words) {
-        CommandLine commandLine = new CommandLine(new NexusCommand());
+        CommandLine commandLine = new CommandLine(new NexusCommand()) {
+            @Override
+            public ParseResult parseArgs(String... arguments) {
+                return super.parseArgs(withLiteralCommand(arguments));
+            }
+        };
         Subcommands.addTo(commandLine, words.length == 0 ? "" : words[0]);
         commandLine.setExecutionExceptionHandler((failure, command, parsed) -> report(failure, command));
         commandLine.setParameterExceptionHandler((failure, arguments) -> {
@@ -86,6 +93,19 @@ public final class NexusCommand {
             return new CommandLine.RunLast().execute(parsed);
         });
         return commandLine;
+    }
+
+    /**
+     * Picocli replaces {@code @FILE} with the file's words even after {@code --}, and reads {@code @@} as {@code @}. The words after
+     * {@code bng sync ... --} belong to another program, such as {@code curl -d @query.json}, so they are escaped.
+     */
+    private static String[] withLiteralCommand(String[] arguments) {
+        List<String> words = List.of(arguments);
+        int end = Collections.indexOfSubList(words, List.of("bng", "sync")) == 0 ? words.indexOf("--") : -1;
+        return IntStream.range(0, arguments.length)
+                .mapToObj(
+                        i -> end >= 0 && i > end && arguments[i].matches("(?s)@.+") ? "@" + arguments[i] : arguments[i])
+                .toArray(String[]::new);
     }
 
     /** The JVM replaces bytes that it cannot decode, which would make different names equal. */

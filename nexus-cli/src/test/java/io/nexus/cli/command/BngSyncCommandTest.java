@@ -49,12 +49,22 @@ final class BngSyncCommandTest {
 {"Acct-Status-Type": "Start", "NAS-Identifier": "bng-1", "User-Name": "user%1$d", "Acct-Session-Id": "S%1$d",
  "Framed-IP-Address": "10.0.0.%1$d"%2$s}""".formatted(
                         number, hasPrefix ? ", \"Delegated-IPv6-Prefix\": \"2001:db8:0:" + number + "00::/56\"" : "");
+        report(json);
+    }
+
+    private void report(String status, String user, String ip, String more) throws Exception {
+        report("""
+{"Acct-Status-Type": "%1$s", "NAS-Identifier": "bng-1", "User-Name": "%2$s", "Acct-Session-Id": "S-%2$s",
+ "Framed-IP-Address": "%3$s"%4$s}""".formatted(status, user, ip, more));
+    }
+
+    private void report(String json) throws Exception {
         HttpRequest start = HttpRequest.newBuilder(URI.create("http://" + node.http() + "/api/v1/radius/accounting"))
                 .header("Content-Type", "application/json")
                 .POST(HttpRequest.BodyPublishers.ofString(json))
                 .build();
         assertThat(http.send(start, HttpResponse.BodyHandlers.discarding()).statusCode())
-                .isEqualTo(204);
+                .isEqualTo(json.contains("intruder") ? 409 : 204);
     }
 
     private String sync(ExitCode expected, String options, Object... command) {
@@ -88,7 +98,7 @@ final class BngSyncCommandTest {
     }
 
     @Test
-    void doubtfulInput_changesNothing() throws Exception {
+    void doubtfulInput_endsNoSession() throws Exception {
         for (int number = 2; number <= 4; number++) {
             connect(number, false);
         }
@@ -165,6 +175,101 @@ final class BngSyncCommandTest {
         assertThat(sync(ExitCode.OK, COMPLETE, "echo", firstPage + " 10.0.0.20 10.0.0.21"))
                 .contains("4 only_nexus")
                 .doesNotContain("still learns");
+    }
+
+    @Test
+    void learningPool_acceptsTheSameListingAfterItsNewcomersHaveReported() throws Exception {
+        for (int number = 2; number <= 11; number++) {
+            connect(number, false);
+        }
+        nexus.ok("pool learn homes");
+        for (int number = 20; number < 26; number++) {
+            report("Interim-Update", "new" + number, "10.0.0." + number, ", \"Acct-Session-Time\": 600");
+        }
+        String newcomers = " 10.0.0.20 10.0.0.21 10.0.0.22 10.0.0.23 10.0.0.24 10.0.0.25";
+
+        assertThat(sync(ExitCode.REFUSED, COMPLETE, "echo", newcomers)).contains("4 sessions short");
+        assertThat(sync(ExitCode.OK, COMPLETE, "echo", "10.0.0.2 10.0.0.3 10.0.0.4 10.0.0.5" + newcomers))
+                .contains("10 agreed, 6 only_nexus");
+    }
+
+    @Test
+    void listingAfterACrash_endsTheMarkedSessions_althoughFewLinesHaveReturned() throws Exception {
+        for (int number = 2; number <= 11; number++) {
+            connect(number, false);
+        }
+        sync(
+                ExitCode.OK,
+                COMPLETE,
+                "echo",
+                IntStream.rangeClosed(2, 11).mapToObj(n -> "10.0.0." + n).collect(Collectors.joining(" ")));
+        report("{\"Acct-Status-Type\": \"Accounting-On\", \"NAS-Identifier\": \"bng-1\"}");
+
+        assertThat(sync(ExitCode.REFUSED, COMPLETE, "echo", "10.0.0.2"))
+                .as("no listed session reports, so the Accounting-On may be false")
+                .contains("lacks more of the BNG's addresses than it shows");
+        connect(20, false);
+        assertThat(sync(ExitCode.OK, COMPLETE, "echo", "10.0.0.20")).contains("1 agreed, 10 only_nexus");
+    }
+
+    @Test
+    void damagedListing_isRefusedWithItsLine_andStillProtects() throws Exception {
+        for (int number = 98; number <= 100; number++) {
+            connect(number, false);
+        }
+        String rows = "eve     10.0.0.50\nuser98  10.0.0.98\nuser99  10.0.0.99\n";
+
+        assertThat(sync(ExitCode.REFUSED, COMPLETE, "echo", rows + "user100 10.0.0.10"))
+                .contains("Line 4 of the listing has a wrapped");
+        assertThat(sync(ExitCode.REFUSED, COMPLETE, "echo", rows + "action timed out"))
+                .contains("Line 4 of the listing looks like an error");
+        nexus.ok("lookup user100");
+        assertThat(nexus.ok("explain 10.0.0.50")).contains("in the session listing of bng-1");
+    }
+
+    @Test
+    void poolWithoutAListedAddress_keepsItsSessions_unlessItIsNamed() throws Exception {
+        nexus.ok("pool create dhcp --cidr 10.1.0.0/24 --ttl 3600");
+        connect(2, false);
+        report("Start", "router", "10.1.0.2", "");
+
+        assertThat(sync(ExitCode.OK, COMPLETE, "echo", "10.0.0.2"))
+                .contains("1 agreed, 1 not_covered", "no address of pool dhcp");
+        nexus.ok("lookup router");
+        assertThat(sync(ExitCode.OK, COMPLETE + " --pool homes,dhcp", "echo", "10.0.0.2"))
+                .contains("1 agreed, 1 only_nexus");
+    }
+
+    @Test
+    void addressWithTwoUsers_isAConflict_inTheListingOrInTheReports() throws Exception {
+        connect(2, false);
+        connect(3, false);
+
+        assertThat(sync(
+                        ExitCode.VIOLATED,
+                        "bng-1 --apply",
+                        "echo",
+                        "username,ip\neve,10.0.0.2\nuser2,10.0.0.2\nuser3,10.0.0.3"))
+                .containsPattern("10.0.0.2 +homes +conflict +eve, user2 +user2");
+        report("Start", "intruder", "10.0.0.3", "");
+        assertThat(sync(ExitCode.VIOLATED, "bng-1", "echo", "10.0.0.2 10.0.0.3"))
+                .containsPattern("10.0.0.3 +homes +conflict");
+    }
+
+    @Test
+    void commandGetsItsArgumentsAsTyped() throws Exception {
+        connect(2, false);
+        Path file = Files.writeString(dir.resolve("query"), "10.0.0.9");
+
+        assertThat(sync(
+                        ExitCode.OK,
+                        "bng-1",
+                        "sh",
+                        "-c",
+                        "test $0 = @" + file + " && test $1 = @@x && echo 10.0.0.2",
+                        "@" + file,
+                        "@@x"))
+                .contains("1 agreed.");
     }
 
     @Test

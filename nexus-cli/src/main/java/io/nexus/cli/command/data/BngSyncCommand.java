@@ -94,22 +94,33 @@ public final class BngSyncCommand implements Callable<Integer> {
                     visible.stream().map(pool -> KnownPool.of(pool.getSpec())).toList());
             Set<String> selected = Set.copyOf(
                     poolIds.isEmpty() ? pools.stream().map(KnownPool::id).toList() : poolIds);
-            ListingComparison comparison = new ListingComparison(client, source.bng, pools, selected, ageSeconds);
+            ListingComparison comparison = new ListingComparison(
+                    client, source.bng, pools, selected, isForced || !poolIds.isEmpty(), ageSeconds);
             comparison.compare(source.read());
             requireKnownBng(client, comparison.rows());
             List<String> doubts = comparison.doubts(learning(visible, selected));
             boolean isRefused = isComplete && !isForced && !doubts.isEmpty();
-            if (applies && !isRefused) {
+            if (applies) {
                 comparison.protect();
-                if (isComplete) {
+                if (isComplete && !isRefused) {
                     comparison.complete(learning(visible, selected));
                 }
             }
-            print(comparison.rows(), doubts, applies && !isRefused, learning(pools(client), selected));
+            print(comparison.rows(), doubts, learning(pools(client), selected), comparison.usedPools());
+            if (isComplete) {
+                comparison
+                        .omittedPools()
+                        .forEach(
+                                id -> server.warn(
+                                        "The listing has no address of pool " + id
+                                                + ", so the BNG's sessions there stay. If the listing covers that pool, name it with --pool."));
+            }
             if (isRefused) {
                 throw new CommandException(
                         ExitCode.REFUSED,
-                        "The listing looks cut short, so nothing was changed. Check the BNG's pager and filters. If it is complete, add --force.");
+                        "The listing looks cut short, so no session was ended. Check the BNG's pager, terminal width and filters."
+                                + " After a restart of the BNG, repeat the command when two report intervals have passed."
+                                + " If you have checked that the listing is complete, add --force.");
             }
             return (comparison.rows().stream().anyMatch(ListingRow::isOpen) ? ExitCode.VIOLATED : ExitCode.OK).code();
         } catch (NexusClientException e) {
@@ -185,7 +196,7 @@ public final class BngSyncCommand implements Callable<Integer> {
         server.warn(problem);
     }
 
-    private void print(List<ListingRow> rows, List<String> doubts, boolean isApplied, Set<String> learning) {
+    private void print(List<ListingRow> rows, List<String> doubts, Set<String> learning, Set<String> usedPools) {
         Map<String, Long> counts = new LinkedHashMap<>();
         for (Result result : Result.values()) {
             counts.put(
@@ -197,7 +208,7 @@ public final class BngSyncCommand implements Callable<Integer> {
                     "bng",
                     source.bng,
                     "applied",
-                    isApplied,
+                    applies,
                     "counts",
                     counts,
                     "doubts",
@@ -234,8 +245,10 @@ public final class BngSyncCommand implements Callable<Integer> {
             server.print(
                     "Nothing was changed. --apply protects the listed addresses, and --apply --complete also ends the missing sessions.");
         }
-        learning.forEach(
-                id -> server.print("Pool " + id + " still learns; `nexus pool show " + id + "` says what it awaits."));
+        learning.stream()
+                .filter(usedPools::contains)
+                .forEach(id -> server.print(
+                        "Pool " + id + " still learns; `nexus pool show " + id + "` says what it awaits."));
     }
 
     private static Map<String, String> json(ListingRow row) {

@@ -106,9 +106,10 @@ final class ListingSource {
     private byte[] run() throws IOException, InterruptedException {
         Process process;
         try {
-            process = new ProcessBuilder(command)
-                    .redirectError(ProcessBuilder.Redirect.INHERIT)
-                    .start();
+            ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
+            // The command talks to a router, so it gets no key, token or profile of Nexus.
+            builder.environment().keySet().removeIf(name -> name.startsWith("NEXUS_"));
+            process = builder.start();
         } catch (IOException e) {
             throw failed("did not start: " + e.getMessage());
         }

@@ -6,18 +6,25 @@ import io.nexus.api.v1.ListingFinding;
 import io.nexus.cli.common.Plurals;
 import io.nexus.cli.transfer.listing.ListingRow.Result;
 import io.nexus.cli.transfer.validation.KnownPool;
+import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.command.ListingStep.Action;
 import io.nexus.statemachine.command.ListingStep.Verdict;
 import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.RadiusAttribute;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -34,12 +41,23 @@ public final class ListingComparison {
 
     private final List<PoolListing> pools;
     private final Set<String> selected;
+    private final boolean coversAllSelected;
     private final Map<PoolListing, List<ListingEntry>> listed = new HashMap<>();
     private final Map<PoolListing, List<ListingRow>> rows = new LinkedHashMap<>();
     private final Set<RadiusAttribute> kinds = EnumSet.noneOf(RadiusAttribute.class);
     private final Set<Use> uses = new HashSet<>();
     private final Set<Session> listedSessions = new HashSet<>();
-    private List<String> doubtsOfText = List.of();
+    private final List<String> doubtsOfText = new ArrayList<>();
+
+    /** The selected pools in which the BNG has addresses according to Nexus, but none according to the listing. */
+    private final Set<PoolListing> omitted = new LinkedHashSet<>();
+
+    /** The listed addresses whose sessions have stopped reporting. */
+    private long listedOverdue;
+
+    /** The listed addresses whose sessions report on time, or have just begun. */
+    private long listedActive;
+
     private boolean isEmpty;
 
     private record Line(String subscriber, long key) {
@@ -53,9 +71,20 @@ public final class ListingComparison {
 
     private record Session(Line line, String id) {}
 
-    /** Takes the tokens, so the caller must read the listing afterwards. Only the selected pools get results. */
+    /**
+     * Takes the tokens, so the caller must read the listing afterwards. Only the selected pools get results.
+     *
+     * @param coversAllSelected the listing also covers a selected pool of which it has no address. Otherwise such a pool may belong to
+     *     another kind of session, which the BNG lists with another command
+     */
     public ListingComparison(
-            NexusClient client, String bng, List<KnownPool> space, Set<String> selected, IntSupplier ageSeconds) {
+            NexusClient client,
+            String bng,
+            List<KnownPool> space,
+            Set<String> selected,
+            boolean coversAllSelected,
+            IntSupplier ageSeconds) {
+        this.coversAllSelected = coversAllSelected;
         this.pools = space.stream()
                 .map(pool -> new PoolListing(client, pool, bng, ageSeconds))
                 .toList();
@@ -63,40 +92,75 @@ public final class ListingComparison {
     }
 
     public void compare(SessionListing listing) {
-        doubtsOfText = listing.doubts();
+        doubtsOfText.addAll(listing.doubts());
         Map<PoolListing, List<ListingFinding>> missing = new HashMap<>();
         pools.forEach(pool -> missing.put(pool, compare(pool, listing)));
         isEmpty = kinds.isEmpty();
+        findDamagedRows(listing, missing.values());
         rows.keySet().removeIf(pool -> !selected.contains(pool.pool.id()));
+        rows.forEach((pool, ofPool) -> {
+            if (!coversAllSelected
+                    && !isEmpty
+                    && covers(pool.kind())
+                    && ofPool.isEmpty()
+                    && !missing.getOrDefault(pool, List.of()).isEmpty()) {
+                omitted.add(pool);
+            }
+        });
         rows.forEach((pool, ofPool) -> missing.getOrDefault(pool, List.of())
                 .forEach(finding ->
                         ofPool.add(new ListingRow(pool.pool.id(), judgeMissing(pool, finding), "", finding, false))));
     }
 
+    private void findDamagedRows(SessionListing listing, Collection<List<ListingFinding>> missing) {
+        NavigableMap<String, String> holders = new TreeMap<>();
+        missing.stream()
+                .flatMap(List::stream)
+                .forEach(finding -> holders.put(finding.getIp(), finding.getSubscriberId()));
+        NavigableSet<String> shown = new TreeSet<>();
+        Set<String> expected = new HashSet<>();
+        for (ListingRow row : rows()) {
+            shown.add(row.finding().getIp());
+            if (row.result() != Result.ONLY_BNG && row.result() != Result.CONFLICT) {
+                expected.add(row.finding().getIp());
+            }
+        }
+        List<Integer> lines = listing.damagedRows().find(holders, shown, expected);
+        if (!lines.isEmpty()) {
+            doubtsOfText.add("Line " + lines.get(0) + " of the listing has a wrapped, shortened or cut address"
+                    + (lines.size() > 1 ? " (" + lines.size() + " lines do)" : "")
+                    + ". Widen the BNG's terminal, or select fewer columns.");
+        }
+    }
+
     /** Judges the pool's listed addresses, and returns the missing ones. */
     private List<ListingFinding> compare(PoolListing pool, SessionListing listing) {
-        Map<String, String> names = new LinkedHashMap<>();
+        Map<String, List<String>> names = new LinkedHashMap<>();
         listing.unitsOf(pool.pool)
-                .forEach((unit, name) -> names.put(unit.isAddress() ? unit.address() : unit.toString(), name));
-        List<ListingEntry> entries = names.entrySet().stream()
-                .map(each -> ListingEntry.newBuilder()
-                        .setIp(each.getKey())
-                        .setSubscriberId(each.getValue())
-                        .build())
-                .toList();
+                .forEach((unit, users) -> names.put(unit.isAddress() ? unit.address() : unit.toString(), users));
+        Map<String, ListingEntry> entries = new LinkedHashMap<>();
+        names.forEach((ip, users) -> entries.put(ip, entry(ip, users.isEmpty() ? "" : users.get(0))));
         List<ListingRow> ofPool = new ArrayList<>();
-        for (ListingFinding finding : pool.send(Action.COMPARE, entries)) {
-            Result result =
-                    finding.getReplacedSessionId().isEmpty() ? Result.valueOf(finding.getVerdict()) : Result.REPLACED;
-            ofPool.add(new ListingRow(pool.pool.id(), result, names.getOrDefault(finding.getIp(), ""), finding, false));
+        for (ListingFinding finding : pool.send(Action.COMPARE, List.copyOf(entries.values()))) {
+            List<String> users = names.getOrDefault(finding.getIp(), List.of());
+            Result result = users.size() > 1
+                    ? Result.CONFLICT
+                    : finding.getReplacedSessionId().isEmpty() ? Result.valueOf(finding.getVerdict()) : Result.REPLACED;
+            if (users.size() > 1 && ReportMatcher.areRelated(finding.getSubscriberId(), users.get(0))) {
+                // The lease protects the holder's session, so the mark has to stand for the other one.
+                entries.put(finding.getIp(), entry(finding.getIp(), users.get(1)));
+            }
+            ofPool.add(new ListingRow(pool.pool.id(), result, String.join(", ", users), finding, false));
             kinds.add(pool.kind());
         }
-        listed.put(pool, entries);
+        listed.put(pool, List.copyOf(entries.values()));
         rows.put(pool, ofPool);
         List<ListingFinding> known = pool.scan();
         for (ListingFinding finding : known) {
             boolean isListed = names.containsKey(finding.getIp());
             uses.add(new Use(Line.of(finding), pool.kind(), isListed));
+            listedOverdue += isListed && is(finding, Verdict.OVERDUE) ? 1 : 0;
+            listedActive += isListed && !is(finding, Verdict.OVERDUE) ? 1 : 0;
             if (isListed && !finding.getSessionId().isEmpty()) {
                 listedSessions.add(new Session(Line.of(finding), finding.getSessionId()));
             }
@@ -106,13 +170,31 @@ public final class ListingComparison {
                 .toList();
     }
 
+    private static ListingEntry entry(String ip, String user) {
+        return ListingEntry.newBuilder().setIp(ip).setSubscriberId(user).build();
+    }
+
+    private boolean covers(PoolListing pool) {
+        return covers(pool.kind()) && !omitted.contains(pool);
+    }
+
+    /** Returns the ids of the pools whose sessions stay only because the listing has none of their addresses. */
+    public List<String> omittedPools() {
+        return omitted.stream().map(pool -> pool.pool.id()).toList();
+    }
+
+    /** Returns the ids of the pools in which the BNG has addresses, according to Nexus or to the listing. */
+    public Set<String> usedPools() {
+        return rows().stream().map(ListingRow::poolId).collect(Collectors.toSet());
+    }
+
     private boolean covers(RadiusAttribute kind) {
         return isEmpty || kinds.contains(kind);
     }
 
     /** A running session may take its prefix at any time, and few listings show its routes. */
     private Result judgeMissing(PoolListing pool, ListingFinding finding) {
-        if (!covers(pool.kind())) {
+        if (!covers(pool)) {
             return Result.NOT_COVERED;
         }
         Line line = Line.of(finding);
@@ -161,7 +243,7 @@ public final class ListingComparison {
         }
         if (onTime > tolerated(shown)) {
             doubts.add("The listing lacks " + Plurals.count(onTime, "session") + " that reported on time.");
-        } else if (missing.size() > Math.max(MISSING_TOLERATED, shown)) {
+        } else if (missing.size() > Math.max(MISSING_TOLERATED, shown) && !isAccountingIntact()) {
             doubts.add("The listing lacks more of the BNG's addresses than it shows.");
         }
         rows.forEach((pool, ofPool) -> {
@@ -176,6 +258,14 @@ public final class ListingComparison {
         return doubts;
     }
 
+    /**
+     * Returns whether the listed sessions are reporting. The silence of the missing ones then shows that they have ended, however many
+     * they are, as after a crash of the BNG.
+     */
+    private boolean isAccountingIntact() {
+        return listedActive > 0 && listedOverdue <= listedActive * MISSING_PERCENT_MAX / 100;
+    }
+
     private static long tolerated(long shown) {
         return Math.min(shown, Math.max(MISSING_TOLERATED, shown * MISSING_PERCENT_MAX / 100));
     }
@@ -188,6 +278,8 @@ public final class ListingComparison {
                     // A new user on the address of one of the BNG's sessions leaves the number as it is.
                     case ONLY_BNG, PROTECTED, CONFLICT ->
                         row.finding().getSessionId().isEmpty() ? -1 : 0;
+                    // This newcomer was only_bng until its report.
+                    case AGREED -> row.finding().getBeganAfterLoss() ? -1 : 0;
                     default -> 0;
                 })
                 .sum();
@@ -205,7 +297,7 @@ public final class ListingComparison {
     /** Ends the missing sessions. The learning ends first, because a pool would wait on for a BNG that loses its last session. */
     public void complete(Set<String> learningPools) {
         rows.forEach((pool, ofPool) -> {
-            if (covers(pool.kind()) && learningPools.contains(pool.pool.id())) {
+            if (covers(pool) && learningPools.contains(pool.pool.id())) {
                 pool.stopAwaiting();
             }
             end(pool, ofPool, Result.ONLY_NEXUS, Action.END_MISSING);

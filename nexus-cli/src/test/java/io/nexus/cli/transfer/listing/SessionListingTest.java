@@ -12,8 +12,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads invented listings in the shapes of six vendors. Each has the same two sessions. */
 class SessionListingTest {
@@ -41,7 +43,8 @@ class SessionListingTest {
 
     private static Map<String, String> units(SessionListing listing) {
         Map<String, String> units = new TreeMap<>();
-        POOLS.forEach(pool -> listing.unitsOf(pool).forEach((unit, name) -> units.put(unit.address(), name)));
+        POOLS.forEach(pool ->
+                listing.unitsOf(pool).forEach((unit, names) -> units.put(unit.address(), String.join(", ", names))));
         return units;
     }
 
@@ -127,5 +130,59 @@ class SessionListingTest {
         assertThat(read("100.64.0.2\r\n  ---- More ----\r\n Total users : " + total + "\r\n<bng-1>")
                         .doubts())
                 .hasSize(doubts);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "0 R name=ann service=l2tp caller-id=100.64.0.9 address=100.64.0.2 uptime=1m\n",
+                "[{\"name\":\"ann\",\"caller-id\":\"100.64.0.9\",\"address\":\"100.64.0.2\"}]",
+                "#   NAME  CALLER-ID   ADDRESS\n0 R ann   100.64.0.9  100.64.0.2\n",
+                " username |   calling-sid   | ip\n----+----+---\n ann | 100.64.0.9 | 100.64.0.2\n",
+                "username,ip,calling-station-id\nann,100.64.0.2,100.64.0.9\n",
+                "NAME  CALLER-ID\nann   100.64.0.9\nUSER  ADDRESS\nann   100.64.0.2\n"
+            })
+    void addressFromWhichATunnelIsOpened_isNoSession(String text) throws IOException {
+        assertThat(units(read(text))).containsOnlyKeys("100.64.0.2");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "action timed out - try again (13) | 1",
+                "% Invalid input detected at marker | 1",
+                "error: the subscriber-management subsystem is not responding | 1",
+                "Error: Unrecognized command found at position | 1",
+                "MINOR: failed to read the table | 1",
+                ";;; customer says it timed out | 0",
+                "user  idle-timeout  rx-error  state | 0",
+                "Connection to bng-1 closed. | 0"
+            })
+    void errorMessage_isADoubt(String line, int doubts) throws IOException {
+        assertThat(read("ann 100.64.0.2\n" + line + "\n").doubts())
+                .hasSize(doubts)
+                .allMatch(doubt -> doubt.startsWith("Line 2 "));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 0", "3, 1"})
+    void sessionWithOnlyIpv6_countsTowardsTheTotal(int total, int doubts) throws IOException {
+        String rows = "ann 100.64.0.2 0200-0000-0001\n  -\nbob - 0200-0000-0002\n  2001:db8:1::1\n";
+
+        assertThat(read(rows + "Total users : " + total + "\n").doubts()).hasSize(doubts);
+    }
+
+    @Test
+    void duid_isNoUserName() throws IOException {
+        try (InputStream in = getClass().getResourceAsStream("routeros-terse.txt")) {
+            assertThat(units(new SessionListing(in))).containsEntry("2001:db8:0:100::", "");
+        }
+    }
+
+    @Test
+    void address_keepsTheNamesOfItsDifferentUsers() throws IOException {
+        assertThat(units(read("username,ip\nann,100.64.0.2\nANN@isp.example,100.64.0.2\nbob,100.64.0.2\n")))
+                .containsEntry("100.64.0.2", "ann, bob");
     }
 }
