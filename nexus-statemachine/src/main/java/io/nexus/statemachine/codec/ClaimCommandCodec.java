@@ -2,7 +2,6 @@ package io.nexus.statemachine.codec;
 
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.command.ClaimCommand;
-import io.nexus.statemachine.command.ClaimCommand.Caller.Key;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.model.FeatureLevel;
 import java.util.List;
@@ -14,7 +13,7 @@ final class ClaimCommandCodec {
     static final int RELEASE_DECLINES = 153;
     static final int CALL_5 = 166;
 
-    private static final List<Key> KEYS = List.of(Key.values());
+    private static final List<ClaimCommand.Caller.Key> KEYS = List.of(ClaimCommand.Caller.Key.values());
 
     private ClaimCommandCodec() {}
 
