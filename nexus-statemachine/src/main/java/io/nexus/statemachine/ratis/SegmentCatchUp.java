@@ -239,8 +239,9 @@ final class SegmentCatchUp implements AutoCloseable {
         }
         beforePull.run();
         try {
-            // For corrupt rows only the seq matters, and the install checks it. The log index may have advanced without
-            // changing a row.
+            // For corrupt rows, the install checks that the source is not behind. The log index may have advanced
+            // without
+            // changing a row, so the source need not have reached it.
             source.pull(
                     segment,
                     incarnation,

@@ -40,7 +40,8 @@ final class DigestComparison {
     /**
      * Decides whether the local replica is the wrong one when two replicas differ although each matches its own
      * position. The voting replicas that can be compared vote, and the minority is wrong, together with the read
-     * replicas that agree with it. In a tie, the side without the leader is wrong.
+     * replicas that agree with it. In a tie, the side without the leader is wrong, unless it has more changes from the
+     * same log. Those may have been acknowledged, so only a majority can discard them.
      */
     boolean isOutvoted(int segment) {
         List<String> voters = voters(segment);
@@ -49,18 +50,24 @@ final class DigestComparison {
                 .toList();
         List<String> disagreeing = new ArrayList<>();
         int agreeing = 1;
+        boolean hasMoreChanges = false;
+        Position local = hub.position(segment);
         for (PeerProgress.Progress peer : others) {
             Result result = compare(segment, peer);
             if (result == Result.EQUAL) {
                 agreeing++;
             } else if (result == Result.DIFFERENT) {
                 disagreeing.add(peer.nodeId());
+                hasMoreChanges |= local != null && contradictsLog(local, peer) && local.seq() > peer.seq();
             }
         }
         agreeing -= voters.contains(cluster.selfId()) ? 0 : 1;
         @Nullable String leader = groups.leader(segment);
         return disagreeing.size() > agreeing
-                || (disagreeing.size() == agreeing && leader != null && disagreeing.contains(leader));
+                || (disagreeing.size() == agreeing
+                        && !hasMoreChanges
+                        && leader != null
+                        && disagreeing.contains(leader));
     }
 
     private enum Result {

@@ -113,6 +113,18 @@ class ScrubberTest {
     }
 
     @Test
+    void leaderThatSkippedAChange_cannotOutvoteOneVoterThatHasIt() {
+        FeedNode owner = lab.member("owner");
+        FeedNode other = lab.member("other");
+        other.replicate(owner.apply(1, "one"));
+        Step skipped = other.apply(2, "two");
+        owner.store.segment(FeedLab.STREAM).advance(1, skipped.after().index(), 0);
+
+        assertThat(differences(other)).isTrue();
+        assertThat(wrong(other)).isFalse();
+    }
+
+    @Test
     void wrongCopies_thatAgreeWithTheirDigest_areFoundByComparing() {
         FeedNode owner = lab.member("owner");
         FeedNode second = lab.member("second");
