@@ -69,7 +69,10 @@ tests:
         values: 1x20
       - series: nexus_link_broken{job="nexus", instance="n3", from="n2", to="n3", port="raft"}
         values: 1 stale
+      - series: nexus_cluster_peer_status{job="nexus", instance="n1", peer="n2"}
+        values: 0x20
     alert_rule_test:
+      - {alertname: NexusPeerUnreachable, eval_time: 3m, exp_alerts: []}
       - {alertname: NexusLinkBroken, eval_time: 1m, exp_alerts: []}
       - alertname: NexusLinkBroken
         eval_time: 3m

@@ -41,11 +41,12 @@ groups:
           summary: Node {{ $labels.from }} of {{ $labels.job }} cannot reach node {{ $labels.to }}, although both are running.
           runbook_url: docs/operations/runbook.md#nexuslinkbroken
 
-      # NexusNodeDown already covers a cluster with a failed target.
+      # NexusNodeDown already covers a cluster with a failed target, and NexusLinkBroken a peer that another node reaches.
       - alert: NexusPeerUnreachable
         expr: |
           min by (job, peer) (nexus_cluster_peer_status) == 0
           unless on (job) up == 0
+          unless on (job, peer) label_replace(nexus_link_broken, "peer", "$1", "to", "(.+)")
         for: 1m
         labels:
           severity: warning

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param replicas the peer's replica of each segment
  * @param endedCredentials the ids of the credentials that the peer knows to be recently revoked or expired
  * @param dropsReports the peer has recently dropped a RADIUS report
- * @param loading the peer is still loading its segments after a start, so it should not lead
+ * @param loading the peer is still loading its segments after a start, or is stopping, so it should not lead
  * @param reaches the reach of the peer and of the nodes that answer its heartbeats; empty if its release reports none
  */
 public record PeerReport(

@@ -114,6 +114,7 @@ final class RunningNode implements AutoCloseable {
     private final EnginePreloader preloader = new EnginePreloader();
     private final ExecutorService leadershipCheckExecutor =
             Threads.daemons("leadership-checks").fixedPool(LEADERSHIP_CHECK_THREADS);
+    private volatile boolean stopping;
 
     RunningNode(NodeBase base, ClusterPlan initialTopology, FatalHandler fatal) {
         this.base = base;
@@ -166,7 +167,9 @@ final class RunningNode implements AutoCloseable {
         membership.reportEndedCredentials(base.fence()::recentlyEnded);
         membership.announceDroppedReports(base.droppedReports()::isAnyRecent);
         base.droppedReports().watchCluster(() -> RaftSubsystem.mayMissReports(dependencies));
-        membership.announceLoading(preloader::isLoading);
+        // A stopping node must get no leadership either. Otherwise the ends of a broken link would hand back those that
+        // it gives up.
+        membership.announceLoading(() -> preloader.isLoading() || stopping);
         view = membership.view();
         recovery = newRecoveryContext(handoff);
         incarnationReconciler = new IncarnationReconciler(recovery);
@@ -413,6 +416,7 @@ final class RunningNode implements AutoCloseable {
 
     /** Transfers leadership while the node still serves requests. Blocks for a few seconds at most. */
     void transferLeadership() {
+        stopping = true;
         raft.transferLeadership();
     }
 

@@ -12,6 +12,11 @@ public interface Connectivity {
         }
 
         @Override
+        public List<String> bestLeaders(List<String> voters, List<String> candidates) {
+            return candidates;
+        }
+
+        @Override
         public boolean isStable() {
             return true;
         }
@@ -22,6 +27,9 @@ public interface Connectivity {
      * an empty list.
      */
     List<String> betterLeaders(List<String> voters, List<String> candidates);
+
+    /** Returns the candidates that would serve the most nodes, for a node that must give up its leadership in any case. */
+    List<String> bestLeaders(List<String> voters, List<String> candidates);
 
     /** Returns false while a link is broken and for some time afterwards, because the link may fail again. */
     boolean isStable();

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param advice how to raise the number with the present nodes; empty if more voters would not raise it
  */
 record FaultTolerance(int nodes, String summary, String advice) {
-    /** Returns null unless the nodes form one cluster in which every group has a quorum. */
+    /** Returns null unless the nodes form one cluster in which every group has a quorum. Counting voters also needs intact links. */
     static @Nullable FaultTolerance of(Survey survey) {
         List<StatusResponse> statuses = survey.responding().stream()
                 .filter(NodeSurvey::isInCluster)
@@ -30,6 +30,7 @@ record FaultTolerance(int nodes, String summary, String advice) {
                 .max()
                 .orElse(0);
         if (ringSegments == 0
+                || PortCheck.findsBrokenLink(survey)
                 || statuses.stream()
                                 .map(StatusResponse::getClusterId)
                                 .distinct()

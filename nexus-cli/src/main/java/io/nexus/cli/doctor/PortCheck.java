@@ -9,6 +9,7 @@ import io.nexus.api.v1.PortProbe.Result;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Checks the API ports from this machine, and the peer and Raft ports in each direction between the nodes. */
 final class PortCheck {
@@ -23,12 +24,20 @@ final class PortCheck {
                 }
             }
         }
-        Phrases.namesBy(
-                        survey.reporting(),
-                        node -> node.requireReport().getPortsList().stream()
-                                .filter(probe -> probe.getResult() != Result.OK && !isExplained(survey, probe)))
+        Phrases.namesBy(survey.reporting(), node -> failedProbes(survey, node))
                 .forEach((probe, sources) -> findings.add(betweenNodes(survey, probe, sources)));
         return findings;
+    }
+
+    /** Returns whether some node cannot reach a port of another running node. */
+    static boolean findsBrokenLink(Survey survey) {
+        return survey.reporting().stream()
+                .anyMatch(node -> failedProbes(survey, node).findAny().isPresent());
+    }
+
+    private static Stream<PortProbe> failedProbes(Survey survey, NodeSurvey node) {
+        return node.requireReport().getPortsList().stream()
+                .filter(probe -> probe.getResult() != Result.OK && !isExplained(survey, probe));
     }
 
     /** A node that is down has its own finding, and one that is not in the cluster has not opened its Raft port. */

@@ -86,9 +86,11 @@ public final class LinkMonitor implements Connectivity {
                         .addKeyValue("because", link.describeFailures(nodes.get()))
                         .log("A link between two running nodes is broken"));
         onlyIn(before, after)
-                .forEach(link -> LOG.atInfo()
-                        .addKeyValue("between", link.describeEnds(nodes.get()))
-                        .log("A link works again, or one of its nodes has stopped"));
+                .forEach(
+                        link -> LOG.atInfo()
+                                .addKeyValue("between", link.describeEnds(nodes.get()))
+                                .log(
+                                        "A link no longer counts as broken: it works again, or one of its nodes cannot be reached at all"));
     }
 
     private static Stream<BrokenLink> onlyIn(List<BrokenLink> links, List<BrokenLink> except) {
@@ -116,21 +118,39 @@ public final class LinkMonitor implements Connectivity {
         if (own == 0 && !isUnconfirmable) {
             return List.of();
         }
-        TreeMap<Long, List<String>> byUnserved = candidates.stream()
-                .filter(node -> now.latest.canLead(node, voters))
+        List<String> best = best(now.latest, voters, candidates);
+        if (isUnconfirmable) {
+            return best.isEmpty() ? candidates : best;
+        }
+        if (best.isEmpty()) {
+            return List.of();
+        }
+        long unserved = now.latest.unservedNodes(best.get(0), voters);
+        return unserved < own || (unserved == own && best.get(0).compareTo(selfId) < 0) ? best : List.of();
+    }
+
+    @Override
+    public List<String> bestLeaders(List<String> voters, List<String> candidates) {
+        LinkGraph links = findings.confirmed;
+        if (links.broken().isEmpty()) {
+            return candidates;
+        }
+        List<String> best = best(links, voters, candidates);
+        return best.isEmpty() ? candidates : best;
+    }
+
+    /** Returns every candidate that would serve all nodes, or else the one that leaves the fewest unserved. */
+    private static List<String> best(LinkGraph links, List<String> voters, List<String> candidates) {
+        Map.Entry<Long, List<String>> best = candidates.stream()
+                .filter(node -> links.canLead(node, voters))
                 .sorted()
                 .collect(Collectors.groupingBy(
-                        node -> now.latest.unservedNodes(node, voters), TreeMap::new, Collectors.toList()));
-        Map.Entry<Long, List<String>> best = byUnserved.firstEntry();
+                        node -> links.unservedNodes(node, voters), TreeMap::new, Collectors.toList()))
+                .firstEntry();
         if (best == null) {
-            return isUnconfirmable ? candidates : List.of();
+            return List.of();
         }
-        if (best.getKey() == 0) {
-            return best.getValue();
-        }
-        String lowest = best.getValue().get(0);
-        boolean isBetter = best.getKey() < own || (best.getKey() == own && lowest.compareTo(selfId) < 0);
-        return isBetter || isUnconfirmable ? List.of(lowest) : List.of();
+        return best.getKey() == 0 ? best.getValue() : best.getValue().subList(0, 1);
     }
 
     /** Tells which elements of a changing set have been in it without a break for the confirmation time. */

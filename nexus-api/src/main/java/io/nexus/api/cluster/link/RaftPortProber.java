@@ -30,6 +30,9 @@ public final class RaftPortProber {
 
     private static final int UNANSWERED_MAX = 3;
 
+    /** A peer gets this many more probes for its first answer, because the first connection is slow while both JVMs are starting. */
+    private static final int FIRST_ANSWER_ALLOWANCE = 10;
+
     private final PeerChannels channels;
     private final EventThread thread;
 
@@ -61,13 +64,13 @@ public final class RaftPortProber {
         if (channel == null) {
             return;
         }
-        unanswered.merge(nodeId, 1, (count, one) -> Math.min(count + one, UNANSWERED_MAX));
+        unanswered.put(nodeId, Math.min(unanswered.getOrDefault(nodeId, -FIRST_ANSWER_ALLOWANCE) + 1, UNANSWERED_MAX));
         CompletableFuture<HelloReply> call = UnaryCall.of(observer -> ClusterPeerServiceGrpc.newStub(channel)
                 .withDeadlineAfter(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                 .hello(HelloRequest.getDefaultInstance(), observer));
         thread.when(call, (reply, failure) -> {
             if (failure != null && Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED) {
-                unanswered.remove(nodeId);
+                unanswered.put(nodeId, 0);
             } else {
                 channels.resetBackoff(nodeId);
             }

@@ -62,7 +62,7 @@ public final class ReachCollector {
                         .collect(Collectors.toSet()));
     }
 
-    /** A starting node answers heartbeats before it opens its Raft port. */
+    /** A starting node answers heartbeats before it opens its Raft port, and a stopping one may after it has closed it. */
     private boolean isStarting(String nodeId) {
         PeerReport report = heartbeats.report(nodeId);
         return report != null && report.loading() && !heartbeats.isFailing(nodeId);

@@ -306,7 +306,7 @@ public final class LeaderBalancer {
                 .toList();
         Set<String> respondingIds = group.followersRespondingWithin(RESPONSIVE_FOLLOWER_WINDOW);
         List<String> responsive = alive.stream().filter(respondingIds::contains).toList();
-        return pick(group, responsive.isEmpty() ? alive : responsive);
+        return pick(group, connectivity.get().bestLeaders(members(group), responsive.isEmpty() ? alive : responsive));
     }
 
     /** Returns the preferred leader if it is a candidate, and otherwise spreads the Raft groups over the candidates. */

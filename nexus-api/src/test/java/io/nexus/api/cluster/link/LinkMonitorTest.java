@@ -40,6 +40,17 @@ final class LinkMonitorTest {
     }
 
     @Test
+    void drainedThirdNode_givesAllLeadershipsToOneEnd() {
+        pass(1);
+        assertThat(monitors.get("c").bestLeaders(THREE, List.of("b", "a"))).containsExactly("b", "a");
+
+        cut("a", "b");
+        pass(4);
+
+        assertThat(monitors.get("c").bestLeaders(THREE, List.of("b", "a"))).containsExactly("a");
+    }
+
+    @Test
     void shortFailure_movesNothing() {
         for (int round = 0; round < 5; round++) {
             cut("a", "b");

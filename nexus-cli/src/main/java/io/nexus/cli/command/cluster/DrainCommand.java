@@ -1,5 +1,6 @@
 package io.nexus.cli.command.cluster;
 
+import io.nexus.api.common.Warning;
 import io.nexus.api.v1.ClusterServiceGrpc;
 import io.nexus.api.v1.DrainNodeRequest;
 import io.nexus.api.v1.NodeChange;
@@ -59,12 +60,21 @@ public final class DrainCommand implements Callable<Integer> {
                         .setUndo(undo)
                         .build())));
         List<String> retained = new ArrayList<>();
+        List<String> brokenLinks = new ArrayList<>();
         boolean done = undo
                 || new MembershipWait(server).until(waitSeconds, status -> {
+                    brokenLinks.clear();
+                    status.getWarningDetailsList().stream()
+                            .filter(warning -> warning.getKind().equals(Warning.Kind.LINK_BROKEN.name()))
+                            .forEach(warning -> brokenLinks.add(warning.getMessage()));
                     retained.clear();
                     retained.addAll(MembershipWait.retainedLeaderships(status, change.getNodeId()));
                     return MembershipWait.transferableLeaderships(status, change.getNodeId()) <= 0;
                 });
+        brokenLinks.forEach(
+                link -> server.warn(
+                        link + ". If only this node reaches both, they cannot serve every pool while it is"
+                                + " drained, and stopping it can cost the quorum. In that case, repeat this command with --undo."));
         if (!done) {
             throw new CommandException(
                     ExitCode.UNAVAILABLE,

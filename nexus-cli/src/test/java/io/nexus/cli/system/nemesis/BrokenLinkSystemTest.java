@@ -108,7 +108,12 @@ class BrokenLinkSystemTest {
                         + "\",port=\"raft\"} 1");
         assertThat(nexus(cutOff, "doctor"))
                 .contains(leader.name() + " cannot reach the Raft port of " + cutOff.name())
-                .contains(cutOff.name() + " cannot reach the peer port of " + leader.name());
+                .contains(cutOff.name() + " cannot reach the peer port of " + leader.name())
+                .doesNotContain("outlasts");
+
+        assertThat(nexus(bridge, "drain", bridge.name())).contains("warning: the link between nodes " + ends);
+        operator(bridge).succeed("drain", bridge.name(), "--undo");
+        assertThat(service.awaitService()).isEmpty();
     }
 
     @Test
