@@ -57,7 +57,7 @@ final class ClaimCommandCodec {
                 reader.svint(),
                 reader.bool(),
                 featureLevel,
-                isLevel5 ? KEYS.get(reader.vint(KEYS.size() - 1)) : Key.UNSTATED);
+                isLevel5 ? KEYS.get(reader.vint(KEYS.size() - 1)) : ClaimCommand.Caller.Key.UNSTATED);
         boolean needsOwnToken = isLevel5 && reader.bool();
         int inner = reader.u8();
         if (DedupCodec.isWrapper(inner)
