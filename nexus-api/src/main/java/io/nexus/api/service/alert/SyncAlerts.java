@@ -50,13 +50,12 @@ final class SyncAlerts {
     private static Alert twoScopes(List<String> pools, String name, String label) {
         String where = (pools.size() == 1 ? "pool " : "pools ") + list(pools);
         return warning(AlertKind.BNG_DUPLICATE_ID, label, "Keys with different scopes act as " + name + " in " + where)
-                .setAdvice(
-                        "Nexus cannot tell whose sessions a table lacks there, so the table may free nothing. Give"
-                                + " each BNG its own gateway id, or limit the keys to scopes without a common pool. If one BNG"
-                                + " has only changed its key, this ends when its table lists all addresses that the id has in each"
-                                + " pool. If sessions have ended meanwhile and no other BNG has this id, let its table free"
-                                + " them with `nexus pool resume POOL --waive BNG --accept-risk`, once it uses that pool again."
-                                + " If another BNG does have this id, that frees addresses which are in use.")
+                .setAdvice("Nexus cannot tell whose sessions a table lacks there, so the table may free nothing. Give"
+                        + " each BNG its own gateway id, or limit the keys to scopes without a common pool. If one BNG"
+                        + " has only changed its key, this ends when its table lists all addresses that the id has in each"
+                        + " pool. If sessions have ended meanwhile and no other BNG has this id, let its table free"
+                        + " them with `nexus pool resume POOL --waive BNG --accept-risk`, once it uses that pool again."
+                        + " If another BNG does have this id, that frees addresses which are in use.")
                 .build();
     }
 
