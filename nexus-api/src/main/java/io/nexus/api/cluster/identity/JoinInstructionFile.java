@@ -41,7 +41,11 @@ public final class JoinInstructionFile {
         }
     }
 
-    /** @throws DataDirectoryException if the file is unreadable, because the node must not start without the instruction */
+    /**
+     * Returns the stored instruction, if there is one.
+     *
+     * @throws DataDirectoryException if the file is unreadable, because the node must not start without the instruction
+     */
     public Optional<JoinInstruction> read() {
         try {
             List<String> lines = new String(FileContent.read(path), StandardCharsets.UTF_8)

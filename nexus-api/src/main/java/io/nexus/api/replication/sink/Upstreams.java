@@ -34,7 +34,7 @@ final class Upstreams {
     /** Applies {@link UpstreamPolicy#choose} to the peers that answer heartbeats, or else to those not known to be down. */
     Optional<Upstream> choose(
             int stream, UpstreamPolicy.Constraints constraints, Position localPosition, boolean replace) {
-        return Stream.of(up(), notDown())
+        return Stream.<Predicate<String>>of(this::isUp, this::isNotDown)
                 .map(alive -> new UpstreamPolicy.Constraints(
                         alive.and(constraints.reachable()), constraints.tooOld(), constraints.suggested()))
                 .flatMap(narrowed ->
@@ -49,14 +49,14 @@ final class Upstreams {
      */
     boolean hasBetterUpstream(int stream, String upstream, Predicate<String> allowed, Predicate<String> tooOld) {
         List<String> voters = voters(stream);
-        Predicate<String> better = up().and(allowed).and(tooOld.negate());
+        Predicate<String> better = allowed.and(this::isUp).and(tooOld.negate());
         return !voters.contains(upstream) && voters.stream().anyMatch(m -> !m.equals(peers.selfId()) && better.test(m));
     }
 
     /** Returns the highest seq of this incarnation that a peer which is not down has reported, or -1. */
     long highestKnownSeq(int stream, int incarnation) {
         return progress.of(stream).stream()
-                .filter(p -> p.incarnation() == incarnation && notDown().test(p.nodeId()))
+                .filter(p -> p.incarnation() == incarnation && isNotDown(p.nodeId()))
                 .mapToLong(PeerProgress.Progress::seq)
                 .max()
                 .orElse(-1);
@@ -77,17 +77,17 @@ final class Upstreams {
         List<String> voters = voters(stream);
         return candidates(stream).stream()
                 .map(UpstreamPolicy.Candidate::nodeId)
-                .filter(notDown())
+                .filter(this::isNotDown)
                 .sorted(Comparator.comparing((String n) -> !n.equals(leader)).thenComparing(n -> !voters.contains(n)))
                 .toList();
     }
 
-    private Predicate<String> up() {
-        return node -> cluster.liveness(node).state() == ClusterView.State.UP;
+    private boolean isUp(String node) {
+        return cluster.liveness(node).state() == ClusterView.State.UP;
     }
 
-    private Predicate<String> notDown() {
-        return node -> cluster.liveness(node).state() != ClusterView.State.DOWN;
+    private boolean isNotDown(String node) {
+        return cluster.liveness(node).state() != ClusterView.State.DOWN;
     }
 
     private List<String> voters(int stream) {
