@@ -1,6 +1,7 @@
 package io.nexus.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -13,6 +14,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -208,6 +210,16 @@ final class BngSyncCommandTest {
         assertThat(sync(ExitCode.REFUSED, COMPLETE, "echo", "10.0.0.2"))
                 .as("no listed session reports, so the Accounting-On may be false")
                 .contains("lacks more of the BNG's addresses than it shows");
+        Path file = dir.resolve("table");
+        String fromFile = "bng sync " + COMPLETE + " --as-of 1 --file";
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> sync(ExitCode.VIOLATED, "bng-1 --as-of 4", "echo", "10.0.0.2 10.0.0.99")
+                        .contains("9 only_nexus"));
+        Files.writeString(file, "10.0.0.2\n");
+        nexus.run(ExitCode.REFUSED, fromFile, file);
+        assertThat(nexus.run(ExitCode.REFUSED, fromFile, file))
+                .as("the mark of the refused run is no report")
+                .contains("lacks more");
         connect(20, false);
         assertThat(sync(ExitCode.OK, COMPLETE, "echo", "10.0.0.20")).contains("1 agreed, 10 only_nexus");
     }

@@ -55,7 +55,7 @@ public final class ListingComparison {
     /** The listed addresses whose sessions have stopped reporting. */
     private long listedOverdue;
 
-    /** The listed addresses whose sessions report on time, or have just begun. */
+    /** The listed addresses whose sessions report on time. A recent address does not count, because a mark makes it so. */
     private long listedActive;
 
     private boolean isEmpty;
@@ -160,7 +160,7 @@ public final class ListingComparison {
             boolean isListed = names.containsKey(finding.getIp());
             uses.add(new Use(Line.of(finding), pool.kind(), isListed));
             listedOverdue += isListed && is(finding, Verdict.OVERDUE) ? 1 : 0;
-            listedActive += isListed && !is(finding, Verdict.OVERDUE) ? 1 : 0;
+            listedActive += isListed && (is(finding, Verdict.ON_TIME) || is(finding, Verdict.REPORTED_SINCE)) ? 1 : 0;
             if (isListed && !finding.getSessionId().isEmpty()) {
                 listedSessions.add(new Session(Line.of(finding), finding.getSessionId()));
             }
