@@ -15,7 +15,7 @@ final class CallerAddresses {
     private static final Pattern ADDRESS = Pattern.compile("[\\p{XDigit}.:]++");
     private static final Pattern PROPERTY = Pattern.compile(LABEL + "\"?\\h*+[=:]\\h?\"?([\\p{XDigit}.:]++)");
     private static final Pattern HEADING = Pattern.compile(LABEL + "(?!\"?\\h*+[=:])");
-    private static final String SEPARATORS = "|,;\t";
+    private static final List<Character> SEPARATORS = List.of('|', ',', ';', '\t');
 
     private CallerAddresses() {}
 
@@ -44,7 +44,7 @@ final class CallerAddresses {
 
     /** Returns where the column's value begins in a row: in the same cell if the heading has separators, or else below its label. */
     private static ToIntFunction<String> columnOf(String heading, int offset) {
-        for (char separator : SEPARATORS.toCharArray()) {
+        for (char separator : SEPARATORS) {
             if (heading.indexOf(separator) >= 0) {
                 long cell = count(heading.substring(0, offset), separator);
                 long cells = count(heading, separator);
