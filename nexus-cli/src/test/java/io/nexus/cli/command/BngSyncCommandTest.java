@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -72,6 +73,11 @@ final class BngSyncCommandTest {
     private String sync(ExitCode expected, String options, Object... command) {
         return new NodeCommands(List.of())
                 .run(expected, "bng sync --server " + node.grpc() + " " + options + " --", command);
+    }
+
+    /** Repeats a comparison, because a leader raises a segment to the cluster's feature level only after its first pool exists. */
+    private static void atLevel5(ThrowingRunnable comparison) {
+        await().atMost(Duration.ofMinutes(1)).untilAsserted(comparison);
     }
 
     @Test
@@ -190,7 +196,8 @@ final class BngSyncCommandTest {
         }
         String newcomers = " 10.0.0.20 10.0.0.21 10.0.0.22 10.0.0.23 10.0.0.24 10.0.0.25";
 
-        assertThat(sync(ExitCode.REFUSED, COMPLETE, "echo", newcomers)).contains("4 sessions short");
+        atLevel5(() -> assertThat(sync(ExitCode.REFUSED, "bng-1 --complete", "echo", newcomers))
+                .contains("4 sessions short"));
         assertThat(sync(ExitCode.OK, COMPLETE, "echo", "10.0.0.2 10.0.0.3 10.0.0.4 10.0.0.5" + newcomers))
                 .contains("10 agreed, 6 only_nexus");
     }
@@ -264,8 +271,8 @@ final class BngSyncCommandTest {
                         "username,ip\neve,10.0.0.2\nuser2,10.0.0.2\nuser3,10.0.0.3"))
                 .containsPattern("10.0.0.2 +homes +conflict +eve, user2 +user2");
         report("Start", "intruder", "10.0.0.3", "");
-        assertThat(sync(ExitCode.VIOLATED, "bng-1", "echo", "10.0.0.2 10.0.0.3"))
-                .containsPattern("10.0.0.3 +homes +conflict");
+        atLevel5(() -> assertThat(sync(ExitCode.VIOLATED, "bng-1", "echo", "10.0.0.2 10.0.0.3"))
+                .containsPattern("10.0.0.3 +homes +conflict"));
     }
 
     @Test
