@@ -4,6 +4,7 @@ import io.nexus.cli.command.option.DurationConverter;
 import io.nexus.cli.command.option.NonEmptyConverter;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.transfer.listing.ListingCommand;
 import io.nexus.cli.transfer.listing.SessionListing;
 import io.nexus.cli.transfer.source.InvalidFileException;
 import java.io.ByteArrayInputStream;
@@ -15,11 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -95,54 +92,12 @@ final class ListingSource {
 
     SessionListing read() throws IOException, InterruptedException {
         try (InputStream bytes = file == null
-                ? new ByteArrayInputStream(run())
+                ? new ByteArrayInputStream(new ListingCommand(command, timeoutSeconds).run())
                 : file.equals("-") ? System.in : Files.newInputStream(Path.of(file))) {
             return new SessionListing(bytes);
         } catch (InvalidFileException e) {
             throw usage(String.valueOf(e.getMessage()));
         }
-    }
-
-    private byte[] run() throws IOException, InterruptedException {
-        Process process;
-        try {
-            ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
-            // The command talks to a router, so it gets no key, token or profile of Nexus.
-            builder.environment().keySet().removeIf(name -> name.startsWith("NEXUS_"));
-            process = builder.start();
-        } catch (IOException e) {
-            throw failed("did not start: " + e.getMessage());
-        }
-        FutureTask<byte[]> output = new FutureTask<>(() -> {
-            byte[] bytes = process.getInputStream().readNBytes(SessionListing.BYTES_MAX + 1);
-            if (bytes.length > SessionListing.BYTES_MAX) {
-                throw new IOException("it printed more than 32 MiB");
-            }
-            if (process.waitFor() != 0) {
-                throw new IOException("its exit code is " + process.exitValue());
-            }
-            return bytes;
-        });
-        try {
-            process.getOutputStream().close();
-            Thread reader = new Thread(output, "listing-reader");
-            reader.setDaemon(true);
-            reader.start();
-            return output.get(timeoutSeconds, TimeUnit.SECONDS);
-        } catch (ExecutionException e) {
-            throw failed(
-                    "failed: " + Objects.requireNonNullElse(e.getCause(), e).getMessage());
-        } catch (TimeoutException e) {
-            throw failed("did not end within " + timeoutSeconds
-                    + " s. Turn the BNG's pager off, or raise --command-timeout");
-        } finally {
-            process.descendants().forEach(ProcessHandle::destroyForcibly);
-            process.destroyForcibly();
-        }
-    }
-
-    private static CommandException failed(String how) {
-        return new CommandException(ExitCode.FAILED, "The command " + how + ". Nothing was changed.");
     }
 
     private static CommandException usage(String message) {

@@ -1,0 +1,150 @@
+package io.nexus.cli.transfer.listing;
+
+import io.grpc.Status;
+import io.nexus.api.client.NexusClient;
+import io.nexus.api.client.NexusClientException;
+import io.nexus.api.client.ReadAt;
+import io.nexus.api.mapping.BngMapper;
+import io.nexus.api.v1.BngStatus;
+import io.nexus.api.v1.ListBngsRequest;
+import io.nexus.api.v1.ListPoolsRequest;
+import io.nexus.api.v1.Pool;
+import io.nexus.cli.common.CommandException;
+import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.common.Responses;
+import io.nexus.cli.common.TerminalText;
+import io.nexus.cli.transfer.listing.ListingRow.Result;
+import io.nexus.cli.transfer.validation.KnownPool;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
+import java.util.stream.Collectors;
+
+/** Reconciles Nexus with one listing of one BNG. It prints nothing, so several runs may share a client and run at the same time. */
+public final class BngSyncRun {
+    /** The options of {@code nexus bng sync} that do not concern the source of the listing. */
+    public record Options(
+            String bng, List<String> poolIds, String space, boolean applies, boolean isComplete, boolean isForced) {}
+
+    /** Supplies the listing. A run calls it once, after it has taken the pools' tokens. */
+    @FunctionalInterface
+    public interface ListingReader {
+        SessionListing read() throws IOException, InterruptedException;
+    }
+
+    private final NexusClient client;
+    private final Options options;
+    private final Consumer<String> warnings;
+
+    public BngSyncRun(NexusClient client, Options options, Consumer<String> warnings) {
+        this.client = client;
+        this.options = options;
+        this.warnings = warnings;
+    }
+
+    /** Blocks until the listing has been read, compared and, if the options say so, applied. */
+    public BngSyncResult run(IntSupplier ageSeconds, ListingReader reader) throws IOException, InterruptedException {
+        try {
+            List<Pool> visible = pools();
+            List<KnownPool> pools = inOneSpace(
+                    visible.stream().map(pool -> KnownPool.of(pool.getSpec())).toList());
+            boolean namesPools = !options.poolIds().isEmpty();
+            Set<String> selected = Set.copyOf(
+                    namesPools
+                            ? options.poolIds()
+                            : pools.stream().map(KnownPool::id).toList());
+            ListingComparison comparison = new ListingComparison(
+                    client, options.bng(), pools, selected, options.isForced() || namesPools, ageSeconds);
+            comparison.compare(reader.read());
+            requireKnownBng(comparison.rows());
+            List<String> doubts = comparison.doubts(learning(visible, selected));
+            boolean isRefused = options.isComplete() && !options.isForced() && !doubts.isEmpty();
+            if (options.applies()) {
+                comparison.protect();
+                if (options.isComplete() && !isRefused) {
+                    comparison.complete(learning(visible, selected));
+                }
+            }
+            return new BngSyncResult(
+                    comparison.rows(),
+                    doubts,
+                    isRefused,
+                    learning(pools(), selected),
+                    comparison.usedPools(),
+                    comparison.omittedPools());
+        } catch (NexusClientException e) {
+            throw e.code() == Status.Code.UNIMPLEMENTED
+                    ? new CommandException(
+                            ExitCode.REFUSED,
+                            "The node runs an older version that lacks this command. Finish the upgrade.")
+                    : e;
+        }
+    }
+
+    private List<Pool> pools() {
+        return Responses.await(client.listPools(ListPoolsRequest.newBuilder()
+                        .setSpace(options.space())
+                        .setConsistency(ReadAt.OWNER.consistency())
+                        .build()))
+                .getPoolsList();
+    }
+
+    private static Set<String> learning(List<Pool> pools, Set<String> selected) {
+        return pools.stream()
+                .filter(pool -> pool.getLearning().getPhase().equals("LEARNING"))
+                .map(pool -> pool.getSpec().getId())
+                .filter(selected::contains)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private List<KnownPool> inOneSpace(List<KnownPool> pools) {
+        for (String id : options.poolIds()) {
+            if (pools.stream().noneMatch(pool -> pool.id().equals(id))) {
+                throw new CommandException(
+                        ExitCode.NOT_FOUND,
+                        "There is no pool " + TerminalText.quote(id) + ". For a pool group, name its pools.");
+            }
+        }
+        List<String> spaces = pools.stream()
+                .filter(pool -> options.poolIds().isEmpty() || options.poolIds().contains(pool.id()))
+                .map(KnownPool::space)
+                .distinct()
+                .sorted()
+                .toList();
+        if (spaces.size() != 1) {
+            throw spaces.isEmpty()
+                    ? new CommandException(ExitCode.NOT_FOUND, "There is no pool to compare.")
+                    : new CommandException(
+                            ExitCode.USAGE,
+                            "The pools are in the address spaces " + String.join(", ", spaces)
+                                    + ". List the sessions of one, and name it with --space.");
+        }
+        return pools.stream().filter(pool -> spaces.contains(pool.space())).toList();
+    }
+
+    /** No report would settle the addresses that a misspelt name has protected. */
+    private void requireKnownBng(List<ListingRow> rows) {
+        List<BngStatus> found = Responses.await(client.listBngs(ListBngsRequest.newBuilder()
+                        .setNameOrAddress(options.bng())
+                        .build()))
+                .getBngsList();
+        boolean isKnown = found.stream().anyMatch(each -> !BngMapper.isOnApi(each))
+                || (found.isEmpty()
+                        && rows.stream()
+                                .anyMatch(row -> row.result() == Result.PROTECTED
+                                        || row.result() == Result.ONLY_NEXUS
+                                        || row.finding().getGatewayId().equals(options.bng())));
+        if (isKnown || options.isForced()) {
+            return;
+        }
+        String problem = "No RADIUS BNG with the name or address " + TerminalText.quote(options.bng())
+                + " has a session; see `nexus bng list`.";
+        if (options.applies()) {
+            throw new CommandException(ExitCode.NOT_FOUND, problem + " If the name is right, add --force.");
+        }
+        warnings.accept(problem);
+    }
+}

@@ -1,0 +1,65 @@
+package io.nexus.cli.transfer.listing;
+
+import io.nexus.cli.common.CommandException;
+import io.nexus.cli.common.ExitCode;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Runs the program that prints a BNG's sessions, without a shell and without input. */
+public final class ListingCommand {
+    private final List<String> command;
+    private final long timeoutSeconds;
+
+    public ListingCommand(List<String> command, long timeoutSeconds) {
+        this.command = List.copyOf(command);
+        this.timeoutSeconds = timeoutSeconds;
+    }
+
+    /** Returns the program's standard output, or throws a {@link CommandException} if the program fails. */
+    public byte[] run() throws IOException, InterruptedException {
+        Process process;
+        try {
+            ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
+            // The command talks to a router, so it gets no key, token or profile of Nexus.
+            builder.environment().keySet().removeIf(name -> name.startsWith("NEXUS_"));
+            process = builder.start();
+        } catch (IOException e) {
+            throw failed("did not start: " + e.getMessage());
+        }
+        FutureTask<byte[]> output = new FutureTask<>(() -> {
+            byte[] bytes = process.getInputStream().readNBytes(SessionListing.BYTES_MAX + 1);
+            if (bytes.length > SessionListing.BYTES_MAX) {
+                throw new IOException("it printed more than 32 MiB");
+            }
+            if (process.waitFor() != 0) {
+                throw new IOException("its exit code is " + process.exitValue());
+            }
+            return bytes;
+        });
+        try {
+            process.getOutputStream().close();
+            Thread reader = new Thread(output, "listing-reader");
+            reader.setDaemon(true);
+            reader.start();
+            return output.get(timeoutSeconds, TimeUnit.SECONDS);
+        } catch (ExecutionException e) {
+            throw failed(
+                    "failed: " + Objects.requireNonNullElse(e.getCause(), e).getMessage());
+        } catch (TimeoutException e) {
+            throw failed("did not end within " + timeoutSeconds
+                    + " s. Turn the BNG's pager off, or raise --command-timeout");
+        } finally {
+            process.descendants().forEach(ProcessHandle::destroyForcibly);
+            process.destroyForcibly();
+        }
+    }
+
+    private static CommandException failed(String how) {
+        return new CommandException(ExitCode.FAILED, "The command " + how + ". Nothing was changed.");
+    }
+}
