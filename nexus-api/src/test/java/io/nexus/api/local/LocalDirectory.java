@@ -16,6 +16,7 @@ import io.nexus.statemachine.rows.BlockSummaryRow;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.CountersRow;
 import io.nexus.statemachine.rows.LearningRow;
+import io.nexus.statemachine.rows.OptInRow;
 import io.nexus.statemachine.rows.PoolRow;
 import io.nexus.statemachine.rows.ReservationRow;
 import io.nexus.statemachine.rows.RowKeys;
@@ -201,6 +202,17 @@ public final class LocalDirectory implements PoolDirectory {
         PoolEntry pool = byInstance(instance);
         byte[] row = pool == null ? null : store.segment(pool.segment()).get(RowKeys.awaitedTables(instance));
         return row == null ? AwaitedTablesRow.NONE : AwaitedTablesRow.decode(row);
+    }
+
+    @Override
+    public List<OptInRow> optedIn(int instance) {
+        PoolEntry pool = byInstance(instance);
+        List<OptInRow> rows = new ArrayList<>();
+        if (pool != null) {
+            store.segment(pool.segment())
+                    .scan(RowKeys.optIn(instance, ""), (key, value) -> rows.add(OptInRow.decode(value)));
+        }
+        return rows;
     }
 
     private PoolRow poolRow(int instance) {

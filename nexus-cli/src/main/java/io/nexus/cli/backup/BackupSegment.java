@@ -135,7 +135,7 @@ final class BackupSegment {
             case RowKeys.LEARNING ->
                 summaryOf(key).avoidedLosses = LearningRow.decode(value).avoidedLosses();
             case RowKeys.CUTOFFS -> summaryOf(key).cutoffs = CutoffsRow.decode(value);
-            case RowKeys.ALLOCATION, RowKeys.BLOCK -> summaryOf(key).addressRowCount++;
+            case RowKeys.ALLOCATION, RowKeys.BLOCK, RowKeys.OPT_IN -> summaryOf(key).addressRowCount++;
             case RowKeys.HISTORY, RowKeys.HISTORY_NOTE, RowKeys.PAST_RESERVATION -> summaryOf(key).historyRowCount++;
             case RowKeys.RESERVATION -> {
                 summaryOf(key).addressRowCount++;
@@ -159,7 +159,7 @@ final class BackupSegment {
         return summaries;
     }
 
-    /** Visits the allocations, holds, reservations and blocks. Every call yields the same rows in the same order. */
+    /** Visits the allocations, holds, reservations, blocks and opted-in BNGs. Every call yields the same rows in the same order. */
     void forEachAddressRow(RowConsumer consumer) throws IOException {
         forEachRow((kind, key, value) -> {
             if (kind == RowKeys.ALLOCATION) {
@@ -176,7 +176,7 @@ final class BackupSegment {
                     consumer.accept(
                             RowKeys.instance(key), new RowChange(key, holdRow == null ? value : holdRow.encode()));
                 }
-            } else if (kind == RowKeys.RESERVATION || kind == RowKeys.BLOCK) {
+            } else if (kind == RowKeys.RESERVATION || kind == RowKeys.BLOCK || kind == RowKeys.OPT_IN) {
                 consumer.accept(RowKeys.instance(key), new RowChange(key, value));
             }
         });

@@ -91,6 +91,7 @@ public final class AllocatorAudit {
         compareBitmaps("on hold or quarantined", id, plan, memory.left(), released);
         compareBitmaps("reserved", id, plan, memory.reserved(), reserved);
         RoaringBitmap taken = RoaringBitmap.or(RoaringBitmap.or(allocated, released), reserved);
+        scan(rows, throttle, RowKeys.reuseWaitsOf(memory.instance()), memory, (unit, value) -> taken.add(unit));
         for (UnitRange range : plan.offLimits()) {
             long first = Math.max(range.first(), memory.first());
             long end = Math.min(range.last() + 1, memory.end());

@@ -264,7 +264,7 @@ public final class CommandCodec {
             case ALLOCATE -> readAllocate(reader);
             case IMPORT_ALLOCATION -> new ImportAllocation(readAllocate(reader), reader.bool());
             case RECLAIM -> readReclaim(reader);
-            case ListingCodec.TYPE -> ListingCodec.read(reader);
+            case ListingCodec.TYPE, ListingCodec.STEP_5 -> ListingCodec.read(type, reader);
             case SyncCodec.CALL, SyncCodec.CALL_5, SyncCodec.OPEN_POOL, SyncCodec.REQUEST_TABLE, SyncCodec.WAIVE ->
                 SyncCodec.read(type, reader);
             case FORESEE -> new Foresee(readAllocate(reader));

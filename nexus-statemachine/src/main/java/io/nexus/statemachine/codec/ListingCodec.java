@@ -2,26 +2,37 @@ package io.nexus.statemachine.codec;
 
 import io.nexus.statemachine.command.ListingStep;
 import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.model.FeatureLevel;
 
 /** Encodes {@link ListingStep} and its outcome. */
 final class ListingCodec {
     /** The type byte of both. */
     static final int TYPE = 157;
 
+    /** The type byte of a step of feature level 5, which ends with the period. */
+    static final int STEP_5 = 175;
+
     private ListingCodec() {}
 
     static void write(ByteWriter out, ListingStep step) {
-        out.u8(TYPE).vint31(step.action().ordinal()).vint31(step.instance()).string(step.label());
+        boolean isLevel5 = step.requiredFeatureLevel() == FeatureLevel.LEVEL_5;
+        out.u8(isLevel5 ? STEP_5 : TYPE)
+                .vint31(step.action().ordinal())
+                .vint31(step.instance())
+                .string(step.label());
         LeaseUsageCodec.writeBng(out, step.bng());
         SyncCodec.writeToken(out, step.token()).vint(step.ageMillis()).vint(step.fromUnit());
         ListCodec.write(out, step.entries(), (each, entry) -> {
             PrefixCodec.write(each, entry.address());
             each.string(entry.subscriber());
         });
+        if (isLevel5) {
+            out.vint(step.periodMillis());
+        }
     }
 
-    static ListingStep read(ByteReader in) {
-        return new ListingStep(
+    static ListingStep read(int type, ByteReader in) {
+        ListingStep step = new ListingStep(
                 SyncCodec.readEnum(in, ListingStep.Action.values()),
                 in.vint31(),
                 in.string(),
@@ -29,7 +40,12 @@ final class ListingCodec {
                 SyncCodec.readToken(in),
                 in.vint(),
                 in.vint(),
-                ListCodec.read(in, 1, each -> new ListingStep.Entry(PrefixCodec.read(each), each.string())));
+                ListCodec.read(in, 1, each -> new ListingStep.Entry(PrefixCodec.read(each), each.string())),
+                type == STEP_5 ? in.vint() : 0);
+        if ((type == STEP_5) != (step.requiredFeatureLevel() == FeatureLevel.LEVEL_5)) {
+            throw in.malformed("listing step has the type of another feature level");
+        }
+        return step;
     }
 
     static void writeOutcome(ByteWriter out, Outcome.Compared outcome) {

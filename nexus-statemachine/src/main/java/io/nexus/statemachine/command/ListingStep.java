@@ -3,6 +3,7 @@ package io.nexus.statemachine.command;
 import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.TableToken;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.List;
  * @param token the result of BEGIN, which ignores this field
  * @param ageMillis how long before the token the BNG may have begun the listing
  * @param fromUnit where SCAN continues
+ * @param periodMillis how often the BNG sends a table. Unless it is 0, the step opts the BNG in, which needs feature level 5
  */
 @Internal
 public record ListingStep(
@@ -26,9 +28,25 @@ public record ListingStep(
         TableToken token,
         long ageMillis,
         long fromUnit,
-        List<Entry> entries)
+        List<Entry> entries,
+        long periodMillis)
         implements SyncCommand {
     public static final int ENTRIES_MAX = 200;
+    public static final int PERIOD_SECONDS_MIN = 10;
+    public static final int PERIOD_SECONDS_MAX = 86_400;
+
+    /** Creates a step that opts no BNG in. */
+    public ListingStep(
+            Action action,
+            int instance,
+            String label,
+            Bng bng,
+            TableToken token,
+            long ageMillis,
+            long fromUnit,
+            List<Entry> entries) {
+        this(action, instance, label, bng, token, ageMillis, fromUnit, entries, 0);
+    }
 
     public ListingStep {
         entries = List.copyOf(entries);
@@ -36,10 +54,19 @@ public record ListingStep(
                 || !new Attachment(label, "").isPossible()
                 || bng.isOnApi()
                 || ageMillis < 0
+                || periodMillis < 0
                 || fromUnit >>> Integer.SIZE != 0
                 || entries.size() > ENTRIES_MAX) {
-            throw new IllegalArgumentException("The BNG, age, position or size of a listing step is out of range");
+            throw new IllegalArgumentException(
+                    "The BNG, age, period, position or size of a listing step is out of range");
         }
+    }
+
+    @Override
+    public int requiredFeatureLevel() {
+        return periodMillis != 0 || action.compareTo(Action.COUNT_TABLE) >= 0
+                ? FeatureLevel.LEVEL_5
+                : FeatureLevel.LEVEL_4;
     }
 
     /** The order is part of the durable format. */
@@ -57,7 +84,13 @@ public record ListingStep(
         /** Ends the BNG's use of addresses that the listing lacks. */
         END_MISSING,
         /** Ends the sessions on listed addresses that a later session of the BNG has replaced. */
-        END_REPLACED
+        END_REPLACED,
+        /** Counts the listing as a table of an opted-in BNG. The listing was complete, and PROTECT has had all its addresses. */
+        COUNT_TABLE,
+        /** Notes a complete listing that says nothing about the pool, such as one without delegated prefixes. */
+        SKIP_TABLE,
+        /** Stops the pool from waiting for the BNG's tables. It needs no token. */
+        OPT_OUT
     }
 
     /** An address, with the listing's user name or an empty one. */

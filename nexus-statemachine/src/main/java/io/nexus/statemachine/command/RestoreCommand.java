@@ -48,6 +48,7 @@ public sealed interface RestoreCommand extends Command.Further {
         // A stored format never changes, and SessionCodecTest checks the values against encoded rows.
         private static final int ALLOCATION_KEY_BYTES = 9;
         private static final byte ALLOCATION_KEY_KIND = 0x03;
+        private static final byte OPT_IN_KEY_KIND = 0x0B;
         private static final byte BLOCK_KEY_KIND = 0x19;
         private static final byte HISTORY_NOTE_KEY_KIND = 0x1D;
         private static final int RESERVATION_KEY_KIND = 0x12;
@@ -70,6 +71,9 @@ public sealed interface RestoreCommand extends Command.Further {
             for (RowChange row : rows) {
                 byte[] key = row.key();
                 byte[] value = row.value();
+                if (key.length > 0 && key[0] == OPT_IN_KEY_KIND) {
+                    return FeatureLevel.LEVEL_5;
+                }
                 boolean isReservation =
                         key.length > 0 && (key[0] == RESERVATION_KEY_KIND || key[0] == PAST_RESERVATION_KEY_KIND);
                 boolean isStatic =

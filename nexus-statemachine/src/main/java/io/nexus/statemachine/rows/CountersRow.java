@@ -1,8 +1,10 @@
 package io.nexus.statemachine.rows;
 
 import io.nexus.crdt.CausalLength;
+import io.nexus.crdt.Internal;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
+import java.util.Arrays;
 
 /**
  * Value of a COUNTERS row: a pool instance's allocator state other than its allocations, and its usage figures. The row
@@ -14,7 +16,8 @@ import io.nexus.statemachine.codec.ByteWriter;
  * +---------+------------+-------------+----------------+-----------+--------------+--------------+--------------+
  * </pre>
  *
- * <p>The number of suspect units follows, which needs feature level 3. The last three fields are omitted when they are trailing zeros.
+ * <p>The number of suspect units follows, which needs feature level 3, and then that of waiting units, which needs level 5. The last
+ * four fields are omitted when they are trailing zeros.
  *
  * @param floor the causal length assumed for every free unit; it is even, and a new allocation takes the next odd
  *     number
@@ -27,9 +30,18 @@ import io.nexus.statemachine.codec.ByteWriter;
  * @param crossed the highest usage threshold that the pool has crossed, in percent, or 0 for none
  * @param leaving the number of allocations outside the range to which the pool is shrinking
  * @param suspect those of the resting units whose leases ended by inference
+ * @param waiting the unallocated units that wait for session tables, whether they are resting or not
  */
 public record CountersRow(
-        int floor, long cursor, long allocated, long size, long resting, int crossed, long leaving, long suspect) {
+        int floor,
+        long cursor,
+        long allocated,
+        long size,
+        long resting,
+        int crossed,
+        long leaving,
+        long suspect,
+        @Internal long waiting) {
     private static final int VERSION = 2;
     private static final int CROSSED_MAX = 100;
 
@@ -43,6 +55,13 @@ public record CountersRow(
         this(floor, cursor, allocated, size, resting, crossed, leaving, 0);
     }
 
+    /** Creates counters for a pool in which no unit waits for session tables. */
+    public CountersRow(
+            int floor, long cursor, long allocated, long size, long resting, int crossed, long leaving, long suspect) {
+        this(floor, cursor, allocated, size, resting, crossed, leaving, suspect, 0);
+    }
+
+    @Internal
     public CountersRow {
         if (floor < 0 || CausalLength.isPresent(floor)) {
             throw new IllegalArgumentException("the floor of causal lengths must be even: " + floor);
@@ -55,6 +74,7 @@ public record CountersRow(
                 || crossed < 0
                 || crossed > CROSSED_MAX
                 || suspect < 0
+                || waiting < 0
                 || suspect > resting
                 || leaving < 0
                 || leaving > allocated) {
@@ -66,15 +86,12 @@ public record CountersRow(
     public byte[] encode() {
         ByteWriter out = new ByteWriter(24).u8(VERSION);
         out.vint(floor).vint(cursor).vint(allocated).vint(size).vint(resting);
-        if (crossed != 0 || leaving != 0 || suspect != 0) {
-            out.vint(crossed);
+        long[] optional = {crossed, leaving, suspect, waiting};
+        int count = optional.length;
+        while (count > 0 && optional[count - 1] == 0) {
+            count--;
         }
-        if (leaving != 0 || suspect != 0) {
-            out.vint(leaving);
-        }
-        if (suspect != 0) {
-            out.vint(suspect);
-        }
+        Arrays.stream(optional, 0, count).forEach(out::vint);
         return out.toByteArray();
     }
 
@@ -93,14 +110,14 @@ public record CountersRow(
         long allocated = in.vint();
         long size = in.vint();
         long resting = in.vint();
-        boolean hasCrossed = in.remaining() > 0;
-        int crossed = hasCrossed ? in.vint(CROSSED_MAX) : 0;
-        boolean hasLeaving = in.remaining() > 0;
-        long leaving = hasLeaving ? in.vint() : 0;
-        boolean hasSuspect = in.remaining() > 0;
-        CountersRow row =
-                new CountersRow(floor, cursor, allocated, size, resting, crossed, leaving, hasSuspect ? in.vint() : 0);
-        if (hasSuspect ? row.suspect == 0 : hasLeaving ? row.leaving == 0 : hasCrossed && crossed == 0) {
+        long[] optional = new long[4];
+        int count = 0;
+        for (; count < optional.length && in.remaining() > 0; count++) {
+            optional[count] = count == 0 ? in.vint(CROSSED_MAX) : in.vint();
+        }
+        CountersRow row = new CountersRow(
+                floor, cursor, allocated, size, resting, (int) optional[0], optional[1], optional[2], optional[3]);
+        if (count > 0 && optional[count - 1] == 0) {
             throw in.malformed("counters row has a trailing zero field");
         }
         in.end();

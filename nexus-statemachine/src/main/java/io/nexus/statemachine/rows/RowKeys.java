@@ -1,6 +1,7 @@
 package io.nexus.statemachine.rows;
 
 import io.nexus.crdt.Internal;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
@@ -38,6 +39,10 @@ public final class RowKeys {
     public static final byte TABLE_PAGE = 0x0F;
 
     public static final byte AWAITED_TABLES = 0x0D;
+
+    public static final byte OPT_IN = 0x0B;
+
+    public static final byte REUSE_WAIT = 0x0C;
 
     /** Pool group bindings, see {@link SeatKeys}. */
     public static final byte SEAT = 0x13;
@@ -220,6 +225,27 @@ public final class RowKeys {
         return ofInstance(AWAITED_TABLES, instance, INSTANCE_KEY_BYTES);
     }
 
+    /** Returns the key of an {@link OptInRow}. With an empty label, it is the key prefix of all such rows of the pool instance. */
+    @Internal
+    public static byte[] optIn(int instance, String label) {
+        byte[] text = label.getBytes(StandardCharsets.UTF_8);
+        byte[] key = ofInstance(OPT_IN, instance, INSTANCE_KEY_BYTES + text.length);
+        System.arraycopy(text, 0, key, INSTANCE_KEY_BYTES, text.length);
+        return key;
+    }
+
+    @Internal
+    public static byte[] reuseWait(int instance, long unit) {
+        byte[] key = allocation(instance, unit);
+        key[0] = REUSE_WAIT;
+        return key;
+    }
+
+    @Internal
+    public static byte[] reuseWaitsOf(int instance) {
+        return ofInstance(REUSE_WAIT, instance, INSTANCE_KEY_BYTES);
+    }
+
     public static byte[] blockSummary(int instance) {
         return ofInstance(BLOCK_SUMMARY, instance, INSTANCE_KEY_BYTES);
     }
@@ -271,7 +297,7 @@ public final class RowKeys {
         return getInt(key, 1);
     }
 
-    /** Returns the unit, 0 to 2^32-1, in an ALLOCATION, HISTORY, RESERVATION, PAST_RESERVATION or BLOCK key. */
+    /** Returns the unit, 0 to 2^32-1, in an ALLOCATION, HISTORY, RESERVATION, PAST_RESERVATION, REUSE_WAIT or BLOCK key. */
     public static long unit(byte[] key) {
         byte kind = kind(key);
         boolean hasUnit = isAllocation(key)
@@ -279,6 +305,7 @@ public final class RowKeys {
                 || kind == HISTORY_NOTE
                 || kind == RESERVATION
                 || kind == PAST_RESERVATION
+                || kind == REUSE_WAIT
                 || kind == BLOCK;
         if (!hasUnit || key.length < LONG_KEY_BYTES) {
             throw new IllegalArgumentException("not the key of an allocation");

@@ -151,7 +151,8 @@ public final class RandomModel {
                         new TableToken(random.nextLong(), count(), count(), count()),
                         count(),
                         count(),
-                        List.of(new ListingStep.Entry(prefix(), text())));
+                        List.of(new ListingStep.Entry(prefix(), text())),
+                        random.nextBoolean() ? 0 : count());
             case 38 -> new SyncCommand.Waive(count(), text());
             case 33 -> claimCall();
             case 34 -> new ClaimCommand.Disconnect(count(), identity(), generation());

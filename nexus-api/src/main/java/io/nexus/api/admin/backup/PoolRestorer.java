@@ -230,7 +230,7 @@ public final class PoolRestorer {
      * Restores one batch of a pool's rows.
      *
      * @param first the number of the pool's rows that precede this batch
-     * @param rows ALLOCATION, RESERVATION, BLOCK, HISTORY, HISTORY_NOTE and PAST_RESERVATION rows
+     * @param rows ALLOCATION, RESERVATION, BLOCK, OPT_IN, HISTORY, HISTORY_NOTE and PAST_RESERVATION rows
      */
     public CompletableFuture<RowsResult> restoreRows(
             PoolMapping mapping, long first, List<RowChange> rows, Restoration.Stage nextStage, CallContext context) {
@@ -295,6 +295,11 @@ public final class PoolRestorer {
                 return;
             }
             byte kind = RowKeys.kind(row.key());
+            if (kind == RowKeys.OPT_IN) {
+                translated.add(
+                        new RowChange(RowKeys.optIn(target.instance(), ""), row.value())); // the value has the label
+                return;
+            }
             Prefix prefix = AddressPlan.prefix(source.spec(), RowKeys.unit(row.key()));
             if (kind == RowKeys.BLOCK) {
                 addBlock(prefix, row);
@@ -342,7 +347,9 @@ public final class PoolRestorer {
 
         void addSkipped(LeftOut skipped) {
             RowChange row = translated.get(skipped.row());
-            Prefix prefix = RowKeys.isPoolNote(row.key()) ? target.spec().cidr() : plan.prefix(RowKeys.unit(row.key()));
+            Prefix prefix = RowKeys.isPoolNote(row.key()) || RowKeys.kind(row.key()) == RowKeys.OPT_IN
+                    ? target.spec().cidr()
+                    : plan.prefix(RowKeys.unit(row.key()));
             conflicts.add(new Conflict(prefix.toString(), subscriber(row), skipReason(skipped)));
         }
 

@@ -12,6 +12,7 @@ import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.rows.AwaitedTablesRow;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.LearningRow;
+import io.nexus.statemachine.rows.OptInRow;
 import io.nexus.statemachine.rows.ReservationRow;
 import java.util.List;
 import java.util.Map;
@@ -81,6 +82,11 @@ record ScopedPoolDirectory(PoolDirectory directory, Scope scope) implements Pool
     @Override
     public AwaitedTablesRow awaitedTables(int instance) {
         return byInstance(instance) == null ? AwaitedTablesRow.NONE : directory.awaitedTables(instance);
+    }
+
+    @Override
+    public List<OptInRow> optedIn(int instance) {
+        return byInstance(instance) == null ? List.of() : directory.optedIn(instance);
     }
 
     @Override

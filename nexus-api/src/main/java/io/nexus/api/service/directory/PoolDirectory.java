@@ -13,6 +13,7 @@ import io.nexus.statemachine.rows.AwaitedTablesRow;
 import io.nexus.statemachine.rows.BlockSummaryRow;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.LearningRow;
+import io.nexus.statemachine.rows.OptInRow;
 import io.nexus.statemachine.rows.ReservationRow;
 import java.util.List;
 import java.util.Map;
@@ -98,6 +99,11 @@ public interface PoolDirectory {
     /** Returns the BNGs for whose tables the pool's new addresses wait. */
     default AwaitedTablesRow awaitedTables(int instance) {
         return AwaitedTablesRow.NONE;
+    }
+
+    /** Returns the RADIUS BNGs that send regular tables to the pool, in the order of their labels. */
+    default List<OptInRow> optedIn(int instance) {
+        return List.of();
     }
 
     /** Returns the BNGs whose tables have unplaced sessions in the pool's range, whatever the caller's scope. */

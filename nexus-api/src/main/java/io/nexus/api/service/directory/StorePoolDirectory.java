@@ -22,6 +22,7 @@ import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.CountersRow;
 import io.nexus.statemachine.rows.CutoffsRow;
 import io.nexus.statemachine.rows.LearningRow;
+import io.nexus.statemachine.rows.OptInRow;
 import io.nexus.statemachine.rows.PoolRow;
 import io.nexus.statemachine.rows.ReservationRow;
 import io.nexus.statemachine.rows.RestorationRow;
@@ -30,6 +31,7 @@ import io.nexus.statemachine.rows.UnitRow;
 import io.nexus.statemachine.storage.NodeStore;
 import io.nexus.statemachine.storage.SegmentStore;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +62,7 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
             RowKeys.BNG,
             RowKeys.LEARNING,
             RowKeys.AWAITED_TABLES,
+            RowKeys.OPT_IN,
             RowKeys.SYNC,
             RowKeys.RESERVATION,
             RowKeys.BLOCK_SUMMARY);
@@ -82,6 +85,9 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
 
     private final Map<Integer, LearningRow> learning = new ConcurrentHashMap<>();
     private final Map<Integer, AwaitedTablesRow> awaitedTables = new ConcurrentHashMap<>();
+    /** By pool instance, and then by row key. */
+    private final Map<Integer, Map<byte[], OptInRow>> optedIn = new ConcurrentHashMap<>();
+
     private final UnplacedDirectory unplaced = new UnplacedDirectory();
 
     /** The restored pools that their segments have not opened yet. */
@@ -237,6 +243,12 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
     }
 
     @Override
+    public List<OptInRow> optedIn(int instance) {
+        Map<byte[], OptInRow> rows = optedIn.get(instance);
+        return rows == null ? List.of() : List.copyOf(rows.values());
+    }
+
+    @Override
     public List<SyncCommand.Lister> listersOf(PoolSpec pool) {
         return unplaced.listersOf(pool);
     }
@@ -306,6 +318,7 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
                     || kind == RowKeys.RESTORATION
                     || kind == RowKeys.LEARNING
                     || kind == RowKeys.AWAITED_TABLES
+                    || kind == RowKeys.OPT_IN
                     || kind == RowKeys.SYNC
                     || kind == RowKeys.BNG
                     || kind == RowKeys.RESERVATION
@@ -394,6 +407,7 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
             awaitingHistory.remove(pool.instance());
             learning.remove(pool.instance());
             awaitedTables.remove(pool.instance());
+            optedIn.remove(pool.instance());
             bngs.forget(pool.instance());
         }
         unplaced.forget(segment);
@@ -419,6 +433,9 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
                 case RowKeys.AWAITED_TABLES ->
                     awaitedTables.compute(
                             instance, (same, before) -> value == null ? null : AwaitedTablesRow.decode(value));
+                case RowKeys.OPT_IN ->
+                    optedIn.computeIfAbsent(instance, same -> new ConcurrentSkipListMap<>(Arrays::compareUnsigned))
+                            .compute(key, (same, before) -> value == null ? null : OptInRow.decode(value));
                 case RowKeys.SYNC -> unplaced.apply(segment, key, value);
                 case RowKeys.RESERVATION -> reservations.apply(key, value);
                 case RowKeys.BNG -> bngs.apply(key, value);

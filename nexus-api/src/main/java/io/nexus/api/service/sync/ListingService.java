@@ -50,7 +50,7 @@ public final class ListingService {
     }
 
     public CompletableFuture<ListingResponse> apply(ListingRequest request, CallContext context) {
-        return serve(request, EnumSet.range(Action.PROTECT, Action.END_REPLACED), context);
+        return serve(request, EnumSet.range(Action.PROTECT, Action.OPT_OUT), context);
     }
 
     private CompletableFuture<ListingResponse> serve(ListingRequest request, Set<Action> allowed, CallContext context) {
@@ -72,20 +72,33 @@ public final class ListingService {
             RequestValidator.throwIfInvalid(
                     "age_seconds",
                     Integer.toUnsignedLong(request.getAgeSeconds()) > AGE_SECONDS_MAX ? "The limit is a day." : null);
+            long period = Integer.toUnsignedLong(request.getPeriodSeconds());
+            RequestValidator.throwIfInvalid(
+                    "period_seconds",
+                    period != 0 && (period < ListingStep.PERIOD_SECONDS_MIN || period > ListingStep.PERIOD_SECONDS_MAX)
+                            ? "The period must be between 10 seconds and a day."
+                            : null);
             return context.resolvePool("pool_id", RequestValidator.pool("pool_id", request.getPoolId()))
-                    .thenCompose(pool -> identify(label, action, context)
-                            .thenCompose(bng -> router.submit(
-                                    pool.segment(),
-                                    context.ids().next(),
-                                    step(request, action, pool, label, bng, context.scope()),
-                                    context))
-                            .thenApply(result -> response(action, pool, (Outcome.Compared) Outcomes.accepted(result))));
+                    .thenCompose(pool -> {
+                        boolean wasOptedIn = context.directory().optedIn(pool.instance()).stream()
+                                .anyMatch(row -> row.isCalled(label));
+                        return identify(label, action, context)
+                                .thenCompose(bng -> router.submit(
+                                        pool.segment(),
+                                        context.ids().next(),
+                                        step(request, action, pool, label, bng, context.scope()),
+                                        context))
+                                .thenApply(
+                                        result -> response(action, pool, (Outcome.Compared) Outcomes.accepted(result))
+                                                .setOptedIn(wasOptedIn)
+                                                .build());
+                    });
         });
     }
 
     /** One BNG's listing must not end the sessions of another with the same name. The steps that go to every pool skip the search. */
     private CompletableFuture<Bng> identify(String label, Action action, CallContext context) {
-        if (action == Action.BEGIN || action == Action.SCAN) {
+        if (action == Action.BEGIN || action == Action.SCAN || action == Action.OPT_OUT) {
             return CompletableFuture.completedFuture(Bng.named(label));
         }
         return bngs.list(label, Requests.Freshness.ANY, context).thenApply(listing -> {
@@ -112,7 +125,7 @@ public final class ListingService {
                 pool.instance(),
                 label,
                 bng,
-                action == Action.BEGIN
+                action == Action.BEGIN || action == Action.OPT_OUT
                         ? none
                         : SyncToken.parse("token", request.getToken())
                                 .segments()
@@ -123,7 +136,10 @@ public final class ListingService {
                         .map(entry -> new ListingStep.Entry(
                                 unit(entry.getIp(), pool),
                                 scope.allowsRealm(Ids.realm(entry.getSubscriberId())) ? entry.getSubscriberId() : ""))
-                        .toList());
+                        .toList(),
+                action == Action.PROTECT || action == Action.COUNT_TABLE
+                        ? TimeUnit.SECONDS.toMillis(request.getPeriodSeconds())
+                        : 0);
     }
 
     private static Prefix unit(String ip, PoolEntry pool) {
@@ -131,7 +147,7 @@ public final class ListingService {
         return Objects.requireNonNull(RequestValidator.unit(ip, pool.spec()));
     }
 
-    private static ListingResponse response(Action action, PoolEntry pool, Outcome.Compared outcome) {
+    private static ListingResponse.Builder response(Action action, PoolEntry pool, Outcome.Compared outcome) {
         ListingResponse.Builder response = ListingResponse.newBuilder().setNextCursor((int) outcome.nextUnit());
         if (action == Action.BEGIN) {
             response.setToken(new SyncToken(0, Map.of(pool.segment(), outcome.token())).encode());
@@ -152,6 +168,6 @@ public final class ListingService {
                     .setReported(finding.isReported())
                     .setReplacedSessionId(finding.replacedSession());
         }
-        return response.build();
+        return response;
     }
 }

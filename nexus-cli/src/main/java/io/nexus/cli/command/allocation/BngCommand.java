@@ -7,6 +7,7 @@ import io.nexus.api.v1.ListBngsRequest;
 import io.nexus.api.v1.ListBngsResponse;
 import io.nexus.api.v1.RequestTableRequest;
 import io.nexus.api.v1.RequestTableResponse;
+import io.nexus.cli.command.data.BngOptOutCommand;
 import io.nexus.cli.command.data.BngSyncCommand;
 import io.nexus.cli.command.option.FreshnessOptions;
 import io.nexus.cli.command.option.NonEmptyConverter;
@@ -28,6 +29,7 @@ import picocli.CommandLine.Parameters;
             BngCommand.ListAll.class,
             BngCommand.Show.class,
             BngSyncCommand.class,
+            BngOptOutCommand.class,
             BngCommand.RequestTable.class
         },
         footerHeading = "%nExamples:%n",

@@ -1,6 +1,7 @@
 package io.nexus.cli.command.data;
 
 import io.nexus.api.client.NexusClient;
+import io.nexus.cli.command.option.DurationConverter;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.command.option.Texts;
 import io.nexus.cli.common.CommandException;
@@ -10,6 +11,7 @@ import io.nexus.cli.output.Table;
 import io.nexus.cli.transfer.listing.BngSyncResult;
 import io.nexus.cli.transfer.listing.BngSyncRun;
 import io.nexus.cli.transfer.listing.ListingRow;
+import io.nexus.statemachine.command.ListingStep;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +22,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -34,6 +37,7 @@ import picocli.CommandLine.Option;
         footerHeading = "%nExamples:%n",
         footer = {
             "  nexus bng sync bng-1 -- ssh bng-1 accel-cmd show sessions",
+            "  nexus bng sync bng-1 --apply --complete --every 5m -- ssh bng-1 accel-cmd show sessions",
             "  nexus bng sync bng-1 --apply --complete --file table.txt --as-of 10m"
         })
 public final class BngSyncCommand implements Callable<Integer> {
@@ -51,6 +55,15 @@ public final class BngSyncCommand implements Callable<Integer> {
             description =
                     "The listing has all of the BNG's sessions. With --apply, end the missing ones, and stop learning pools from waiting for this BNG.")
     boolean isComplete;
+
+    @Option(
+            names = "--every",
+            paramLabel = DurationConverter.LABEL,
+            converter = DurationConverter.Seconds.class,
+            description =
+                    "Opt the BNG in: you run this command this often, such as 5m, and its pools give an address to another subscriber only after two listings have lacked it. Needs --apply --complete.")
+    @Nullable
+    Long periodSeconds;
 
     @Option(
             names = "--force",
@@ -73,7 +86,8 @@ public final class BngSyncCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         IntSupplier ageSeconds = source.age();
-        BngSyncRun.Options options = new BngSyncRun.Options(source.bng, poolIds, space, applies, isComplete, isForced);
+        BngSyncRun.Options options =
+                new BngSyncRun.Options(source.bng, poolIds, space, applies, isComplete, isForced, period());
         BngSyncResult result;
         try (NexusClient client = server.client(server.servers(), Duration.ZERO)) {
             result = new BngSyncRun(client, options, server::warn).run(ageSeconds, source::read);
@@ -93,6 +107,20 @@ public final class BngSyncCommand implements Callable<Integer> {
                             + " If you have checked that the listing is complete, add --force.");
         }
         return (result.hasOpenDifferences() ? ExitCode.VIOLATED : ExitCode.OK).code();
+    }
+
+    private int period() {
+        if (periodSeconds == null) {
+            return 0;
+        }
+        if (!applies || !isComplete) {
+            throw new CommandException(
+                    ExitCode.USAGE, "--every needs --apply and --complete, because only complete listings count.");
+        }
+        if (periodSeconds < ListingStep.PERIOD_SECONDS_MIN || periodSeconds > ListingStep.PERIOD_SECONDS_MAX) {
+            throw new CommandException(ExitCode.USAGE, "--every must be between 10s and 1d.");
+        }
+        return periodSeconds.intValue();
     }
 
     private void print(BngSyncResult result) {

@@ -25,9 +25,19 @@ import java.util.stream.Collectors;
 
 /** Reconciles Nexus with one listing of one BNG. It prints nothing, so several runs may share a client and run at the same time. */
 public final class BngSyncRun {
-    /** The options of {@code nexus bng sync} that do not concern the source of the listing. */
+    /**
+     * The options of {@code nexus bng sync} that do not concern the source of the listing.
+     *
+     * @param periodSeconds how often the BNG sends a table; 0 if the run does not opt it in
+     */
     public record Options(
-            String bng, List<String> poolIds, String space, boolean applies, boolean isComplete, boolean isForced) {}
+            String bng,
+            List<String> poolIds,
+            String space,
+            boolean applies,
+            boolean isComplete,
+            boolean isForced,
+            int periodSeconds) {}
 
     /** Supplies the listing. A run calls it once, after it has taken the pools' tokens. */
     @FunctionalInterface
@@ -56,14 +66,16 @@ public final class BngSyncRun {
                     namesPools
                             ? options.poolIds()
                             : pools.stream().map(KnownPool::id).toList());
-            ListingComparison comparison = new ListingComparison(
-                    client, options.bng(), pools, selected, options.isForced() || namesPools, ageSeconds);
+            ListingComparison comparison = new ListingComparison(client, options, pools, selected, ageSeconds);
             comparison.compare(reader.read());
-            requireKnownBng(comparison.rows());
+            boolean isIdle = options.periodSeconds() != 0 && comparison.rows().isEmpty();
+            if (!comparison.isOptedIn() && !isIdle) {
+                requireKnownBng(comparison.rows());
+            }
             List<String> doubts = comparison.doubts(learning(visible, selected));
             boolean isRefused = options.isComplete() && !options.isForced() && !doubts.isEmpty();
             if (options.applies()) {
-                comparison.protect();
+                comparison.protect(!isRefused);
                 if (options.isComplete() && !isRefused) {
                     comparison.complete(learning(visible, selected));
                 }

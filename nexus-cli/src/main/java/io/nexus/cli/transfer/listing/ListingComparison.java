@@ -42,6 +42,8 @@ public final class ListingComparison {
     private final List<PoolListing> pools;
     private final Set<String> selected;
     private final boolean coversAllSelected;
+    private final int periodSeconds;
+    private final boolean isForced;
     private final Map<PoolListing, List<ListingEntry>> listed = new HashMap<>();
     private final Map<PoolListing, List<ListingRow>> rows = new LinkedHashMap<>();
     private final Set<RadiusAttribute> kinds = EnumSet.noneOf(RadiusAttribute.class);
@@ -71,24 +73,26 @@ public final class ListingComparison {
 
     private record Session(Line line, String id) {}
 
-    /**
-     * Takes the tokens, so the caller must read the listing afterwards. Only the selected pools get results.
-     *
-     * @param coversAllSelected the listing also covers a selected pool of which it has no address. Otherwise such a pool may belong to
-     *     another kind of session, which the BNG lists with another command
-     */
+    /** Takes the tokens, so the caller must read the listing afterwards. Only the selected pools get results. */
     public ListingComparison(
             NexusClient client,
-            String bng,
+            BngSyncRun.Options options,
             List<KnownPool> space,
             Set<String> selected,
-            boolean coversAllSelected,
             IntSupplier ageSeconds) {
-        this.coversAllSelected = coversAllSelected;
+        // Otherwise a pool without a listed address may belong to another kind of session, which the BNG lists with
+        // another command.
+        this.coversAllSelected = options.isForced() || !options.poolIds().isEmpty();
+        this.isForced = options.isForced();
+        this.periodSeconds = options.periodSeconds();
         this.pools = space.stream()
-                .map(pool -> new PoolListing(client, pool, bng, ageSeconds))
+                .map(pool -> new PoolListing(client, pool, options.bng(), ageSeconds))
                 .toList();
         this.selected = selected;
+    }
+
+    public boolean isOptedIn() {
+        return pools.stream().anyMatch(pool -> pool.isOptedIn);
     }
 
     public void compare(SessionListing listing) {
@@ -189,7 +193,18 @@ public final class ListingComparison {
     }
 
     private boolean covers(RadiusAttribute kind) {
-        return isEmpty || kinds.contains(kind);
+        return isEmpty ? !isEmptyTable() : kinds.contains(kind);
+    }
+
+    /** An idle BNG sends empty tables, but so may a broken command. Such a table therefore ends no session. */
+    private boolean isEmptyTable() {
+        return isEmpty && periodSeconds != 0 && !isForced;
+    }
+
+    /** True if the listing lacks an address of these rows whose session is reporting. */
+    private static boolean lacksReportingSession(List<ListingRow> ofPool) {
+        return ofPool.stream()
+                .anyMatch(row -> is(row.finding(), Verdict.ON_TIME) || is(row.finding(), Verdict.REPORTED_SINCE));
     }
 
     /** A running session may take its prefix at any time, and few listings show its routes. */
@@ -234,21 +249,24 @@ public final class ListingComparison {
                 .mapToLong(pool -> listed.getOrDefault(pool, List.of()).size())
                 .sum();
         List<String> doubts = new ArrayList<>();
-        if (isEmpty) {
+        if (isEmpty && (!isEmptyTable() || lacksReportingSession(rows()))) {
             doubts.add("The listing has no address of the pools.");
         }
+        // A pool that has lost writes waits for two tables. Its old leases must not make it refuse them for good.
+        boolean trustsLeases = periodSeconds == 0 || learningPools.isEmpty();
         doubts.addAll(doubtsOfText);
         if (since > 0) {
             doubts.add("The listing lacks " + Plurals.count(since, "session") + " that reported afterwards.");
         }
         if (onTime > tolerated(shown)) {
             doubts.add("The listing lacks " + Plurals.count(onTime, "session") + " that reported on time.");
-        } else if (missing.size() > Math.max(MISSING_TOLERATED, shown) && !isAccountingIntact()) {
+        } else if (trustsLeases && missing.size() > Math.max(MISSING_TOLERATED, shown) && !isAccountingIntact()) {
             doubts.add("The listing lacks more of the BNG's addresses than it shows.");
         }
         rows.forEach((pool, ofPool) -> {
             long shortfall = shortfall(ofPool);
-            if (learningPools.contains(pool.pool.id())
+            if (trustsLeases
+                    && learningPools.contains(pool.pool.id())
                     && shortfall
                             > tolerated(listed.getOrDefault(pool, List.of()).size())) {
                 doubts.add("The listing is " + Plurals.count(shortfall, "session") + " short of what the learning pool "
@@ -285,23 +303,36 @@ public final class ListingComparison {
                 .sum();
     }
 
-    /** Sends the agreeing addresses too, because a lease can end if its next reports are lost. */
-    public void protect() {
+    /**
+     * Sends the agreeing addresses too, because a lease can end if its next reports are lost.
+     *
+     * @param mayOptIn the listing is accepted as complete. A BNG whose command never gives such a listing would only stall its pools
+     */
+    public void protect(boolean mayOptIn) {
         rows.forEach((pool, ofPool) -> {
-            pool.send(Action.PROTECT, listed.getOrDefault(pool, List.of()));
+            pool.send(Action.PROTECT, listed.getOrDefault(pool, List.of()), mayOptIn ? periodSeconds : 0);
             ofPool.replaceAll(
                     row -> row.with(row.result(), row.result() == Result.ONLY_BNG || row.result() == Result.CONFLICT));
         });
     }
 
-    /** Ends the missing sessions. The learning ends first, because a pool would wait on for a BNG that loses its last session. */
+    /** Ends the missing sessions, and counts the table of an opted-in BNG. The learning ends first, because a pool would wait on for a BNG that loses its last session. */
     public void complete(Set<String> learningPools) {
         rows.forEach((pool, ofPool) -> {
-            if (covers(pool) && learningPools.contains(pool.pool.id())) {
-                pool.stopAwaiting();
+            // Every listing can show IPv4 addresses, so an idle BNG is opted in there before its first login.
+            boolean isShown = covers(pool)
+                    || (isEmptyTable() && pool.pool.addresses().first().family() == Family.IPV4);
+            boolean isTable = periodSeconds != 0 && (isShown || (pool.isOptedIn && !lacksReportingSession(ofPool)));
+            if ((covers(pool) || isTable) && learningPools.contains(pool.pool.id())) {
+                pool.send(Action.STOP_AWAITING, 0);
             }
             end(pool, ofPool, Result.ONLY_NEXUS, Action.END_MISSING);
             end(pool, ofPool, Result.REPLACED, Action.END_REPLACED);
+            if (isTable) {
+                pool.send(Action.COUNT_TABLE, isShown ? periodSeconds : 0);
+            } else if (periodSeconds != 0 && pool.isOptedIn) {
+                pool.send(Action.SKIP_TABLE, 0);
+            }
         });
     }
 

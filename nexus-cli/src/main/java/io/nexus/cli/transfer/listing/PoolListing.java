@@ -21,13 +21,16 @@ final class PoolListing {
     final KnownPool pool;
     private final NexusClient client;
     private final ListingRequest base;
+    final boolean isOptedIn;
 
     /** Takes the token. */
     PoolListing(NexusClient client, KnownPool pool, String bng, IntSupplier ageSeconds) {
         this.client = client;
         this.pool = pool;
         ListingRequest.Builder request = ListingRequest.newBuilder().setBng(bng).setPoolId(pool.id());
-        this.base = request.setToken(call(client, Action.BEGIN, request).getToken())
+        ListingResponse begun = call(client, Action.BEGIN, request);
+        this.isOptedIn = begun.getOptedIn();
+        this.base = request.setToken(begun.getToken())
                 .setAgeSeconds(ageSeconds.getAsInt())
                 .build();
     }
@@ -49,17 +52,24 @@ final class PoolListing {
     }
 
     List<ListingFinding> send(Action action, List<ListingEntry> entries) {
+        return send(action, entries, 0);
+    }
+
+    /** Unless the period is 0, the step opts the BNG in. */
+    List<ListingFinding> send(Action action, List<ListingEntry> entries, int periodSeconds) {
         List<ListingFinding> findings = new ArrayList<>();
         for (int from = 0; from < entries.size(); from += ListingStep.ENTRIES_MAX) {
             List<ListingEntry> page = entries.subList(from, Math.min(entries.size(), from + ListingStep.ENTRIES_MAX));
             findings.addAll(
-                    call(client, action, base.toBuilder().addAllEntries(page)).getFindingsList());
+                    call(client, action, base.toBuilder().addAllEntries(page).setPeriodSeconds(periodSeconds))
+                            .getFindingsList());
         }
         return findings;
     }
 
-    void stopAwaiting() {
-        call(client, Action.STOP_AWAITING, base.toBuilder());
+    /** Sends a step that has no entries. */
+    void send(Action action, int periodSeconds) {
+        call(client, action, base.toBuilder().setPeriodSeconds(periodSeconds));
     }
 
     private static ListingResponse call(NexusClient client, Action action, ListingRequest.Builder request) {

@@ -35,7 +35,7 @@ public final class BngIndex {
         return marked;
     }
 
-    private static boolean isMarked(@Nullable UnitRow row) {
+    public static boolean isMarked(@Nullable UnitRow row) {
         Suspicion suspicion = row == null ? null : row.suspicion();
         return row instanceof AllocationRow lease
                 ? ListingMark.untilMillis(lease.usage()) != 0

@@ -42,6 +42,7 @@ final class ReuseQueue {
         if (units != null && units.isEmpty()) {
             order.remove(second);
         }
+        skipped.remove((int) unit); // its use may end while it is not queued
     }
 
     /** Passes every unit that is not withheld to the action, with its second. That includes skipped units. */

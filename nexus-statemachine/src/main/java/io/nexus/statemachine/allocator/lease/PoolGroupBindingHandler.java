@@ -211,8 +211,12 @@ public final class PoolGroupBindingHandler {
                 && suspects.own(pool, holder) != UnitBitmap.NONE;
     }
 
-    private static boolean isReturnable(PoolState pool, UnitState last) {
-        return !pool.terms().draining() && !pool.plan().isOffLimits(last.unit());
+    private boolean isReturnable(PoolState pool, UnitState last) {
+        FormerRow hold = last.former();
+        return !pool.terms().draining()
+                && !pool.plan().isOffLimits(last.unit())
+                && (hold == null
+                        || !transaction.waits().keepsOut(last, hold.holder().subscriber()));
     }
 
     /** Returns the pool that served an earlier attempt of this command and whose allocation has ended, or null. */

@@ -64,6 +64,9 @@ public final class SealHandler {
         if (inUse == null && mayWait && suspects > 0) {
             inUse = Rejections.suspectsRemain(pool, suspects);
         }
+        if (inUse == null && mayWait && pool.countWaiting() > 0) {
+            inUse = Rejections.waitsRemain(pool, pool.countWaiting());
+        }
         if (inUse == null && mayWait) {
             inUse = BlockHandler.checkUnannounced(pool, block -> true, transaction.clockMillis());
         }

@@ -84,6 +84,11 @@ public final class ShrinkHandler {
         if (suspects > 0) {
             return Rejections.suspectsRemain(pool, suspects);
         }
+        RoaringBitmap waiting = pool.waits().units().clone();
+        pool.plan().stayingUnits().forEach(range -> waiting.remove(range.first(), range.last() + 1));
+        if (changes && !waiting.isEmpty()) {
+            return Rejections.waitsRemain(pool, waiting.getLongCardinality());
+        }
         BlockLayout blocks = BlockLayout.of(pool.entry().spec());
         Rejected announced = changes
                 ? BlockHandler.checkUnannounced(

@@ -108,6 +108,8 @@ public final class LoginHandler {
                         && any(targets, pool -> transaction.subscribers().isCrowded(pool, holder.subscriber())));
         LoginRules.Decision decision = rules.decide(holder, scopes.get(0).prefix(), leases, isNameShared);
         announce(decision, holder.subscriber(), command.attempt().sessionId());
+        targets.forEach(
+                pool -> transaction.tables().onPacket(pool, command.attempt().bng()));
         targets.forEach(pool -> learning.onPacket(
                 pool,
                 command.attempt().bng(),
@@ -245,6 +247,7 @@ public final class LoginHandler {
                     || pool.reservations().isConfigured(lease.unit());
             boolean isContested = pool.entry().spec().isShared(pool.plan().prefix(lease.unit()))
                     || ListingMark.mayBeOfOtherLine(lease.row().usage())
+                    || transaction.waits().keepsOut(lease, lease.row().holder().subscriber())
                     || (pool.hasCollision(lease.unit()) && pool.lostWrites().isUnverified(lease.row()));
             leases.add(new LoginRules.Lease(
                     lease.row(),

@@ -126,6 +126,7 @@ public final class ReportHandler {
             return recovering; // the session's lease may still be on its way into the pool
         }
         if (!candidates.references.isEmpty()) {
+            transaction.tables().onPacket(pool, report.bng());
             context.learning.onPacket(pool, report.bng(), input.command.leaseSeconds(), 0);
         }
         long verifiedBefore = verifiedLeases();

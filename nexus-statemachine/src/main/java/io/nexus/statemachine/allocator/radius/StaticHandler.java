@@ -188,7 +188,7 @@ public record StaticHandler(BatchTransaction transaction, ReserveHandler reserve
                 .renewedAt(now)
                 .expiresAt(row.type() == AllocType.PERMANENT ? 0 : Math.max(now, row.expiresAtMillis()))
                 .build();
-        transaction.allocate(pool, lease.unit(), renamed, false);
+        transaction.waits().forget(transaction.allocate(pool, lease.unit(), renamed, false)); // the line is the same
     }
 
     /** The session's Stop then frees the address. Without a report, the lease lasts a day, or as long as its sessions. */

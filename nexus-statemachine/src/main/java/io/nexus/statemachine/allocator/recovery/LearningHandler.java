@@ -14,6 +14,7 @@ import io.nexus.statemachine.allocator.state.LostWrites;
 import io.nexus.statemachine.allocator.state.PoolState;
 import io.nexus.statemachine.allocator.state.Rejections;
 import io.nexus.statemachine.allocator.state.SegmentState;
+import io.nexus.statemachine.allocator.state.SessionTables;
 import io.nexus.statemachine.allocator.state.UnitState;
 import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.LearningCommand;
@@ -58,6 +59,8 @@ import org.jspecify.annotations.Nullable;
  * <p>For a BNG on the API, a claim counts as a session, any call as a report, and half a lease time as the interval.
  * For one that synchronizes, the pool waits for two complete tables instead, or for one at level 4. It cannot know who began to use it in the
  * lost period, so it awaits every such BNG that calls. While WATCHING, only the requests of BNGs wait for those tables.
+ *
+ * <p>A pool whose RADIUS BNGs send {@linkplain SessionTables tables} also stays LEARNING until it has two from each.
  *
  * <p>A pool of the API without a lease time stays AVOIDING, because its lost allocations never end. A pool with a shared range
  * stays LEARNING until End, because a lost write may have given further addresses to the other allocator.
@@ -120,7 +123,10 @@ public final class LearningHandler {
         state.poolsWithLosses.add(pool.instance());
         // A backup of feature level 0 has no sessions, so any of its leases may be one of RADIUS.
         long watchMillis = pool.allocated() + pool.holds().count() > 0 ? DAY_MILLIS : HOUR_MILLIS;
-        boolean waits = waitMillis > 0 || !pool.bngs().all().isEmpty() || isShared(pool);
+        boolean waits = waitMillis > 0
+                || !pool.bngs().all().isEmpty()
+                || isShared(pool)
+                || pool.optedIn().slowest() != null;
         set(
                 pool,
                 new LearningRow(
@@ -203,6 +209,7 @@ public final class LearningHandler {
         }
         LearningRow row = pool.lostWrites().row();
         boolean isDue = row.untilMillis() <= now
+                && !transaction.tables().areAwaitedAfterLoss(pool)
                 && (row.phase() == Phase.WATCHING
                         || all(row.decidingBngs(now), each -> periods().isComplete(each, now)));
         if (pool.isSealed() || (isDue && row.phase() == Phase.AVOIDING)) {
@@ -216,6 +223,7 @@ public final class LearningHandler {
     public boolean distrusts(UnitState lease, LoginRules rules) {
         LostWrites lost = lease.pool().lostWrites();
         return (lost.isLearning() && lost.isUnverified(lease.row()))
+                || transaction.tables().areAwaitedAfterLoss(lease.pool()) // the report that verified it may be a replay
                 || (rules.awaitsRecovery()
                         && state.recovery.rejectionForPool(lease.pool().instance()) != null);
     }

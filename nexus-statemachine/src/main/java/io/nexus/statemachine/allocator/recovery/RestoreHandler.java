@@ -34,6 +34,7 @@ import io.nexus.statemachine.rows.Doubt;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.HistoryNoteRow;
 import io.nexus.statemachine.rows.HistoryRow;
+import io.nexus.statemachine.rows.OptInRow;
 import io.nexus.statemachine.rows.ReservationRow;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.rows.UnitRow;
@@ -166,6 +167,13 @@ public final class RestoreHandler {
             if (Arrays.equals(row.key(), RowKeys.poolNote(pool.instance()))) {
                 List<Doubt> doubts = HistoryNoteRow.doubtsIn(value);
                 transaction.notes().restoreDoubts(pool, write ? doubts : List.of());
+                return null;
+            }
+            if (RowKeys.kind(row.key()) == RowKeys.OPT_IN) {
+                OptInRow optIn = OptInRow.decode(value);
+                if (write) {
+                    transaction.tables().restore(pool, optIn);
+                }
                 return null;
             }
             long unit = RowKeys.unit(row.key());

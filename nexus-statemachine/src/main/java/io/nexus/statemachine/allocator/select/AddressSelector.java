@@ -11,9 +11,11 @@ import io.nexus.statemachine.allocator.state.LostWrites;
 import io.nexus.statemachine.allocator.state.PoolState;
 import io.nexus.statemachine.allocator.state.Rejections;
 import io.nexus.statemachine.allocator.state.ReleasePolicy;
+import io.nexus.statemachine.allocator.state.ReuseWaits;
 import io.nexus.statemachine.allocator.state.StaticReservations;
 import io.nexus.statemachine.allocator.state.UnitState;
 import io.nexus.statemachine.command.Outcome.Rejected;
+import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.EndReason;
 import io.nexus.statemachine.model.Identity;
@@ -54,6 +56,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A unit in a {@linkplain WidePrefixIndex wide prefix} of a session is in use, so no rule selects it. Rules 5 to 9
  * also skip the <em>shared range</em>, whose addresses another allocator hands out, and the addresses that are available only on request.
+ * A unit that {@linkplain ReuseWaits waits for session tables} goes to no other subscriber, whichever rule has selected it.
  */
 @Internal
 public final class AddressSelector {
@@ -122,10 +125,30 @@ public final class AddressSelector {
         if (awaitsLearning(pool, request, selected)) {
             return notSelected(Rejections.learning(pool));
         }
+        if (!request.isImport && awaitsProof(transaction.unit(pool, selected.unit), request, selected.prospect)) {
+            return notSelected(Rejections.awaitsProof(pool, selected.unit));
+        }
         boolean isOwn = selected.prospect == Prospect.HELD_ALREADY || selected.prospect == Prospect.RETURNED;
         return pool.awaitedTables().covers(selected.unit) && !isOwn && !request.isImport
                 ? notSelected(Rejections.awaitsTables(pool))
                 : selection;
+    }
+
+    /**
+     * True if another subscriber may be using the selected unit. A holder keeps its lease, unless only a report has created it. For a
+     * login, the LoginHandler has checked that lease, and has asked for another address if necessary.
+     */
+    private boolean awaitsProof(UnitState unit, Request request, Prospect prospect) {
+        String subscriber = request.holder.subscriber();
+        if (prospect == Prospect.HELD_ALREADY) {
+            return !suspects.isForLogin()
+                    && unit.row().usage().binding() != null
+                    && unit.row().type() != AllocType.PERMANENT
+                    && transaction.waits().keepsOutOfStatic(unit, subscriber);
+        }
+        return prospect == Prospect.RESERVED || (suspects.isForLogin() && request.requestedUnit != UnitBitmap.NONE)
+                ? transaction.waits().keepsOutOfStatic(unit, subscriber)
+                : transaction.waits().keepsOut(unit, subscriber);
     }
 
     /** True if lost writes may have given the selected unit to somebody else, and the pool has yet to find that out. */
@@ -143,7 +166,9 @@ public final class AddressSelector {
                 ? selected.prospect == Prospect.HELD_ALREADY
                 : request.requestedUnit != UnitBitmap.NONE && !isWish;
         return !isInUse
-                && lost.isUnverified(transaction.unit(pool, selected.unit).currentRow());
+                && (lost.isUnverified(transaction.unit(pool, selected.unit).currentRow())
+                        || (selected.prospect != Prospect.HELD_ALREADY
+                                && transaction.tables().areAwaitedAfterLoss(pool)));
     }
 
     private Selection selectByRules(PoolState pool, Request request) {
@@ -201,6 +226,11 @@ public final class AddressSelector {
             return selectAny(pool, request);
         }
         Rejected rejection = rejection(pool, unit, request);
+        if (rejection == null
+                && request.requestedUnit == UnitBitmap.NONE
+                && awaitsProof(transaction.unit(pool, unit), request, Prospect.RESERVED)) {
+            return selectAny(pool, request); // as during a quarantine
+        }
         if (rejection != null) {
             boolean takesAnother = request.requestedUnit == UnitBitmap.NONE
                     && (rejection.reason() != Reason.ADDRESS_TAKEN
@@ -259,7 +289,8 @@ public final class AddressSelector {
         UnitState previous = request.current;
         if (previous != null
                 && (pool.plan().isOffLimits(previous.unit())
-                        || pool.widePrefixes().covers(previous.unit()))) {
+                        || pool.widePrefixes().covers(previous.unit())
+                        || transaction.waits().keepsOut(previous, request.holder.subscriber()))) {
             previous = null;
         }
         FormerRow hold = previous == null ? null : previous.former();
@@ -275,18 +306,22 @@ public final class AddressSelector {
         if (previous != null) {
             return new Selected(Prospect.RETURNED, previous.unit());
         }
+        long waiting = transaction.waits().freeFor(pool, request.holder.subscriber());
+        if (waiting != UnitBitmap.NONE) { // or each redial would make a further address wait
+            return new Selected(Prospect.RETURNED, waiting);
+        }
         long next = pool.nextFree(request.seed);
         if (next != UnitBitmap.NONE && !pool.awaitedTables().covers(next)) {
             return new Selected(Prospect.NEXT_FREE, next);
         }
         long yieldingUnit = pool.lostWrites().isAvoiding()
                 ? blockSelector.safestHold(pool)
-                : pool.holds().firstYielding(pool.widePrefixes()::covers);
+                : pool.holds().firstYielding(pool::mayBeInUse);
         FormerRow yielding = formerRow(pool, yieldingUnit);
         if (yielding != null && yielding.restedAtMillis() <= transaction.clockMillis()) {
             return new Selected(Prospect.YIELDED, yieldingUnit);
         }
-        long keptUnit = pool.holds().firstKept(pool.widePrefixes()::covers);
+        long keptUnit = pool.holds().firstKept(pool::mayBeInUse);
         FormerRow kept = formerRow(pool, keptUnit);
         if (kept != null && freeAtMillis(pool, keptUnit, kept) <= transaction.clockMillis()) {
             return new Selected(Prospect.YIELDED, keptUnit);
@@ -328,6 +363,7 @@ public final class AddressSelector {
             if (isOnlyExpired
                     && isUnrestricted
                     && !isKept(lease)
+                    && !transaction.waits().keepsOut(lease, holder.subscriber())
                     && !isClaimedForOther(pool, former, holder, !acceptsSuspect)
                     && (acceptsSuspect
                             || (transaction.suspects().inferExpiry(lease) == null

@@ -85,15 +85,15 @@ final class BlockSelector {
     }
 
     private @Nullable Selected selectHeld(PoolState pool, BlockIndex blocks, String gateway, boolean mayBind) {
-        long unit = blocks.holds().first(gateway, pool.widePrefixes()::covers);
+        long unit = blocks.holds().first(gateway, pool::mayBeInUse);
         if (pool.lostWrites().isAvoiding() && !mayEndHold(pool, unit)) {
             // The restored holds stay for days, and must not hide the later ones.
-            unit = blocks.holds().lastBefore(gateway, transaction.clockMillis(), pool.widePrefixes()::covers);
+            unit = blocks.holds().lastBefore(gateway, transaction.clockMillis(), pool::mayBeInUse);
         }
         if (mayEndHold(pool, unit)) {
             return new Selected(Prospect.YIELDED, unit);
         }
-        unit = mayBind ? pool.holds().firstYielding(pool.widePrefixes()::covers) : UnitBitmap.NONE;
+        unit = mayBind ? pool.holds().firstYielding(pool::mayBeInUse) : UnitBitmap.NONE;
         return unit != UnitBitmap.NONE && blocks.isBindable(unit, transaction.clockMillis()) && mayEndHold(pool, unit)
                 ? new Selected(Prospect.YIELDED, unit, true)
                 : null;
@@ -106,11 +106,11 @@ final class BlockSelector {
      */
     long safestHold(PoolState pool) {
         long now = transaction.clockMillis();
-        long newest = pool.holds().lastYielding(now, pool.widePrefixes()::covers);
+        long newest = pool.holds().lastYielding(now, pool::mayBeInUse);
         BlockIndex blocks = pool.blocks().index();
         if (blocks != null && !mayEndHold(pool, newest)) {
             for (String gateway : blocks.holds().gatewaysByHoldCount()) {
-                long unit = blocks.holds().lastBefore(gateway, now, pool.widePrefixes()::covers);
+                long unit = blocks.holds().lastBefore(gateway, now, pool::mayBeInUse);
                 if (unit != UnitBitmap.NONE) {
                     return unit;
                 }
@@ -132,7 +132,7 @@ final class BlockSelector {
         long unit = pool.holds()
                 .firstYieldingAmong(
                         LRU_CANDIDATES_MAX,
-                        pool.widePrefixes()::covers,
+                        pool::mayBeInUse,
                         held -> pool.blocks().isBoundTo(held, request.gateway()));
         return isPastQuarantine(pool, unit) ? new Selected(Prospect.YIELDED, unit) : null;
     }

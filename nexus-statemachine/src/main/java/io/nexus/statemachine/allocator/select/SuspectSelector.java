@@ -208,6 +208,9 @@ public final class SuspectSelector {
                 unit -> unit.pool() == pool
                         && !pool.plan().isOffLimits(unit.unit())
                         && !isBlocked(pool, unit.unit())
+                        && !transaction
+                                .waits()
+                                .keepsOut(unit, former(unit).holder().subscriber())
                         && matches.apply(unit) == match);
     }
 
@@ -217,7 +220,7 @@ public final class SuspectSelector {
             long unit = pool.holds()
                     .firstProbableAmong(
                             BLOCK_CANDIDATES_MAX,
-                            each -> isBlocked(pool, each),
+                            each -> isBlocked(pool, each) || pool.mayBeInUse(each),
                             each -> pool.blocks().isBoundTo(each, gateway));
             UnitState inBlock = unit == UnitBitmap.NONE ? null : transaction.unit(pool, unit);
             if (inBlock != null
@@ -230,7 +233,7 @@ public final class SuspectSelector {
     }
 
     private @Nullable UnitState first(PoolState pool, boolean isProbable) {
-        long unit = pool.holds().firstSuspect(isProbable, each -> isBlocked(pool, each));
+        long unit = pool.holds().firstSuspect(isProbable, each -> isBlocked(pool, each) || pool.mayBeInUse(each));
         return unit == UnitBitmap.NONE ? null : transaction.unit(pool, unit);
     }
 

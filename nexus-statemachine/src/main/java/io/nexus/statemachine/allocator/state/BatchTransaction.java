@@ -1,6 +1,7 @@
 package io.nexus.statemachine.allocator.state;
 
 import io.nexus.crdt.Internal;
+import io.nexus.statemachine.allocator.index.BngIndex;
 import io.nexus.statemachine.allocator.index.ExpiryIndex;
 import io.nexus.statemachine.allocator.session.RuleListener;
 import io.nexus.statemachine.allocator.session.SegmentRules;
@@ -63,6 +64,9 @@ public final class BatchTransaction implements AutoCloseable {
     private final HistoryUpdates history;
     private final HistoryNotes notes;
     private final SuspectAddresses suspects;
+    private final RowOverlay tableRows;
+    private final SessionTables tables;
+    private final ReuseWaits waits;
     private final RuleListener listener;
     private final List<DisputedUnit> disputed = new ArrayList<>();
     private ApiCall call = ApiCall.NONE;
@@ -85,6 +89,9 @@ public final class BatchTransaction implements AutoCloseable {
             long seq,
             RuleListener listener) {
         this.suspects = new SuspectAddresses(this, listener);
+        this.tableRows = new RowOverlay(rows);
+        this.tables = new SessionTables(this, tableRows);
+        this.waits = new ReuseWaits(this, tableRows);
         this.listener = listener;
         this.rows = rows;
         this.subscribers = new SubscriberSearch(this, rows.holders(), crowds);
@@ -114,6 +121,14 @@ public final class BatchTransaction implements AutoCloseable {
 
     public SuspectAddresses suspects() {
         return suspects;
+    }
+
+    public SessionTables tables() {
+        return tables;
+    }
+
+    public ReuseWaits waits() {
+        return waits;
     }
 
     public int incarnation() {
@@ -267,6 +282,7 @@ public final class BatchTransaction implements AutoCloseable {
             suspects.announce(RuleListener.SuspectEvent.INFERRED, suspicion, unitState);
         }
         history.add(unitState, reason, endedAtMillis);
+        waits.onEnd(unitState);
         unschedule(unitState);
         unitState.pool().end(unitState.unit(), unitState.row().generation(), left);
         setFormer(unitState, left);
@@ -367,6 +383,12 @@ public final class BatchTransaction implements AutoCloseable {
                 && (row == null || row.suspicion() == null)) {
             notes.suspicionEnded(unitState.pool(), unitState.unit(), former);
         }
+        if (unitState.former() != null
+                && !(row instanceof AllocationRow)
+                && unitState.pool().bngs().marked().contains((int) unitState.unit())
+                && !BngIndex.isMarked(row)) {
+            waits.onMarkRemoved(unitState);
+        }
         unitState.pool().gatewayIds().changed(unitState.unit(), unitState.currentRow(), row);
         unitState.pool().widePrefixes().changed(unitState.unit(), unitState.currentRow(), row);
         if (unitState.pool().bngs().changed(unitState.unit(), unitState.currentRow(), row)) {
@@ -432,6 +454,7 @@ public final class BatchTransaction implements AutoCloseable {
         pools.addReservations(updates);
         updates.addAll(history.updates());
         updates.addAll(notes.updates());
+        updates.addAll(tableRows.updates().values());
         return updates;
     }
 

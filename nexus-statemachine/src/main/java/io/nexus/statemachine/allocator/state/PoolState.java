@@ -6,6 +6,7 @@ import io.nexus.statemachine.allocator.index.BngIndex;
 import io.nexus.statemachine.allocator.index.GatewayIdIndex;
 import io.nexus.statemachine.allocator.index.HoldIndex;
 import io.nexus.statemachine.allocator.index.ReservationIndex;
+import io.nexus.statemachine.allocator.index.ReuseWaitIndex;
 import io.nexus.statemachine.allocator.index.UnitBitmap;
 import io.nexus.statemachine.allocator.index.WidePrefixIndex;
 import io.nexus.statemachine.model.AddressPlan;
@@ -20,6 +21,7 @@ import io.nexus.statemachine.rows.AwaitedTablesRow;
 import io.nexus.statemachine.rows.CountersRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.ReservationRow;
+import io.nexus.statemachine.rows.ReuseWaitRow;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -46,7 +48,7 @@ public final class PoolState {
 
     private PoolEntry entry;
     private AddressPlan plan;
-    /** The bitmap that is searched for a free unit. Withheld, allocated, held and reserved units are taken. */
+    /** The bitmap that is searched for a free unit. Withheld, allocated, held, reserved and waiting units are taken. */
     private UnitBitmap units;
 
     private final RoaringBitmap allocatedUnits = new RoaringBitmap();
@@ -59,6 +61,8 @@ public final class PoolState {
     private final WidePrefixIndex widePrefixes = new WidePrefixIndex(holds::stopSkipping);
     private final BlockTable blocks = new BlockTable();
     private final LostWrites lostWrites = new LostWrites();
+    private final OptedInBngs optedIn = new OptedInBngs();
+    private final ReuseWaitIndex waits = new ReuseWaitIndex();
     private final Map<Long, Integer> collisions = new HashMap<>(); // rows by unit; never iterated
     private AwaitedTablesRow awaitedTables = AwaitedTablesRow.NONE;
     private long allocated;
@@ -92,7 +96,7 @@ public final class PoolState {
      */
     public void update(PoolEntry next, long nowMillis) {
         AddressPlan nextPlan = AddressPlan.of(next.spec());
-        List<RoaringBitmap> takenUnits = List.of(allocatedUnits, holds.units(), reserved);
+        List<RoaringBitmap> takenUnits = List.of(allocatedUnits, holds.units(), reserved, waits.units());
         if (takenUnits.stream()
                 .anyMatch(taken -> !taken.isEmpty() && (taken.last() & UNSIGNED) >= nextPlan.unitCount())) {
             throw new IllegalArgumentException("The revision leaves out addresses that are in use");
@@ -201,6 +205,35 @@ public final class PoolState {
 
     public void awaitTables(AwaitedTablesRow row) {
         awaitedTables = row;
+    }
+
+    public OptedInBngs optedIn() {
+        return optedIn;
+    }
+
+    /** Returns the units that wait for session tables. Only {@link ReuseWaits} changes them. */
+    public ReuseWaitIndex waits() {
+        return waits;
+    }
+
+    /** Replaces the unit's wait, or with null ends the one that it has. */
+    void putWait(long unit, @Nullable ReuseWaitRow wait) {
+        waits.put(unit, wait);
+        if (wait == null) {
+            vacate(unit);
+        } else {
+            occupy(unit);
+        }
+    }
+
+    /** Counts the units that wait and have no lease. */
+    public long countWaiting() {
+        return RoaringBitmap.andNotCardinality(waits.units(), allocatedUnits);
+    }
+
+    /** True if a session may use this unit, whatever its row says, so that a search for any unit has to skip it. */
+    public boolean mayBeInUse(long unit) {
+        return widePrefixes.covers(unit) || waits.contains(unit);
     }
 
     public boolean hasCollision(long unit) {
@@ -360,10 +393,11 @@ public final class PoolState {
         return isFree;
     }
 
-    /** Makes the unit free, unless it is still allocated, held, reserved or off limits. */
+    /** Makes the unit free, unless it is still allocated, held, reserved, waiting or off limits. */
     private void vacate(long unit) {
         int bit = (int) unit;
-        boolean isKept = allocatedUnits.contains(bit) || holds.contains(unit) || reserved.contains(bit);
+        boolean isKept =
+                allocatedUnits.contains(bit) || holds.contains(unit) || reserved.contains(bit) || waits.contains(unit);
         if (!isKept && !plan.isOffLimits(unit)) {
             units.clear(unit);
             blocks.addFree(unit, 1);
@@ -468,7 +502,15 @@ public final class PoolState {
     public CountersRow counters() {
         long leaving = countOutside();
         return new CountersRow(
-                floor, cursor, allocated, plan.allocatable(), holds.count(), crossed, leaving, holds.suspectCount());
+                floor,
+                cursor,
+                allocated,
+                plan.allocatable(),
+                holds.count(),
+                crossed,
+                leaving,
+                holds.suspectCount(),
+                countWaiting());
     }
 
     void setRestoring(boolean isRestoring) { // during a restore, the backup's crossed threshold stays

@@ -12,6 +12,7 @@ import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.SplitMarks;
 import io.nexus.statemachine.rows.AllocationRow;
+import io.nexus.statemachine.rows.OptInRow;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -124,6 +125,15 @@ public final class Rejections {
                     Reason.POOL_EXHAUSTED,
                     "Pool %s is exhausted: its free addresses are part of a wider prefix that a session uses.",
                     poolId);
+        }
+        if (pool.countWaiting() > 0) {
+            return Rejected.because(
+                    Reason.POOL_EXHAUSTED,
+                    "Pool %s is exhausted: %d allocated, and %d wait until %s that they are unused.",
+                    poolId,
+                    pool.allocated(),
+                    pool.countWaiting(),
+                    tablesShow(pool));
         }
         if (pool.holds().suspectCount() > 0) {
             return Rejected.because(
@@ -281,6 +291,29 @@ public final class Rejections {
                 count,
                 id,
                 id);
+    }
+
+    public static Rejected awaitsProof(PoolState pool, long unit) {
+        return Rejected.because(
+                Reason.ADDRESS_QUARANTINED,
+                "%s goes to no other subscriber until %s that it is unused.",
+                pool.plan().prefix(unit),
+                tablesShow(pool));
+    }
+
+    /** Refuses to give waiting units up, for the same reason as {@link #suspectsRemain}. */
+    public static Rejected waitsRemain(PoolState pool, long count) {
+        return Rejected.because(
+                Reason.POOL_IN_USE,
+                "%d of the addresses of pool %s wait until %s that they are unused. Try again after the next tables.",
+                count,
+                pool.entry().spec().id(),
+                tablesShow(pool));
+    }
+
+    private static String tablesShow(PoolState pool) {
+        OptInRow slowest = pool.optedIn().slowest();
+        return "two session tables" + (slowest == null ? "" : " of BNG " + slowest.label()) + " show";
     }
 
     public static Rejected learning(PoolState pool) {

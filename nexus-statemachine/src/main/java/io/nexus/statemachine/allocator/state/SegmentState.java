@@ -16,9 +16,11 @@ import io.nexus.statemachine.rows.CountersRow;
 import io.nexus.statemachine.rows.CutoffsRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.LearningRow;
+import io.nexus.statemachine.rows.OptInRow;
 import io.nexus.statemachine.rows.PoolRow;
 import io.nexus.statemachine.rows.RecentRow;
 import io.nexus.statemachine.rows.ReservationRow;
+import io.nexus.statemachine.rows.ReuseWaitRow;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.rows.SyncRow;
 import io.nexus.statemachine.rows.UnitRow;
@@ -116,6 +118,11 @@ public final class SegmentState {
                 }
             }
             case RowKeys.AWAITED_TABLES -> poolOf(key).awaitTables(AwaitedTablesRow.decode(value));
+            case RowKeys.OPT_IN -> {
+                OptInRow row = OptInRow.decode(value);
+                poolOf(key).optedIn().put(row.label(), row);
+            }
+            case RowKeys.REUSE_WAIT -> poolOf(key).putWait(RowKeys.unit(key), ReuseWaitRow.decode(value));
             case RowKeys.SYNC -> {
                 SyncRow row = SyncRow.decode(value);
                 synchronizing.put(row.key(), row);

@@ -68,7 +68,7 @@ public record StaticReservations(BatchTransaction transaction) {
                 .filter(unit -> !pool.isAllocated(unit)
                         && (!pool.holds().contains(unit) || pool.holds().isStopped(unit))
                         && !pool.plan().isOffLimits(unit)
-                        && !pool.widePrefixes().covers(unit)
+                        && !pool.mayBeInUse(unit)
                         && !pool.hasCollision(unit))
                 .limit(SURPLUS_CANDIDATES_MAX)
                 .filter(unit -> isPastQuarantine(transaction.unit(pool, unit)))

@@ -2,6 +2,7 @@ package io.nexus.statemachine.allocator.sync;
 
 import static io.nexus.statemachine.allocator.session.Loops.any;
 import static io.nexus.statemachine.allocator.session.Loops.filter;
+import static io.nexus.statemachine.allocator.state.SessionTables.LOGIN_MILLIS_MAX;
 
 import io.nexus.statemachine.allocator.index.UnitBitmap;
 import io.nexus.statemachine.allocator.session.ReportMatcher;
@@ -28,17 +29,13 @@ import io.nexus.statemachine.rows.Suspicion;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Compares one address with a RADIUS BNG's listing. A listed address gets a {@link ListingMark}, unless it is the listed user's
- * permanent allocation. A missing one gets a probable end, unless its use may have begun after the listing. Lives for one step.
+ * permanent allocation, or the BNG is opted in and the session reports on time. A missing one gets a probable end, unless its use may have begun after the listing. Lives for one step.
  */
 final class ListedAddress {
-    /** A BNG may need this long after an Access-Accept before it lists the address. */
-    private static final long LOGIN_MILLIS_MAX = TimeUnit.MINUTES.toMillis(2);
-
     private final SyncHandler.Context context;
     private final BatchTransaction transaction;
     private final ListingMarks marks;
@@ -128,8 +125,11 @@ final class ListedAddress {
                 && !pool.lostWrites().isUnverified(lease)
                 && (unit.isAllocated() || lease.usage().binding() != null);
         boolean isKept = unit.isAllocated()
-                ? isOfHolder && unit.row().type() == AllocType.PERMANENT
+                ? isOfHolder && (unit.row().type() == AllocType.PERMANENT || needsNoMark(verdict))
                 : pool.widePrefixes().covers(unit.unit());
+        transaction
+                .waits()
+                .onListed(unit, name, name.isEmpty() || (lease != null && isOfHolder(lease, name)), asOfMillis);
         if (verdict != Verdict.RECENT && !isKept) {
             long now = transaction.clockMillis();
             long millis = Math.max(transaction.guard().silenceMillis(), ListingMarks.leaseMillis(pool));
@@ -138,6 +138,14 @@ final class ListedAddress {
             marks.add(unit, ListingMark.of(step.bng(), isOfHolder && !wasInDoubt, now, now + millis), name);
         }
         return verdict;
+    }
+
+    /** If the reports of an opted-in BNG stop, its next table still comes in time to protect the address. */
+    private boolean needsNoMark(Verdict verdict) {
+        return pool.optedIn().get(step.label()) != null
+                && verdict != Verdict.CONFLICT
+                && any(own, session -> session.isUser() && isOnTime(session))
+                && !any(own, ListingMark::isMark);
     }
 
     private void removeOwnMark() {

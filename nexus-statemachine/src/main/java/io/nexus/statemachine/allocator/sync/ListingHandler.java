@@ -4,6 +4,7 @@ import io.nexus.statemachine.allocator.index.UnitBitmap;
 import io.nexus.statemachine.allocator.recovery.LearningHandler;
 import io.nexus.statemachine.allocator.state.PoolState;
 import io.nexus.statemachine.allocator.state.Rejections;
+import io.nexus.statemachine.allocator.state.SessionTables;
 import io.nexus.statemachine.allocator.state.UnitState;
 import io.nexus.statemachine.command.ListingStep;
 import io.nexus.statemachine.command.ListingStep.Action;
@@ -13,6 +14,7 @@ import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.ListingMark;
 import io.nexus.statemachine.model.TableToken;
+import io.nexus.statemachine.rows.LearningRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -27,6 +29,11 @@ record ListingHandler(SyncHandler.Context context, LearningHandler learning, Poo
     /** Applies the step, given the token that BEGIN would return now. */
     Outcome apply(TableToken current) {
         if (step.action() == Action.BEGIN) {
+            return new Outcome.Compared(current, List.of(), 0);
+        }
+        SessionTables tables = context.transaction().tables();
+        if (step.action() == Action.OPT_OUT) {
+            tables.optOut(pool, row -> row.isCalled(step.label()));
             return new Outcome.Compared(current, List.of(), 0);
         }
         TableToken token = step.token();
@@ -44,6 +51,21 @@ record ListingHandler(SyncHandler.Context context, LearningHandler learning, Poo
             return Rejections.invalid(
                     "token",
                     "the listing is older than the pool's restore or recovery, so it ends nothing. List the sessions again.");
+        }
+        if (step.periodMillis() != 0 && !tables.optIn(pool, step.label(), step.bng(), step.periodMillis())) {
+            return Rejections.invalid(
+                    "bng", "is new, and the pool has reached its limit of " + LearningRow.BNGS_MAX + " opted-in BNGs");
+        }
+        if (step.action() == Action.COUNT_TABLE) {
+            tables.count(pool, step.label(), token.atMillis() - step.ageMillis());
+            return new Outcome.Compared(token, List.of(), 0);
+        }
+        if (step.action() == Action.SKIP_TABLE) {
+            tables.skip(pool, step.label(), token.atMillis() - step.ageMillis());
+            return new Outcome.Compared(token, List.of(), 0);
+        }
+        if (step.action() == Action.PROTECT && !step.entries().isEmpty()) {
+            tables.noteUse(pool, row -> row.label().equals(step.label()));
         }
         if (step.action() == Action.SCAN) {
             return scan();

@@ -89,8 +89,11 @@ public final class SyncHandler {
         this.parts = new Parts(transaction, rows, new ClaimSweeper(context), learning, new AwaitedTables(overlay, now));
     }
 
-    /** Every few seconds, drops abandoned tables, and gives up on the BNGs that are silent beyond {@code silent_bng_max}. */
+    /** Ends the waits that tables have settled. Every few seconds, drops abandoned tables, and gives up on the BNGs that are silent beyond {@code silent_bng_max}. */
     public void advance(long previousMillis) {
+        if (previousMillis / 1_000 != now / 1_000) {
+            state.pools.values().forEach(transaction.tables()::advance);
+        }
         if (previousMillis / BngRow.PRECISION_MILLIS == now / BngRow.PRECISION_MILLIS
                 || !transaction.rules().tracksClaims()) {
             return;
@@ -166,6 +169,7 @@ public final class SyncHandler {
         PoolState pool = state.pools.get(release.instance());
         if (pool != null && release.isOfEverything()) {
             parts.awaited.stopAwaiting(pool, each -> each.bng().gateway().equals(release.gateway()));
+            transaction.tables().optOut(pool, row -> row.isCalled(release.gateway()));
         }
     }
 

@@ -1,0 +1,170 @@
+package io.nexus.statemachine.allocator.state;
+
+import io.nexus.crdt.Internal;
+import io.nexus.statemachine.allocator.index.UnitBitmap;
+import io.nexus.statemachine.allocator.session.ReportMatcher;
+import io.nexus.statemachine.model.AllocType;
+import io.nexus.statemachine.model.UnitRange;
+import io.nexus.statemachine.rows.ReuseWaitRow;
+import io.nexus.statemachine.rows.RowKeys;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps an address from other subscribers until {@link SessionTables} have proved that it is unused. In a pool with an opted-in BNG,
+ * the end of any lease begins such a <em>wait</em>, because the report that ended it may have been false. Lives for one batch.
+ *
+ * <p>A wait names the only subscriber who may be using the address, and only that subscriber can be granted it. A report can still
+ * create a lease for somebody else, but that changes neither the wait nor its subscriber. For example, Ann's Stop is false, and a
+ * replayed report gives Bob the lease. The wait still names Ann, so Bob's next login gets another address. A wait does not end
+ * while the address has a lease, which spares the tables from writing to it.
+ */
+@Internal
+public final class ReuseWaits {
+    /** The most waits that one batch ends. The first batch of each second continues. */
+    private static final int ENDED_PER_BATCH = 4_096;
+
+    /** The most waits of one subscriber in which a request looks for a free address. */
+    private static final int OWN_CANDIDATES_MAX = 16;
+
+    private static final String UNKNOWN = "";
+
+    private final BatchTransaction transaction;
+    private final RowOverlay rows;
+    private int ended;
+
+    ReuseWaits(BatchTransaction transaction, RowOverlay rows) {
+        this.transaction = transaction;
+        this.rows = rows;
+    }
+
+    /** True if the subscriber must not be granted this address, because another may be using it. Every grant has to ask. */
+    public boolean keepsOut(UnitState unit, String subscriber) {
+        String user = possibleUser(unit);
+        return user != null && !user.equals(subscriber);
+    }
+
+    /** Like {@link #keepsOut}, for a subscriber who can take no other address. An unknown user is then likely to be that subscriber. */
+    public boolean keepsOutOfStatic(UnitState unit, String subscriber) {
+        String user = possibleUser(unit);
+        return user != null && !ReportMatcher.areRelated(subscriber, user);
+    }
+
+    /** Returns whom the unit's wait names, or would name if its lease ended now. No BNG uses an address that was only offered. */
+    private static @Nullable String possibleUser(UnitState unit) {
+        ReuseWaitRow wait = unit.pool().waits().get(unit.unit());
+        if (wait != null) {
+            return wait.subscriber();
+        }
+        return unit.pool().optedIn().slowest() != null
+                        && unit.isAllocated()
+                        && !(unit.row().stage().isOffer()
+                                && unit.row().usage().binding() == null
+                                && unit.isOnlyOffered())
+                ? unit.row().holder().subscriber()
+                : null;
+    }
+
+    /** Returns an address that would be free if it did not wait, and that this subscriber may have; or {@link UnitBitmap#NONE}. */
+    public long freeFor(PoolState pool, String subscriber) {
+        if (pool.waits().units().isEmpty()) {
+            return UnitBitmap.NONE;
+        }
+        return pool.waits().unitsOf(subscriber).stream()
+                .limit(OWN_CANDIDATES_MAX)
+                .filter(unit -> !pool.isAllocated(unit)
+                        && !pool.isFormer(unit)
+                        && pool.reservations().claimantOf(unit) == null
+                        && !pool.plan().isOffLimits(unit)
+                        && !pool.widePrefixes().covers(unit))
+                .findFirst()
+                .orElse(UnitBitmap.NONE);
+    }
+
+    /** Begins the wait of a lease that is about to end. */
+    void onEnd(UnitState lease) {
+        String user = possibleUser(lease);
+        if (user != null) {
+            begin(lease, user);
+        }
+    }
+
+    /** Begins the wait of an address without a lease again (rule 5). The listing that lacks the address may have been cut short. */
+    void onMarkRemoved(UnitState unit) {
+        if (unit.pool().optedIn().slowest() != null) {
+            begin(unit, Objects.requireNonNullElse(possibleUser(unit), UNKNOWN));
+        }
+    }
+
+    /**
+     * Notes that a listing shows the address.
+     *
+     * @param name the listed user name; empty if the listing has none
+     * @param mayBeOfHolder the name is empty, or belongs to the holder of the lease
+     * @param begunMillis when the listing was begun
+     */
+    public void onListed(UnitState unit, String name, boolean mayBeOfHolder, long begunMillis) {
+        PoolState pool = unit.pool();
+        if (pool.optedIn().slowest() == null) {
+            return;
+        }
+        ReuseWaitRow wait = pool.waits().get(unit.unit());
+        // Lost writes may have given the address to anybody.
+        boolean isAnonymous = name.isEmpty() && transaction.tables().areAwaitedAfterLoss(pool);
+        boolean fitsWait = wait != null && !isAnonymous && ReportMatcher.areRelated(wait.subscriber(), name);
+        if (!unit.isAllocated()) { // rule 5
+            begin(unit, wait == null ? name : fitsWait ? wait.subscriber() : UNKNOWN);
+        } else if (mayBeOfHolder && !isAnonymous) {
+            boolean isShownByLease = wait != null
+                    && wait.sinceMillis() < begunMillis
+                    && !unit.row().stage().isOffer()
+                    && (!name.isEmpty()
+                            || wait.subscriber().equals(unit.row().holder().subscriber()));
+            if (isShownByLease) {
+                forget(unit);
+            }
+        } else if (!fitsWait
+                && unit.row().type() != AllocType.PERMANENT
+                && (wait == null || !wait.subscriber().isEmpty())) {
+            begin(unit, UNKNOWN);
+        }
+    }
+
+    /** Removes the wait of a lease whose holder is known to be the only possible user. */
+    public void forget(UnitState lease) {
+        if (lease.pool().waits().contains(lease.unit())) {
+            put(lease.pool(), lease.unit(), null);
+        }
+    }
+
+    /** Ends the oldest waits that the tables have outlasted, or any if no opted-in BNG is left. */
+    void endProven(PoolState pool) {
+        long first = Long.MAX_VALUE;
+        long last = UnitBitmap.NONE;
+        for (; ended < ENDED_PER_BATCH && !pool.waits().units().isEmpty(); ended++) {
+            long unit = pool.optedIn().slowest() == null
+                    ? Integer.toUnsignedLong(pool.waits().units().first())
+                    : pool.waits().oldest(pool::isAllocated);
+            ReuseWaitRow wait = unit == UnitBitmap.NONE ? null : pool.waits().get(unit);
+            if (wait == null || !transaction.tables().haveSeen(pool, wait.sinceMillis())) {
+                break;
+            }
+            put(pool, unit, null);
+            first = Math.min(first, unit);
+            last = Math.max(last, unit);
+        }
+        if (last != UnitBitmap.NONE) {
+            pool.holds().stopSkipping(new UnitRange(first, last));
+        }
+    }
+
+    private void begin(UnitState unit, String subscriber) {
+        put(unit.pool(), unit.unit(), new ReuseWaitRow(transaction.clockMillis(), subscriber));
+    }
+
+    private void put(PoolState pool, long unit, @Nullable ReuseWaitRow wait) {
+        pool.putWait(unit, wait);
+        rows.put(RowKeys.reuseWait(pool.instance(), unit), wait == null ? null : wait.encode());
+        transaction.pools().touch(pool);
+    }
+}

@@ -1,0 +1,112 @@
+package io.nexus.statemachine.rows;
+
+import io.nexus.crdt.Internal;
+import io.nexus.statemachine.codec.ByteReader;
+import io.nexus.statemachine.codec.ByteWriter;
+import io.nexus.statemachine.codec.LeaseUsageCodec;
+import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.ListingMark;
+
+/**
+ * Value of an OPT_IN row: a RADIUS BNG that sends its session table to a pool at regular intervals. Needs feature level 5.
+ *
+ * <pre>
+ * | version | label | BNG | period | uses the pool: u8 | heard | last begun | earlier begun | skipped |
+ * Numbers are vints, and times are in milliseconds.
+ * </pre>
+ *
+ * @param label the name or address by which the operator calls the BNG
+ * @param usesPool the BNG has had a login, a report or a listed address in the pool, so the pool's addresses wait for its tables
+ * @param heardMillis when the last table was applied; before the first, when the BNG was opted in
+ * @param lastBegunMillis when the last table was begun; 0 if there is none
+ * @param earlierBegunMillis when the table before the last was begun; 0 if there is none
+ * @param skipped the number of listings since the last table that said nothing about the pool
+ */
+@Internal
+public record OptInRow(
+        String label,
+        Bng bng,
+        long periodMillis,
+        boolean usesPool,
+        long heardMillis,
+        long lastBegunMillis,
+        long earlierBegunMillis,
+        int skipped) {
+    /** A BNG is overdue when it has missed this many tables. */
+    public static final int MISSED_TABLES_MAX = 3;
+
+    private static final int VERSION = 1;
+
+    /** Returns the row of a BNG that has not sent a table yet. */
+    public static OptInRow of(String label, Bng bng, long periodMillis, long nowMillis) {
+        return new OptInRow(label, bng, periodMillis, false, nowMillis, 0, 0, 0);
+    }
+
+    public OptInRow usingPool() {
+        return new OptInRow(label, bng, periodMillis, true, heardMillis, lastBegunMillis, earlierBegunMillis, skipped);
+    }
+
+    public OptInRow withSettings(Bng nextBng, long nextPeriodMillis) {
+        return new OptInRow(
+                label, nextBng, nextPeriodMillis, usesPool, heardMillis, lastBegunMillis, earlierBegunMillis, skipped);
+    }
+
+    public OptInRow afterTable(long begunMillis, long nowMillis) {
+        return new OptInRow(label, bng, periodMillis, usesPool, nowMillis, begunMillis, lastBegunMillis, 0);
+    }
+
+    public OptInRow afterSkip() {
+        return new OptInRow(
+                label, bng, periodMillis, usesPool, heardMillis, lastBegunMillis, earlierBegunMillis, skipped + 1);
+    }
+
+    public boolean hasTwoTables() {
+        return earlierBegunMillis != 0;
+    }
+
+    /** Returns how long the BNG may go without a table until it is overdue. Half a period allows for the run time of the last one. */
+    public long patienceMillis() {
+        return MISSED_TABLES_MAX * periodMillis + periodMillis / 2;
+    }
+
+    public boolean isOverdue(long nowMillis) {
+        return nowMillis - heardMillis > patienceMillis();
+    }
+
+    /** True if an operator may mean this BNG by the name or address. */
+    public boolean isCalled(String name) {
+        return label.equals(name) || (!name.isEmpty() && bng.hasLabel(name));
+    }
+
+    /** True if a packet with these attributes may come from this BNG. */
+    public boolean mayBe(Bng sender) {
+        return ListingMark.isCalled(sender, label) || (!sender.isOnApi() && !bng.isAnonymous() && bng.mayBe(sender));
+    }
+
+    public byte[] encode() {
+        ByteWriter out = new ByteWriter().u8(VERSION).string(label);
+        LeaseUsageCodec.writeBng(out, bng);
+        out.vint(periodMillis).bool(usesPool).vint(heardMillis);
+        return out.vint(lastBegunMillis).vint(earlierBegunMillis).vint(skipped).toByteArray();
+    }
+
+    /** Throws {@link io.nexus.statemachine.codec.MalformedBytes} or IllegalArgumentException if the value is invalid. */
+    public static OptInRow decode(byte[] value) {
+        ByteReader in = new ByteReader(value);
+        if (in.u8() != VERSION) {
+            throw in.malformed("opt-in row has an unknown version");
+        }
+        OptInRow row = new OptInRow(
+                in.string(Attachment.GATEWAY_BYTES_MAX),
+                LeaseUsageCodec.readBng(in),
+                in.vint(),
+                in.bool(),
+                in.vint(),
+                in.vint(),
+                in.vint(),
+                in.vint(Integer.MAX_VALUE));
+        in.end();
+        return row;
+    }
+}
