@@ -276,6 +276,32 @@ final class BngSyncCommandTest {
     }
 
     @Test
+    void optedInBng_makesAddressesWait_alsoWhileItIsIdleAndAfterARestore() throws Exception {
+        String table = COMPLETE + " --every 5m";
+        nexus.ok("pool create pd --cidr 2001:db8::/48 --prefix-length 56 --ttl 3600");
+        assertThat(sync(ExitCode.USAGE, "bng-1 --apply --every 5m", "true")).contains("needs --apply and --complete");
+        assertThat(sync(ExitCode.USAGE, COMPLETE + " --every 9s", "true")).contains("between 10s and 1d");
+        assertThat(sync(ExitCode.OK, table, "true")).contains("0 agreed");
+        connect(2, true);
+        assertThat(sync(ExitCode.REFUSED, table, "true")).contains("no address");
+        assertThat(sync(ExitCode.OK, table, "echo", "10.0.0.2")).contains("1 agreed, 1 not_covered");
+        nexus.ok("release user2 --pool homes");
+        assertThat(nexus.run(ExitCode.REFUSED, "allocate eve --pool homes --ip 10.0.0.2"))
+                .contains("two session tables of BNG bng-1");
+        nexus.ok("verify");
+
+        nexus.ok("backup", dir.resolve("backup"));
+        try (EmbeddedNode restored = new EmbeddedNode(dir.resolve("restored"))) {
+            NodeCommands other = NodeCommands.of(restored.grpc());
+            other.ok("restore", dir.resolve("backup"));
+            assertThat(other.ok("bng opt-out bng-1"))
+                    .as("the listing has shown no prefix")
+                    .contains("of bng-1: homes.");
+            other.run(ExitCode.NOT_FOUND, "bng opt-out bng-1");
+        }
+    }
+
+    @Test
     void commandGetsItsArgumentsAsTyped() throws Exception {
         connect(2, false);
         Path file = Files.writeString(dir.resolve("query"), "10.0.0.9");

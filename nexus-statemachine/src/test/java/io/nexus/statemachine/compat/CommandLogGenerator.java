@@ -56,6 +56,7 @@ public final class CommandLogGenerator {
         ReclaimScenarios.logs().forEach(logs::add);
         SyncCallScenarios.logs().forEach(logs::add);
         TableCheckScenarios.logs().forEach(logs::add);
+        ReuseScenarios.logs().forEach(logs::add);
         TableScenarios.logs().forEach(logs::add);
         LostTableScenarios.logs().forEach(logs::add);
         ListingScenarios.logs().forEach(logs::add);

@@ -7,6 +7,7 @@ import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.LastResort;
+import io.nexus.statemachine.command.ListingStep;
 import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.FeatureLevel;
 import java.util.List;
@@ -53,6 +54,7 @@ class CommandLogGeneratorTest {
                 .flatMap(ReleasedLogs::acceptedCommands)
                 .filter(command -> command.requiredFeatureLevel() < FeatureLevel.LEVEL_3
                         || command instanceof LastResort
+                        || command instanceof ListingStep
                         || command instanceof ClaimCommand.Call
                         || command instanceof SyncCommand.Call)
                 .toList();

@@ -21,6 +21,7 @@ final class Listing {
     Bng bng = BNG_1;
     TableToken token = new TableToken(0, 0, 0, 0);
     long ageMillis;
+    long periodMillis;
     Prefix address = ADDRESS;
     String subscriber = "jane";
 
@@ -51,6 +52,12 @@ final class Listing {
         apply(Action.PROTECT);
     }
 
+    /** Sends a table that has no address. */
+    void countTable() {
+        begin();
+        apply(Action.COUNT_TABLE);
+    }
+
     private Command step(Action action) {
         return new ListingStep(
                 action,
@@ -60,6 +67,7 @@ final class Listing {
                 token,
                 ageMillis,
                 0,
-                List.of(new ListingStep.Entry(address, subscriber)));
+                List.of(new ListingStep.Entry(address, subscriber)),
+                action == Action.PROTECT || action == Action.COUNT_TABLE ? periodMillis : 0);
     }
 }

@@ -34,6 +34,7 @@ final class PoolBackup {
             RowKeys.ALLOCATION,
             RowKeys.RESERVATION,
             RowKeys.BLOCK,
+            RowKeys.OPT_IN,
             RowKeys.HISTORY,
             RowKeys.PAST_RESERVATION,
             RowKeys.HISTORY_NOTE

@@ -137,7 +137,7 @@ public final class ListingService {
                                 unit(entry.getIp(), pool),
                                 scope.allowsRealm(Ids.realm(entry.getSubscriberId())) ? entry.getSubscriberId() : ""))
                         .toList(),
-                action == Action.PROTECT || action == Action.COUNT_TABLE
+                action == Action.PROTECT || action == Action.STOP_AWAITING || action == Action.COUNT_TABLE
                         ? TimeUnit.SECONDS.toMillis(request.getPeriodSeconds())
                         : 0);
     }

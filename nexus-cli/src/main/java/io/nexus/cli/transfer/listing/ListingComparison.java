@@ -324,7 +324,7 @@ public final class ListingComparison {
                     || (isEmptyTable() && pool.pool.addresses().first().family() == Family.IPV4);
             boolean isTable = periodSeconds != 0 && (isShown || (pool.isOptedIn && !lacksReportingSession(ofPool)));
             if ((covers(pool) || isTable) && learningPools.contains(pool.pool.id())) {
-                pool.send(Action.STOP_AWAITING, 0);
+                pool.send(Action.STOP_AWAITING, isShown ? periodSeconds : 0);
             }
             end(pool, ofPool, Result.ONLY_NEXUS, Action.END_MISSING);
             end(pool, ofPool, Result.REPLACED, Action.END_REPLACED);

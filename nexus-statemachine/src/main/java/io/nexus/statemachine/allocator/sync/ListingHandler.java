@@ -1,5 +1,7 @@
 package io.nexus.statemachine.allocator.sync;
 
+import static io.nexus.statemachine.allocator.session.Loops.any;
+
 import io.nexus.statemachine.allocator.index.UnitBitmap;
 import io.nexus.statemachine.allocator.recovery.LearningHandler;
 import io.nexus.statemachine.allocator.state.PoolState;
@@ -56,24 +58,31 @@ record ListingHandler(SyncHandler.Context context, LearningHandler learning, Poo
             return Rejections.invalid(
                     "bng", "is new, and the pool has reached its limit of " + LearningRow.BNGS_MAX + " opted-in BNGs");
         }
-        if (step.action() == Action.COUNT_TABLE) {
-            tables.count(pool, step.label(), token.atMillis() - step.ageMillis());
-            return new Outcome.Compared(token, List.of(), 0);
-        }
-        if (step.action() == Action.SKIP_TABLE) {
-            tables.skip(pool, step.label(), token.atMillis() - step.ageMillis());
-            return new Outcome.Compared(token, List.of(), 0);
-        }
-        if (step.action() == Action.PROTECT && !step.entries().isEmpty()) {
+        if ((step.action() == Action.PROTECT && !step.entries().isEmpty()) || isAwaited()) {
             tables.noteUse(pool, row -> row.label().equals(step.label()));
         }
-        if (step.action() == Action.SCAN) {
-            return scan();
+        long begunMillis = token.atMillis() - step.ageMillis();
+        switch (step.action()) {
+            case SCAN -> {
+                return scan();
+            }
+            case STOP_AWAITING -> learning.onListing(pool, bng -> ListingMark.isCalled(bng, step.label()));
+            case COUNT_TABLE -> tables.count(pool, step.label(), begunMillis);
+            case SKIP_TABLE -> tables.skip(pool, step.label(), begunMillis);
+            default -> {
+                return applyToEntries();
+            }
         }
-        if (step.action() == Action.STOP_AWAITING) {
-            learning.onListing(pool, bng -> ListingMark.isCalled(bng, step.label()));
-            return new Outcome.Compared(token, List.of(), 0);
-        }
+        return new Outcome.Compared(token, List.of(), 0);
+    }
+
+    /** True if this step ends a learning pool's wait for the BNG. If the BNG is opted in, the pool must then wait for two tables. */
+    private boolean isAwaited() {
+        return step.action() == Action.STOP_AWAITING
+                && any(pool.lostWrites().row().bngs(), each -> ListingMark.isCalled(each.bng(), step.label()));
+    }
+
+    private Outcome applyToEntries() {
         List<Finding> findings = new ArrayList<>();
         for (ListingStep.Entry entry : step.entries()) {
             long unit = pool.plan().unit(entry.address()).orElse(UnitBitmap.NONE);
@@ -85,7 +94,7 @@ record ListingHandler(SyncHandler.Context context, LearningHandler learning, Poo
                 findings.add(address.finding(apply(address, entry.subscriber())));
             }
         }
-        return new Outcome.Compared(token, findings, 0);
+        return new Outcome.Compared(step.token(), findings, 0);
     }
 
     private Verdict apply(ListedAddress address, String listedName) {
