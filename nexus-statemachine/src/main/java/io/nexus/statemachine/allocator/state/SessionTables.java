@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 
 /**
  * Records which RADIUS BNGs send session tables to a pool, and up to which time those tables prove that an unlisted address is unused.
- * {@link ReuseWaits} applies that to the addresses. docs/design/listings.md numbers the rules. Lives for one batch.
+ * {@link ReuseWaits} applies that to the addresses. docs/concepts/session-tables.md numbers the rules. Lives for one batch.
  */
 @Internal
 public record SessionTables(BatchTransaction transaction, RowOverlay rows) {
