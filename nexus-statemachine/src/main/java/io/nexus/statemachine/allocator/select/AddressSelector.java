@@ -146,7 +146,9 @@ public final class AddressSelector {
                     && unit.row().type() != AllocType.PERMANENT
                     && transaction.waits().keepsOutOfStatic(unit, subscriber);
         }
-        return prospect == Prospect.RESERVED || (suspects.isForLogin() && request.requestedUnit != UnitBitmap.NONE)
+        boolean isStatic =
+                prospect == Prospect.RESERVED || (suspects.isForLogin() && request.requestedUnit != UnitBitmap.NONE);
+        return isStatic
                 ? transaction.waits().keepsOutOfStatic(unit, subscriber)
                 : transaction.waits().keepsOut(unit, subscriber);
     }
