@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each line is a step. Its result must equal the text after the arrow, if it has one. Times are in seconds and may have a
  * fraction. The lists below show each key with its default. {@code [POOL...]} means the segments of these pools, or else all.
- * A result such as {@code => 10.0.0.2 (level 3: 10.0.0.3)} also states the one of that closed feature level.
+ * A result such as {@code => 10.0.0.2 (level 3: 10.0.0.3)} also states the one of that closed feature level, and
+ * {@code (up to level 4: 10.0.0.3)} that of levels 3 and 4.
  *
  * <h2>Configuration</h2>
  *
@@ -63,7 +64,7 @@ import org.jspecify.annotations.Nullable;
  * mac                         Calling-Station-Id, as a number up to 127
  * port port-id circuit remote NAS-Port, NAS-Port-Id, the circuit id and the remote id
  * static                      Logins: the Framed-IP-Address in the AAA server's reply
- * ip prefix                   Reports: by default those of the session's latest Access-Accept
+ * ip prefix                   Reports: by default those of the session's latest Access-Accept. A login has only its own.
  * class=own|SESSION           Reports: the Class of that session's latest Access-Accept; by default none
  * bundle links                Reports: Acct-Multi-Session-Id and Acct-Link-Count
  * delay=0 age                 Reports: Acct-Delay-Time, and Acct-Session-Time, which counts from the Start by default
@@ -105,7 +106,10 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 final class PacketScript implements AutoCloseable {
-    private static final Pattern LEVEL_3_RESULT = Pattern.compile("=> (.*) \\(level 3: (.*)\\)$");
+    static final String UP_TO_LEVEL_4 = "(up to level 4: ";
+
+    private static final Pattern CLOSED_LEVEL_RESULT =
+            Pattern.compile("=> (.*) \\((?:level 3|up to level 4): (.*)\\)$");
 
     private final int featureLevel;
     private final Map<String, Long> marks = new HashMap<>();
@@ -126,9 +130,10 @@ final class PacketScript implements AutoCloseable {
                 number++;
                 String text = line.replaceFirst("#.*", "").strip();
                 if (!text.isEmpty()) {
-                    script.check(new ScriptStep(LEVEL_3_RESULT
+                    int closedLevel = text.contains(UP_TO_LEVEL_4) ? FeatureLevel.LEVEL_4 : FeatureLevel.LEVEL_3;
+                    script.check(new ScriptStep(CLOSED_LEVEL_RESULT
                             .matcher(text)
-                            .replaceFirst(featureLevel == FeatureLevel.LEVEL_3 ? "=> $2" : "=> $1")));
+                            .replaceFirst(featureLevel <= closedLevel ? "=> $2" : "=> $1")));
                 }
             }
             script.finish();

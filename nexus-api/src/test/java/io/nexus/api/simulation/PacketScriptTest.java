@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexus.statemachine.model.FeatureLevel;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Plays each {@link PacketScript}. Those in {@code level3} assert faults of that closed feature level, and run only there. All
- * others also run at the highest level. {@code -Dnexus.scripts=TEXT} selects the scripts whose path contains the text.
+ * others also run at the highest level, and at level 4 if they state a result for it. {@code -Dnexus.scripts=TEXT} selects the scripts whose path contains the text.
  */
 final class PacketScriptTest {
     private static final Path SCRIPTS = Path.of("src/test/resources/radius-scripts");
@@ -32,9 +33,16 @@ final class PacketScriptTest {
     }
 
     private static Stream<Integer> levelsOf(Path script) {
-        return script.startsWith("level3")
-                ? Stream.of(FeatureLevel.LEVEL_3)
-                : Stream.of(FeatureLevel.LEVEL_3, FeatureLevel.HIGHEST).distinct();
+        if (script.startsWith("level3")) {
+            return Stream.of(FeatureLevel.LEVEL_3);
+        }
+        try {
+            return Files.readString(SCRIPTS.resolve(script)).contains(PacketScript.UP_TO_LEVEL_4)
+                    ? Stream.of(FeatureLevel.LEVEL_3, FeatureLevel.LEVEL_4, FeatureLevel.HIGHEST)
+                    : Stream.of(FeatureLevel.LEVEL_3, FeatureLevel.HIGHEST);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @ParameterizedTest(name = "{0} at level {1}")

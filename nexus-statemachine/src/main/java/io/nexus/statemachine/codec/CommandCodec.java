@@ -242,6 +242,7 @@ public final class CommandCodec {
                     SessionCommandCodec.LOGIN_3,
                     SessionCommandCodec.REPORT_3,
                     SessionCommandCodec.LOGIN_4,
+                    SessionCommandCodec.RENEWAL,
                     SessionCommandCodec.REPORT_4,
                     SessionCommandCodec.REPORT_2,
                     SessionCommandCodec.END_BNG_SESSIONS_2,

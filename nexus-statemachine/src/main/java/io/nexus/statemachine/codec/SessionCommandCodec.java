@@ -15,6 +15,7 @@ import io.nexus.statemachine.model.ReportTiming;
 import io.nexus.statemachine.model.SentNames;
 import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionReport.Flag;
+import io.nexus.statemachine.model.SessionRuleLevel;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -39,8 +40,11 @@ final class SessionCommandCodec {
     static final int LOGIN_4 = 162;
     static final int REPORT_4 = 163;
 
+    /** A login of feature level 4, followed by the id of the session that it renews. Needs feature level 5. */
+    static final int RENEWAL = 172;
+
     // The types by feature level, from level 1.
-    private static final List<Integer> LOGINS = List.of(LOGIN, LOGIN_2, LOGIN_3, LOGIN_4);
+    private static final List<Integer> LOGINS = List.of(LOGIN, LOGIN_2, LOGIN_3, LOGIN_4, RENEWAL);
     private static final List<Integer> REPORTS = List.of(REPORT, REPORT_2, REPORT_3, REPORT_4);
 
     // The flags of a report's timing.
@@ -100,7 +104,7 @@ final class SessionCommandCodec {
 
     static Command read(int type, ByteReader reader) {
         return switch (type) {
-            case LOGIN, LOGIN_2, LOGIN_3, LOGIN_4 -> readLogin(reader, LOGINS.indexOf(type) + 1);
+            case LOGIN, LOGIN_2, LOGIN_3, LOGIN_4, RENEWAL -> readLogin(reader, type);
             case ROLL_BACK_LOGIN -> new RollBackLogin(reader.vint31(), reader.string(), reader.u64());
             case REPORT, REPORT_2, REPORT_3, REPORT_4 ->
                 new Report(
@@ -142,9 +146,12 @@ final class SessionCommandCodec {
                         attempt.rejectsSecondLine()
                                 ? IspEntryCodec.REJECT
                                 : attempt.takesOver() ? IspEntryCodec.TAKE_OVER : 0);
+        if (attempt.isRenewal()) {
+            writer.string(attempt.renewedSessionId());
+        }
     }
 
-    private static Login readLogin(ByteReader reader, int featureLevel) {
+    private static Login readLogin(ByteReader reader, int type) {
         LeaseUsage.Binding binding = LeaseUsageCodec.readBinding(reader);
         Bng bng = LeaseUsageCodec.readBng(reader);
         String sessionId = reader.string();
@@ -152,6 +159,10 @@ final class SessionCommandCodec {
         long number = reader.u64();
         long leaseSeconds = reader.vint();
         int secondLine = reader.vint(IspEntryCodec.TAKE_OVER);
+        String renewedSessionId = type == RENEWAL ? reader.string() : "";
+        if (type == RENEWAL && renewedSessionId.isEmpty()) {
+            throw reader.malformed("a renewal names no session");
+        }
         LoginAttempt attempt = new LoginAttempt(
                 binding,
                 bng,
@@ -160,8 +171,9 @@ final class SessionCommandCodec {
                 number,
                 leaseSeconds,
                 secondLine == IspEntryCodec.REJECT,
-                featureLevel,
-                secondLine == IspEntryCodec.TAKE_OVER);
+                SessionRuleLevel.of(LOGINS.indexOf(type) + 1),
+                secondLine == IspEntryCodec.TAKE_OVER,
+                renewedSessionId);
         int step = reader.u8();
         if (LOGINS.contains(step)
                 || step == DedupCodec.ONCE

@@ -46,7 +46,7 @@ public sealed interface SessionCommand extends Command.Further {
 
         @Override
         public int requiredFeatureLevel() {
-            return attempt.featureLevel();
+            return attempt.isRenewal() ? FeatureLevel.LEVEL_5 : attempt.featureLevel();
         }
 
         /** The step of a login, an {@link ImportAllocation} or a {@link ReleaseUnused}; any other command as it is. */

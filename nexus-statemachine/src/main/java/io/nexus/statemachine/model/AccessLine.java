@@ -1,7 +1,9 @@
 package io.nexus.statemachine.model;
 
+import io.nexus.crdt.Internal;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.stream.IntStream;
 
 /**
  * The device and the access line behind a RADIUS packet. The components are only compared, so all but the MAC address are
@@ -54,6 +56,14 @@ public record AccessLine(
 
     public AccessLine withRemoteIdOf(AccessLine other) {
         return new AccessLine(mac, agentCircuit, other.agentRemote, caller, portId, nasPort, imsi, bearer, endpoint);
+    }
+
+    /** True if any component, even NAS-Port, is known on both lines and differs. */
+    @Internal
+    public boolean differsInAnyComponent(AccessLine other) {
+        long[] own = components();
+        long[] others = other.components();
+        return IntStream.range(0, own.length).anyMatch(i -> differ(own[i], others[i]));
     }
 
     public boolean hasSameDevice(AccessLine other) {

@@ -10,6 +10,7 @@ package io.nexus.statemachine.model;
  * @param rejectsSecondLine the user name may have only one line
  * @param featureLevel the {@link SessionRuleLevel}, which selects the rules that compare lines
  * @param takesOver the login gets its static address from another line of the user name that has missed a report; needs feature level 3
+ * @param renewedSessionId the running session whose address a request without a session id names; otherwise empty. It needs feature level 5.
  */
 public record LoginAttempt(
         LeaseUsage.Binding binding,
@@ -20,7 +21,22 @@ public record LoginAttempt(
         long leaseSeconds,
         boolean rejectsSecondLine,
         int featureLevel,
-        boolean takesOver) {
+        boolean takesOver,
+        String renewedSessionId) {
+    /** Creates a login that renews no session. */
+    public LoginAttempt(
+            LeaseUsage.Binding binding,
+            Bng bng,
+            String sessionId,
+            long login,
+            long attempt,
+            long leaseSeconds,
+            boolean rejectsSecondLine,
+            int featureLevel,
+            boolean takesOver) {
+        this(binding, bng, sessionId, login, attempt, leaseSeconds, rejectsSecondLine, featureLevel, takesOver, "");
+    }
+
     /** Creates a login without takeover. */
     public LoginAttempt(
             LeaseUsage.Binding binding,
@@ -54,9 +70,18 @@ public record LoginAttempt(
             throw new IllegalArgumentException("A takeover needs feature level 3, and excludes the one-line policy");
         }
         TextLimit.require("session id", sessionId, AccountingSession.ID_BYTES_MAX);
+        TextLimit.require("renewed session id", renewedSessionId, AccountingSession.ID_BYTES_MAX);
+        if (!renewedSessionId.isEmpty() && (!sessionId.isEmpty() || featureLevel < FeatureLevel.LEVEL_4)) {
+            throw new IllegalArgumentException(
+                    "A renewal has no session id of its own, and needs the rules of feature level 4");
+        }
         if (leaseSeconds < 1 || leaseSeconds > PoolRules.TTL_SECONDS_MAX) {
             throw new IllegalArgumentException("The lease time of a login is out of range: " + leaseSeconds);
         }
+    }
+
+    public boolean isRenewal() {
+        return !renewedSessionId.isEmpty();
     }
 
     public AccessLine line() {

@@ -3,12 +3,12 @@ package io.nexus.statemachine.model;
 import io.nexus.crdt.Internal;
 
 /**
- * The {@link FeatureLevel} that a login or report carries, which selects its rules. A level that changes no session rule has
- * no commands of its own. For example, a cluster at level 5 proposes the logins and reports of level 4.
+ * The {@link FeatureLevel} that a login or report carries, which selects its rules. A cluster at level 5 proposes the
+ * logins and reports of level 4, because its only new rule is selected by {@link LoginAttempt#renewedSessionId}.
  */
 @Internal
 public final class SessionRuleLevel {
-    /** The last level that changed a session rule. Each level up to it has type bytes in {@code SessionCommandCodec}. */
+    /** The last level that changed the rules for all logins and reports. Each level up to it has type bytes in {@code SessionCommandCodec}. */
     public static final int NEWEST = FeatureLevel.LEVEL_4;
 
     private SessionRuleLevel() {}

@@ -58,6 +58,22 @@ public record SessionTiming(
                 : new SessionTiming(0, 0, 0, 0, false, false, false, 0, null, UNMEASURED, SentNames.NONE, rollbackLine);
     }
 
+    public SessionTiming withLoginAt(long millis) {
+        return new SessionTiming(
+                millis,
+                clockOffsetMillis,
+                measuredAtMillis,
+                intervalMillis,
+                namesAddress,
+                hasUpdated,
+                hasTwin,
+                spannedBits,
+                displacedLine,
+                path,
+                names,
+                rollbackLine);
+    }
+
     public SessionTiming withTwin() {
         return new SessionTiming(
                 loginAtMillis,

@@ -50,6 +50,7 @@ final class LoginScenarios {
                         Scenario.logs("release-of-unused-import", LoginScenarios::releaseOfUnusedImport),
                         Scenario.logs("moved-device", LoginScenarios::movedDevice),
                         Scenario.logs("login-without-line", LoginScenarios::loginWithoutLine),
+                        Scenario.logs("renewal", LoginScenarios::renewal),
                         Scenario.logs("repeated-login", LoginScenarios::repeatedLogin),
                         Scenario.logs("lease-in-other-segment", LoginScenarios::leaseInOtherSegment),
                         Scenario.logs("redial-at-lower-level", LoginScenarios::redialAtLowerLevel),
@@ -166,6 +167,22 @@ final class LoginScenarios {
         second.line = AccessLine.UNKNOWN;
         s.maybe(() -> second.bng = BNG_2);
         second.logIn();
+    }
+
+    /** A request names the address of a running session, which then reports, stops, or is ended by a restart. */
+    private static void renewal(Scenario s) {
+        RadiusSession session = s.session(CALLER, PORT_ID, NAS_PORT);
+        session.loginHasId = false;
+        s.maybe(() -> session.echoClass(7));
+        s.usually(session::logIn);
+        session.start();
+        s.pause(60);
+        session.renew();
+        s.pause(s.oneOf(List.of(1, 40)));
+        s.maybe(session::update);
+        s.maybe(() -> session.delayMillis = 50_000);
+        s.oneOf(List.<Runnable>of(session::stop, () -> session.restartBng(false)))
+                .run();
     }
 
     /** A new leader applies a command again, although its lease may have ended or been allocated anew. */

@@ -143,6 +143,29 @@ final class RadiusSession implements Cloneable {
         acquire(new LastResort(loginCommand(new Command.Offer(pool, holder, mac(), requested, 30, attachment()))));
     }
 
+    /** Authenticates the session again by its address. Below feature level 5, a node proposes that as a login without a session id. */
+    void renew() {
+        loginHasId = false;
+        SessionCommand.Login plain = (SessionCommand.Login) loginCommand(allocation(AllocType.SESSION));
+        LoginAttempt a = plain.attempt();
+        acquire(
+                featureLevel < FeatureLevel.LEVEL_5
+                        ? plain
+                        : new SessionCommand.Login(
+                                plain.step(),
+                                new LoginAttempt(
+                                        a.binding(),
+                                        bng,
+                                        "",
+                                        login,
+                                        attempt,
+                                        leaseSeconds,
+                                        rejectsSecondLine,
+                                        a.featureLevel(),
+                                        a.takesOver(),
+                                        id)));
+    }
+
     Command loginCommand(Command step) {
         attempt = script.lastCommandId() + 1;
         LeaseUsage.Binding binding = new LeaseUsage.Binding(line, 1, hasIpv4, leaseSecondsMin, 0);

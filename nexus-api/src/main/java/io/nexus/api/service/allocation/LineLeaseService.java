@@ -115,6 +115,11 @@ public final class LineLeaseService {
         return SessionRuleLevel.of(access.router().featureLevel());
     }
 
+    /** True if a login may carry the id of a session that it renews. */
+    public boolean allowsRenewals() {
+        return access.router().featureLevel() >= FeatureLevel.LEVEL_5;
+    }
+
     /** Throws UPGRADE_REQUIRED for a limited caller at feature level 0, where RADIUS relies on session records that all tenants share. */
     public void requireAvailable(CallContext context) {
         if (!context.scope().isUnlimited() && !isAvailable()) {

@@ -104,6 +104,7 @@ record LineLogin(
             RadiusPacket packet,
             Policy policy,
             CallContext context) {
+        boolean allowsRenewal = leases.allowsRenewals(); // first, because the level may rise between the two calls
         int level = leases.featureLevel();
         PacketIdentity identity = PacketIdentity.of(packet, level);
         String name = Ids.withLowerCaseRealm(Ids.subscriber(packet.subscriber()));
@@ -124,7 +125,8 @@ record LineLogin(
                             context.directory(),
                             leases.uniqueNumber(context),
                             sessions.nowMillis(),
-                            level);
+                            level,
+                            allowsRenewal);
                     LoginPlan plan = NodeRulesByLevel.of(level).loginPlan(request);
                     return new LineLogin(leases, sessions, reauthenticating, request, plan);
                 });
@@ -286,10 +288,12 @@ record LineLogin(
         List<Allocation> allocations = new ArrayList<>();
         granted.forEach(lease -> allocations.add(lease.view().allocation()));
         request.policy().takeovers().forEach(source -> disconnectReplaced(source, context));
-        return sessions.loggedIn(request.packet(), request.identity(), granted, context)
-                .thenApply(recorded -> granted.isEmpty()
-                        ? ""
-                        : ClassAttribute.of(plan.login(), allocations).value());
+        CompletableFuture<Void> record = plan.isRenewal()
+                ? CompletableFuture.completedFuture(null) // the record goes on showing the running session
+                : sessions.loggedIn(request.packet(), request.identity(), granted, context);
+        return record.thenApply(recorded -> granted.isEmpty()
+                ? ""
+                : ClassAttribute.of(plan.login(), allocations).value());
     }
 
     @Override

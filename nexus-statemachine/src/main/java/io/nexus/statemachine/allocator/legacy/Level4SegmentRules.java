@@ -58,6 +58,11 @@ class Level4SegmentRules extends SegmentRules {
     }
 
     @Override
+    public boolean tracksRenewals() {
+        return false;
+    }
+
+    @Override
     public LostMoveMatcher lostMoves() {
         return LOST_MOVES;
     }

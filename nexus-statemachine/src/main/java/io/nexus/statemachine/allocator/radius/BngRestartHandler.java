@@ -9,6 +9,7 @@ import io.nexus.statemachine.allocator.index.UnitBitmap;
 import io.nexus.statemachine.allocator.lease.BngReleaseHandler;
 import io.nexus.statemachine.allocator.session.LineMatcher;
 import io.nexus.statemachine.allocator.session.SessionList;
+import io.nexus.statemachine.allocator.session.SessionRenewals;
 import io.nexus.statemachine.allocator.session.SessionTracker;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.CommandScope;
@@ -291,12 +292,14 @@ public final class BngRestartHandler {
     }
 
     private boolean isBeforeRestart(AccountingSession session, EndBngSessions command) {
+        long seenAtMillis = transaction.rules().tracksRenewals() && SessionRenewals.isUnconfirmed(session)
+                ? session.loginAtMillis()
+                : session.seenAtMillis();
         // A session that a slow clock has dated may be newer than a restart that is replayed after the correction.
         long skippedMillis = transaction.rules().sparesOvertakingLogins()
-                ? transaction.guard().clockSteps().skippedSince(session.seenAtMillis())
+                ? transaction.guard().clockSteps().skippedSince(seenAtMillis)
                 : 0;
-        return isBeforeRestart(
-                        session.seenAtMillis() + skippedMillis, session.timing().clockOffsetMillis(), command)
+        return isBeforeRestart(seenAtMillis + skippedMillis, session.timing().clockOffsetMillis(), command)
                 && !mayHaveOvertaken(session, command);
     }
 

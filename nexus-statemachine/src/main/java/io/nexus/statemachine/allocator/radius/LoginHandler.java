@@ -14,6 +14,7 @@ import io.nexus.statemachine.allocator.session.LoginRules;
 import io.nexus.statemachine.allocator.session.RuleListener;
 import io.nexus.statemachine.allocator.session.SessionList;
 import io.nexus.statemachine.allocator.session.SessionLiveness;
+import io.nexus.statemachine.allocator.session.SessionRenewals;
 import io.nexus.statemachine.allocator.session.SessionStates;
 import io.nexus.statemachine.allocator.session.SuspectMatch;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
@@ -320,6 +321,14 @@ public final class LoginHandler {
             return; // an earlier step of the same login in a pool group
         }
         Binding binding = attempt.binding();
+        AccountingSession renewed = SessionRenewals.renewedBy(attempt, usage, liveness);
+        if (renewed != null) { // no Start will follow, so nothing would claim a waiting login
+            sessions.replace(renewed, SessionRenewals.renew(renewed, attempt, transaction.clockMillis()));
+            Binding kept = binding.withLine(usage.lines().get(0));
+            writer.write(
+                    lease, sessions.toUsage(kept.at(lease.row().attachment().gateway())));
+            return;
+        }
         AccessLine rollbackLine = null;
         if (before instanceof AllocationRow existing) {
             Binding existingBinding = existing.usage().binding();

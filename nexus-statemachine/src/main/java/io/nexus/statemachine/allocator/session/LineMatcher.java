@@ -25,8 +25,8 @@ import java.util.List;
  * <ol>
  *   <li>No line has the lease in use: UNUSED, IMPORTED_SAME_LINE, IMPORTED_OTHER_LINE.
  *   <li>OTHER_CIRCUIT, which nothing overrides.
- *   <li><b>Proof</b> of the line: SAME_SESSION_ID, RETRANSMISSION, SAME_CIRCUIT, SAME_BEARER, SAME_MAC, MAC_LEFT_SILENT_BNG.
- *       {@link Reauthentication} decides the first two.
+ *   <li><b>Proof</b> of the line: SAME_SESSION_ID, SAME_ADDRESS, RETRANSMISSION, SAME_CIRCUIT, SAME_BEARER, SAME_MAC,
+ *       MAC_LEFT_SILENT_BNG. {@link Reauthentication} decides the first and the third, and {@link SessionRenewals} the second.
  *   <li>A <b>likely</b> match: EQUAL_REQUEST, MAC_AND_CIRCUIT, MAC_AT_OTHER_BNG, SAME_PORT, SAME_IMSI, ABANDONED_LOGIN.
  *       A dynamic address skips these, because the login can have a second address instead. They count for a fixed
  *       address and for the one-line policy, where doubt would lock the subscriber out.
@@ -151,6 +151,7 @@ public class LineMatcher {
         return switch (rule) {
             case OTHER_CIRCUIT -> differ(line.agentCircuit(), other.agentCircuit());
             case SAME_SESSION_ID -> isPossible && !login.sessionId().isEmpty() && isSameSession(use);
+            case SAME_ADDRESS -> SessionRenewals.renewedBy(login, use.lease.usage(), use.liveness) != null;
             case RETRANSMISSION -> isPossible && login.sessionId().isEmpty() && isSameSession(use);
             case SAME_CIRCUIT -> isProvable && agree(line.agentCircuit(), other.agentCircuit());
             case SAME_BEARER -> isProvable && agree(line.imsi(), other.imsi()) && agree(line.bearer(), other.bearer());

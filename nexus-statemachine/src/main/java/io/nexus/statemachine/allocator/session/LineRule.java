@@ -15,6 +15,8 @@ public enum LineRule {
     OTHER_CIRCUIT(Verdict.OTHER),
     /** The BNG authenticates a live session again under its Acct-Session-Id (RFC 2866, section 5.5). */
     SAME_SESSION_ID(Verdict.PROVEN),
+    /** A request without a session id names the address of a live session at its BNG, and no attribute of the line differs. Needs feature level 5. */
+    SAME_ADDRESS(Verdict.PROVEN),
     /** A request without a session id repeats an earlier one. */
     RETRANSMISSION(Verdict.PROVEN),
     /** The circuit id is the same, and it holds at every BNG (RFC 4679, section 3.3.1). */

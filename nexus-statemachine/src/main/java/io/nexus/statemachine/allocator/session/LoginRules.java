@@ -361,6 +361,7 @@ public class LoginRules {
     /** True if the login belongs to a running session of the lease, even one that Nexus knows only from its reports. */
     public final boolean reauthenticates(AllocationRow lease, LineRule rule) {
         return rule == LineRule.SAME_SESSION_ID
+                || rule == LineRule.SAME_ADDRESS
                 || (rule.isSameLine()
                         && any(
                                 lease.usage().sessions(),
@@ -369,7 +370,8 @@ public class LoginRules {
 
     /**
      * Like {@link #reauthenticates}, for a lease whose BNG may have restarted unseen. An id alone then proves nothing if its session had a
-     * login without this lease and never named the address.
+     * login without this lease and never named the address. A named address proves nothing either: the session may have ended in the lost
+     * writes, and a new login may name the address as a hint after another subscriber has got it.
      */
     public final boolean reauthenticatesAfterLostWrites(AllocationRow lease, LineRule rule) {
         List<AccountingSession> own = filter(lease.usage().sessions(), this::hasOwnId);
@@ -380,7 +382,7 @@ public class LoginRules {
                         session -> session.login() != 0
                                 && session.loginAtMillis() == 0
                                 && !session.timing().namesAddress());
-        return reauthenticates(lease, rule) && !mayHaveReusedId(lease) && !isStray;
+        return reauthenticates(lease, rule) && !login.isRenewal() && !mayHaveReusedId(lease) && !isStray;
     }
 
     protected final boolean continuesSession(SessionList sessions) {

@@ -139,6 +139,11 @@ public class SegmentRules {
         return true;
     }
 
+    /** A Stop or an Accounting-On allows for an {@linkplain SessionRenewals#isUnconfirmed unconfirmed renewal}. */
+    public boolean tracksRenewals() {
+        return true;
+    }
+
     /** An Accounting-On spares the logins that only a slow lease clock or a replay makes look older. */
     public boolean sparesOvertakingLogins() {
         return true;

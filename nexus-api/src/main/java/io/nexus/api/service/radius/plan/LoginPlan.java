@@ -43,6 +43,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,6 +63,7 @@ public class LoginPlan {
     private final Binding binding;
     private final boolean rejectsSecondLine;
     private final boolean isNameShared;
+    private final @Nullable RenewedSession renewed;
     private final long login;
     private final LoginRules rules;
 
@@ -69,6 +71,7 @@ public class LoginPlan {
      * What the plan is made from.
      *
      * @param attempt unique to this handling of the packet
+     * @param allowsRenewal the cluster's feature level has the rule {@link LineRule#SAME_ADDRESS}
      */
     public record Request(
             RadiusPacket packet,
@@ -78,7 +81,8 @@ public class LoginPlan {
             PoolDirectory directory,
             long attempt,
             long nowMillis,
-            int featureLevel) {
+            int featureLevel,
+            boolean allowsRenewal) {
         public long newLoginNumber() {
             return LoginNumbers.of(packet, identity, subscriber.id());
         }
@@ -94,7 +98,8 @@ public class LoginPlan {
         this.request = request;
         this.identity = request.identity;
         this.subscriber = request.subscriber;
-        this.login = login;
+        this.renewed = RenewedSession.find(request);
+        this.login = renewed == null ? login : renewed.loginNumber(request);
         this.binding = new Binding(identity.line(), sources.size(), hasIpv4, request.policy.leaseSecondsMin(), 0);
         this.rejectsSecondLine = request.policy.rejectsSecondLine() && !mayBeRunning();
         this.rules = RulesByLevel.of(newAttempt(1, false), identity.attachment());
@@ -111,7 +116,7 @@ public class LoginPlan {
     }
 
     /** True for a lease, and for a suspect address whose sessions have sent no Stop. */
-    private static boolean mayBeInUse(StoredUnit unit) {
+    static boolean mayBeInUse(StoredUnit unit) {
         Suspicion suspicion = unit.row().suspicion();
         return suspicion == null
                 ? unit.lineLease() != null
@@ -157,6 +162,11 @@ public class LoginPlan {
             }
         }
         return request.newLoginNumber();
+    }
+
+    /** True if the request names the address of a running session, which it thus authenticates again. */
+    public boolean isRenewal() {
+        return renewed != null;
     }
 
     public long login() {
@@ -305,11 +315,14 @@ public class LoginPlan {
 
     /**
      * Returns the pools whose replica must catch up before the plan is made again. They have a lease of the login's circuit with
-     * another remote id, and the replica may lack the redial whose session id proves the line.
+     * another remote id, and the replica may lack the redial whose session id proves the line. Or they contain the address that
+     * a renewal names.
      */
     public List<String> poolsToAwait() {
-        return filter(subscriber.leases(), this::hasOnlyOtherRemoteId).stream()
-                .map(unit -> unit.pool().spec().id())
+        return Stream.concat(
+                        filter(subscriber.leases(), this::hasOnlyOtherRemoteId).stream()
+                                .map(unit -> unit.pool().spec().id()),
+                        RenewedSession.poolsToAwait(request).stream())
                 .distinct()
                 .toList();
     }
@@ -347,7 +360,7 @@ public class LoginPlan {
         return identity.line().identity(subscriber.id(), identity.bng(), (int) number & Integer.MAX_VALUE);
     }
 
-    /** A line may have leases that earlier doubts have left. The one with the login's session id or the latest one is in use. */
+    /** A line may have leases that earlier doubts have left. The one with the login's session id or address, or else the latest, is in use. */
     private List<StoredUnit> latestFirst(List<StoredUnit> units) {
         List<StoredUnit> sorted = new ArrayList<>(units);
         sorted.sort(Comparator.comparingLong(this::lastUseMillis)
@@ -358,6 +371,9 @@ public class LoginPlan {
     }
 
     private long lastUseMillis(StoredUnit unit) {
+        if (renewed != null && renewed.unit().equals(unit)) {
+            return Long.MAX_VALUE;
+        }
         AllocationRow lease = unit.lineLease();
         List<AccountingSession> users =
                 lease == null ? List.of() : filter(lease.usage().sessions(), AccountingSession::isUser);
@@ -464,7 +480,8 @@ public class LoginPlan {
                 leaseSeconds,
                 rejectsSecondLine,
                 request.featureLevel,
-                takesOver);
+                takesOver,
+                renewed == null ? "" : renewed.session().id());
     }
 
     /** Tells why the login has passed over the name's leases in the group's other pools, which no leader may have seen. */

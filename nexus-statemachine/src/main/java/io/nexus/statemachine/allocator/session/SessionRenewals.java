@@ -1,0 +1,79 @@
+package io.nexus.statemachine.allocator.session;
+
+import static io.nexus.statemachine.allocator.session.Loops.filter;
+
+import io.nexus.crdt.Internal;
+import io.nexus.statemachine.model.AccessLine;
+import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.model.LeaseUsage;
+import io.nexus.statemachine.model.LoginAttempt;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rule {@link LineRule#SAME_ADDRESS}. A <em>renewal</em> is an Access-Request without a session id that names the address of a
+ * running session of its user name. RouterOS' DHCP server sends one whenever its client renews the DHCP lease. Pure.
+ *
+ * <p>The node translates the address into the session's id, because the pool of the other address family does not know the
+ * address. Each leader then checks that its own lease lists that session, and that the line does not differ.
+ *
+ * <p>A BNG may also name a line's previous address in a new login, as a hint (RFC 2865, section 5.8). If the previous session's
+ * Stop has not arrived, that login looks like a renewal. A renewal is therefore {@linkplain #isUnconfirmed unconfirmed} until
+ * the session reports again.
+ */
+@Internal
+public final class SessionRenewals {
+    private SessionRenewals() {}
+
+    /** Returns the sessions of the lease that a request from this BNG and line can renew. */
+    public static List<AccountingSession> renewable(LeaseUsage usage, Bng bng, AccessLine line) {
+        LeaseUsage.Binding binding = usage.binding();
+        return binding == null || binding.line().differsInAnyComponent(line)
+                ? List.of()
+                : filter(
+                        usage.sessions(),
+                        session -> session.state() == AccountingSession.State.OPEN
+                                && !session.id().isEmpty()
+                                && session.isAt(bng)
+                                && !session.isDisplaced()
+                                && !session.timing().hasTwin());
+    }
+
+    /** Returns the live session of the lease that the login renews, or null. */
+    public static @Nullable AccountingSession renewedBy(
+            LoginAttempt login, LeaseUsage usage, SessionLiveness liveness) {
+        if (!login.isRenewal()) {
+            return null;
+        }
+        List<AccountingSession> found = filter(
+                renewable(usage, login.bng(), login.line()),
+                session -> session.id().equals(login.renewedSessionId()) && liveness.isLive(session));
+        return found.isEmpty() ? null : found.get(0);
+    }
+
+    /**
+     * Returns the session after a renewal. It lasts as long as a waiting login would, and the renewal becomes its latest login, so
+     * that a Stop from before the renewal does not end it.
+     */
+    public static AccountingSession renew(AccountingSession session, LoginAttempt login, long nowMillis) {
+        long loginAtMillis = Math.max(nowMillis, session.seenAtMillis() + 1); // unconfirmed even within one millisecond
+        return session.lastingUntil(nowMillis + TimeUnit.SECONDS.toMillis(login.leaseSeconds()))
+                .withTiming(session.timing().withLoginAt(loginAtMillis));
+    }
+
+    /** True if the session has not reported since its latest renewal, which may thus have been the login of another session. */
+    public static boolean isUnconfirmed(AccountingSession session) {
+        return session.state() == AccountingSession.State.OPEN && session.loginAtMillis() > session.seenAtMillis();
+    }
+
+    /** Returns the time of the lease's latest unconfirmed renewal; 0 if it has none. */
+    public static long unconfirmedAtMillis(LeaseUsage usage) {
+        long latest = 0;
+        for (AccountingSession session : usage.sessions()) {
+            latest = isUnconfirmed(session) ? Math.max(latest, session.loginAtMillis()) : latest;
+        }
+        return latest;
+    }
+}
