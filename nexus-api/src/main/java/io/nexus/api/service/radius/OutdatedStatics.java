@@ -12,8 +12,11 @@ import io.nexus.api.service.read.StoredUnit;
 import io.nexus.statemachine.command.StaticCommand;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AddressPlan;
+import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.GroupEntry;
+import io.nexus.statemachine.model.Parsed;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.RadiusAttribute;
 import io.nexus.statemachine.rows.AllocationRow;
 import java.util.ArrayList;
@@ -33,7 +36,8 @@ record OutdatedStatics(LineLeaseService leases) {
             RadiusPacket packet, List<LeaseSource> sources, List<String> poolIds, CallContext context) {
         List<CompletableFuture<Boolean>> ended = new ArrayList<>();
         for (StaticAddress address : leases.statics().of(packet.subscriber(), context)) {
-            if (isReplaced(address, packet, sources) && isOfTenant(address.pool(), sources, poolIds, context)) {
+            if (isReplaced(address, packet, sources, context)
+                    && isOfTenant(address.pool(), sources, poolIds, context)) {
                 CallContext step = context.withDeadline(Futures.partialDeadline(context.deadlineNanos(), 4));
                 ended.add(leases.unit(address.pool(), address.unit())
                         .thenCompose(unit -> unit.filter(lease -> isOnOtherLine(lease, packet))
@@ -48,16 +52,27 @@ record OutdatedStatics(LineLeaseService leases) {
         return Futures.all(ended);
     }
 
-    private static boolean isReplaced(StaticAddress address, RadiusPacket packet, List<LeaseSource> sources) {
+    private static boolean isReplaced(
+            StaticAddress address, RadiusPacket packet, List<LeaseSource> sources, CallContext context) {
         RadiusAttribute attribute = RadiusAttribute.of(address.pool().spec());
-        boolean isAssigned = sources.stream().anyMatch(source -> source.attribute() == attribute)
-                || !AttributeForms.ofAddress(attribute)
-                        .valuesIn(name -> packet.values("reply:" + name))
-                        .isEmpty();
+        List<String> replied = AttributeForms.ofAddress(attribute).valuesIn(name -> packet.values("reply:" + name));
+        boolean isAssigned = replied.isEmpty()
+                ? sources.stream().anyMatch(source -> source.attribute() == attribute)
+                : !replied.stream()
+                        .allMatch(text ->
+                                isOutsidePools(text, address.pool().spec().space(), context));
         // A reply's address has no source while its pool withholds it.
         return isAssigned
                 && sources.stream().noneMatch(source -> address.prefix().equals(source.requested()))
                 && !AddressPlan.of(address.pool().spec()).isWithheld(address.unit());
+    }
+
+    /** A billing system may give a blocked customer such an address, and the static one again once the customer has paid. */
+    private static boolean isOutsidePools(String text, String space, CallContext context) {
+        Parsed<Prefix> parsed = AddressText.parseAddressOrPrefix(text);
+        return !AttributeForms.asksForAddress(text)
+                && parsed.isOk()
+                && context.directory().containing(space, parsed.get()) == null;
     }
 
     private static boolean isOfTenant(
