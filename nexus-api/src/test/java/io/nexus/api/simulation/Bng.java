@@ -34,6 +34,7 @@ final class Bng {
     private final Network network;
     private final Identity identity;
     private final Map<AccessLine, Integer> vlans = new HashMap<>();
+    private final Map<AccessLine, String> lastAddresses = new HashMap<>();
     private final BitSet pppUnits = new BitSet();
     private int boots;
     private boolean hasReloaded;
@@ -108,6 +109,16 @@ final class Bng {
 
     boolean hasReusedSessionIds() {
         return profile.reusesSessionIds() || (boots > 0 && profile.restartsSessionIds());
+    }
+
+    void rememberAddress(AccessLine line, @Nullable String ipv4) {
+        lastAddresses.put(line, ipv4);
+    }
+
+    /** Returns the address that a new login of the line names as a hint, or null. */
+    @Nullable
+    String hintFor(AccessLine line) {
+        return profile.namesAddressInLogin() && line.random.chance(0.5) ? lastAddresses.get(line) : null;
     }
 
     int openPort() {

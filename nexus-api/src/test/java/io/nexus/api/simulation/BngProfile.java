@@ -68,6 +68,9 @@ record BngProfile(
 
     /** Draws a BNG of the run's {@link Population}. */
     static BngProfile random(Run run) {
+        if (run.model().has(Hazard.DHCP_SERVERS)) {
+            return dhcpServer(run);
+        }
         BngProfile drawn = any(run);
         return switch (run.population()) {
             case IDENTIFIED ->
@@ -127,6 +130,26 @@ record BngProfile(
                 vendor.restartsSessionIds);
     }
 
+    private static BngProfile dhcpServer(Run run) {
+        RandomStream random = run.setupRandom();
+        Vendor vendor = random.chance(0.7) ? Vendor.ROUTEROS_DHCP : Vendor.ROUTEROS_DHCP_WITH_MAC;
+        return new BngProfile(
+                vendor,
+                Sessions.SINGLE,
+                random.oneOf(List.of(Addresses.ALL, Addresses.IPV4_ONLY)),
+                UserName.AS_LOGIN,
+                /* sessionIdInLogin= */ false,
+                /* echoesClass= */ random.chance(0.5),
+                /* delayTime= */ true,
+                /* eventTimestamp= */ random.chance(0.5),
+                /* circuitId= */ random.chance(0.2),
+                random.oneOf(List.of(NasPort.LINE, NasPort.CONNECTION)),
+                /* accountingOn= */ random.chance(0.8),
+                run.meets(random, Hazard.OWN_INTERVALS, 0.7) ? random.oneOf(List.of(30, 150, 200, 330)) : 0,
+                /* reusesSessionIds= */ false,
+                vendor.restartsSessionIds);
+    }
+
     /** Only the user name leads the Start of this BNG's IPv6 session to its leases. */
     private static BngProfile withUnnamedPrefix(Run run) {
         RandomStream random = run.setupRandom();
@@ -171,6 +194,13 @@ record BngProfile(
 
     /** True if the packets tell apart two lines whose devices have the same MAC address. */
     boolean identifiesLines() {
-        return circuitId || vendor.portId == Vendor.PortId.PER_LINE || !vendor.showsMac(false);
+        return circuitId
+                || vendor.portId == Vendor.PortId.PER_LINE
+                || (!vendor.showsMac(false) && !namesAddressInLogin());
+    }
+
+    /** True if an Access-Request may have a Framed-IP-Address. */
+    boolean namesAddressInLogin() {
+        return Vendor.DHCP.contains(vendor);
     }
 }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One PPP or IPoE connection from its Access-Accept to its end. It uses all its addresses for that whole time, while its
@@ -142,6 +143,7 @@ final class Connection {
     }
 
     void start() {
+        bng().rememberAddress(line, addresses.get(Answer.IPV4));
         switch (bng().profile.sessions()) {
             case SINGLE, SERVICES -> open(login, accept, login.sessionId(), Map.of(), requested);
             case MULTILINK -> openLink(login, accept, login.sessionId());
@@ -203,8 +205,9 @@ final class Connection {
 
     /** The BNG authenticates the first session again, and keeps its addresses whatever the answer is. */
     private void reauthenticate() {
+        String named = bng().profile.namesAddressInLogin() ? addresses.get(Answer.IPV4) : null;
         boolean isRecognizable =
-                bng().profile.sessionIdInLogin() || login.visible().identifiesLine();
+                bng().profile.sessionIdInLogin() || login.visible().identifiesLine() || leadsToSession(named);
         if (!isRecognizable || links > 0 || !sessions.get(0).id().equals(login.sessionId())) {
             return;
         }
@@ -214,7 +217,7 @@ final class Connection {
         }
         Map<String, String> port = new TreeMap<>(login.port());
         changedAttributes.forEach(port::replace);
-        Login again = login.repeatedAt(loop.now(), port);
+        Login again = login.repeatedAt(loop.now(), port, named);
         if (!changedAttributes.isEmpty()
                 && loop.now() - sinceMillis <= run.faults().lagMillisMax()) {
             line.doubt(Exemption.REPLICA_LAG); // a node that lacks the login answers with another Class
@@ -238,6 +241,14 @@ final class Connection {
                 }
             }
         });
+    }
+
+    /** True if Nexus can find the session by this address: it lies in a pool, and a report has arrived. */
+    private boolean leadsToSession(@Nullable String address) {
+        return address != null
+                && !address.startsWith(Isp.STATIC_OUTSIDE_POOLS)
+                && !run.isp().releasedConfiguration()
+                && wasAcknowledgedBefore(loop.now());
     }
 
     private void openOtherFamily() {

@@ -29,7 +29,9 @@ enum Hazard {
     /** See {@link SkippedServers}. */
     SKIPPED_SERVERS,
     /** A BNG's accounting pauses for more than an interval soon after a restore or a forced recovery. */
-    PAUSES_WHILE_LEARNING;
+    PAUSES_WHILE_LEARNING,
+    /** The BNGs are RouterOS' DHCP servers; see {@link Vendor#DHCP}. No seed draws this hazard, and {@link DhcpSimulationTest} adds it. */
+    DHCP_SERVERS;
 
     /** True if the closed feature levels need not withstand the hazard. */
     boolean needsLevel4() {

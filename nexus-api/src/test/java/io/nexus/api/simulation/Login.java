@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param port the attributes that name the BNG, the line and the device
  * @param sessionId of the first accounting session
  * @param staticAddress what the users file of FreeRADIUS adds to the reply, or null
+ * @param namedAddress the Framed-IP-Address of the request, or null
  * @param releasedConfiguration see {@link Isp}
  */
 record Login(
@@ -22,6 +23,7 @@ record Login(
         String userName,
         String sessionId,
         @Nullable String staticAddress,
+        @Nullable String namedAddress,
         long sentMillis,
         boolean releasedConfiguration) {
     /** @param link 0, or the number of a further link of a bundle */
@@ -35,13 +37,15 @@ record Login(
                 line.user() + "@" + realm,
                 bng.sessionIdForLogin(line),
                 link == 0 ? line.staticAddress() : null,
+                bng.hintFor(line),
                 run.loop().now(),
                 run.isp().releasedConfiguration());
     }
 
     /** The request with which the BNG authenticates the login's session again. */
-    Login repeatedAt(long millis, Map<String, String> currentPort) {
-        return new Login(bng, unit, currentPort, userName, sessionId, staticAddress, millis, releasedConfiguration);
+    Login repeatedAt(long millis, Map<String, String> currentPort, @Nullable String address) {
+        return new Login(
+                bng, unit, currentPort, userName, sessionId, staticAddress, address, millis, releasedConfiguration);
     }
 
     VisibleLine visible() {
@@ -53,6 +57,9 @@ record Login(
         attributes.put("User-Name", userName);
         if (bng.profile.sessionIdInLogin()) {
             attributes.put("Acct-Session-Id", sessionId);
+        }
+        if (namedAddress != null) {
+            attributes.put(Answer.IPV4, namedAddress);
         }
         if (staticAddress != null) {
             attributes.put("reply:" + Answer.IPV4, staticAddress);

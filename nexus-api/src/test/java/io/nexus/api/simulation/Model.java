@@ -65,7 +65,7 @@ record Model(
 
     Model withLevel4Hazards(RandomStream random) {
         return with(Stream.of(Hazard.values())
-                .filter(hazard -> hazard.needsLevel4() && random.chance(0.3))
+                .filter(hazard -> hazard.needsLevel4() && hazard != Hazard.DHCP_SERVERS && random.chance(0.3))
                 .toArray(Hazard[]::new));
     }
 

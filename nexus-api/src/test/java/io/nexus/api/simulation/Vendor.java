@@ -17,6 +17,10 @@ enum Vendor {
     SR_OS(PortId.PER_LINE, "", false),
     HUAWEI(PortId.PER_LINE, "aa-bb", false),
     MIKROTIK(PortId.SHARED, "AA:BB", true),
+    /** RouterOS' DHCP server. Its Calling-Station-Id is the DHCP client id, which Nexus does not read as a MAC address. */
+    ROUTEROS_DHCP(PortId.SHARED, "", true),
+    /** RouterOS' DHCP server with a plain MAC address in Calling-Station-Id. */
+    ROUTEROS_DHCP_WITH_MAC(PortId.SHARED, "AA:BB", true),
     ACCEL_PPP(PortId.PER_CONNECTION, "aa:bb", false),
     /** accel-ppp without any port attribute. */
     PORTLESS_PPPOE(PortId.NONE, "aa:bb", false),
@@ -34,6 +38,12 @@ enum Vendor {
     static final List<Vendor> WIRELINE = List.of(JUNIPER, CISCO, NOKIA, HUAWEI, MIKROTIK, ACCEL_PPP);
     /** The vendors of {@link Hazard#POOR_IDENTITIES}. */
     static final List<Vendor> POOR = List.of(PORTLESS_PPPOE, OCSERV, PPPD_SSTP, L2TP_LNS, MOBILE, MOBILE_WITH_NSAPI);
+
+    /**
+     * The vendors of {@link Hazard#DHCP_SERVERS}. No Access-Request of theirs has a session id. A renewal names the session's address,
+     * and a new login may name the line's previous address as a hint.
+     */
+    static final List<Vendor> DHCP = List.of(ROUTEROS_DHCP, ROUTEROS_DHCP_WITH_MAC);
 
     /** What NAS-Port-Id names. */
     enum PortId {
@@ -79,6 +89,7 @@ enum Vendor {
             case CISCO ->
                 Map.of("Cisco-AVPair", "client-mac-address=" + dotted(line.mac(link)), "Framed-Protocol", "PPP");
             case SR_OS -> Map.of("Alc-Client-Hardware-Addr", line.mac(link), "Framed-Protocol", "PPP");
+            case ROUTEROS_DHCP -> Map.of("Calling-Station-Id", ("1:" + line.mac(link)).replace(":0", ":"));
             case OCSERV -> Map.of("Calling-Station-Id", "198.18.0." + (1 + line.device() % 5));
             case PPPD_SSTP -> Map.of("Calling-Station-Id", "pptpd");
             case L2TP_LNS -> Map.of();
