@@ -243,12 +243,11 @@ final class Connection {
         });
     }
 
-    /** True if Nexus can find the session by this address: it lies in a pool, and a report has arrived. */
+    /** True if Nexus can find the session by this address, which must lie in a pool and be passed on by FreeRADIUS. */
     private boolean leadsToSession(@Nullable String address) {
         return address != null
                 && !address.startsWith(Isp.STATIC_OUTSIDE_POOLS)
-                && !run.isp().releasedConfiguration()
-                && wasAcknowledgedBefore(loop.now());
+                && !run.isp().releasedConfiguration();
     }
 
     private void openOtherFamily() {

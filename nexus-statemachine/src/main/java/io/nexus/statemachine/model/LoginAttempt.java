@@ -10,7 +10,7 @@ package io.nexus.statemachine.model;
  * @param rejectsSecondLine the user name may have only one line
  * @param featureLevel the {@link SessionRuleLevel}, which selects the rules that compare lines
  * @param takesOver the login gets its static address from another line of the user name that has missed a report; needs feature level 3
- * @param renewedSessionId the running session whose address a request without a session id names; otherwise empty. It needs feature level 5.
+ * @param renewedSessionId the session whose address a request without a session id names, as {@code SessionRenewals.idOf} gives it; otherwise empty. It needs feature level 5.
  */
 public record LoginAttempt(
         LeaseUsage.Binding binding,

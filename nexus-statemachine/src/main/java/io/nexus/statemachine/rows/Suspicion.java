@@ -184,12 +184,6 @@ public record Suspicion(
         return new Suspicion(cause, bng, lease, totalMillis, reservedMillis, hasStrictHold, queuedMillis);
     }
 
-    /** Reserves the address for at least this long. */
-    public Suspicion reservedFor(long millisMin) {
-        return new Suspicion(
-                cause, bng, lease, millis, Math.max(reservedMillis, millisMin), hasStrictHold, queuedMillis);
-    }
-
     public Suspicion queuedFor(long elapsedMillis) {
         return new Suspicion(cause, bng, lease, millis, reservedMillis, hasStrictHold, elapsedMillis);
     }

@@ -322,7 +322,7 @@ public final class LoginHandler {
         }
         Binding binding = attempt.binding();
         AccountingSession renewed = SessionRenewals.renewedBy(attempt, usage, liveness);
-        if (renewed != null) { // no Start will follow, so nothing would claim a waiting login
+        if (renewed != null && !renewed.isPending()) { // no Start will follow, so nothing would claim a waiting login
             sessions.replace(renewed, SessionRenewals.renew(renewed, attempt, transaction.clockMillis()));
             Binding kept = binding.withLine(usage.lines().get(0));
             writer.write(

@@ -13,6 +13,7 @@ import io.nexus.statemachine.allocator.session.ReportRule;
 import io.nexus.statemachine.allocator.session.RuleListener;
 import io.nexus.statemachine.allocator.session.SessionList;
 import io.nexus.statemachine.allocator.session.SessionLiveness;
+import io.nexus.statemachine.allocator.session.SessionRenewals;
 import io.nexus.statemachine.allocator.session.SessionStates;
 import io.nexus.statemachine.allocator.session.SessionTracker;
 import io.nexus.statemachine.allocator.session.UnboundLeases;
@@ -263,6 +264,9 @@ public final class ReportHandler {
             matches.add(new LeaseMatch(subscriber, binding, login, false, true, hasLoginAtBng));
         } else if (rule == AccountingRule.SESSION_ENDS) {
             tracker.close(result.session());
+            if (transaction.rules().tracksRenewals()) {
+                SessionRenewals.afterStop(result.previous(), input.timer.sentAtMillis(), sessions);
+            }
             context.writer.write(lease, pool.lostWrites().afterReport(sessions.toUsage(binding), verifies));
             Suspicion suspicion = suspects.afterStop(row, lease.row().usage(), reference);
             boolean isInUse = lease.row().usage().isInUse(sessions::isLive);

@@ -1,7 +1,6 @@
 package io.nexus.statemachine.allocator.radius;
 
 import io.nexus.statemachine.allocator.session.EndEvidence;
-import io.nexus.statemachine.allocator.session.LineMatcher;
 import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.allocator.session.ReportMatcher.Reference;
 import io.nexus.statemachine.allocator.session.SessionList;
@@ -131,25 +130,18 @@ final class SuspectReports {
         }
     }
 
-    /**
-     * Returns the suspicion that this Stop leaves if it ends the lease; null for proof. An unconfirmed renewal may have been the login
-     * of a new session, so the Stop then proves nothing, and even a full pool keeps the address until that session's Start is overdue.
-     */
+    /** Returns the suspicion that this Stop leaves if it ends the lease; null for proof. */
     @Nullable
     Suspicion afterStop(AllocationRow before, LeaseUsage after, Reference reference) {
         EndEvidence evidence = input.evidence(before, after, reference);
-        long renewedAtMillis =
-                transaction.rules().tracksRenewals() ? SessionRenewals.unconfirmedAtMillis(before.usage()) : 0;
-        if (renewedAtMillis != 0 && evidence == EndEvidence.PROOF) {
-            evidence = EndEvidence.UNPROVEN_STOP;
+        if (evidence == EndEvidence.PROOF
+                && transaction.rules().tracksRenewals()
+                && before.usage().sessions().stream().anyMatch(SessionRenewals::isUnconfirmed)) {
+            evidence = EndEvidence.UNPROVEN_STOP; // a buffer may have held the Stop since before a new session's login
         }
         Suspicion suspicion = transaction.suspects().infer(evidence, report.bng(), pool, before);
-        if (suspicion == null) {
-            return null;
-        }
-        suspicion = suspicion.lasting(evidence.suspectMillis(after, input.liveness(), input.leaseMillis(before)));
-        return renewedAtMillis == 0
-                ? suspicion
-                : suspicion.reservedFor(renewedAtMillis + LineMatcher.START_MILLIS_MAX - transaction.clockMillis());
+        return suspicion == null
+                ? null
+                : suspicion.lasting(evidence.suspectMillis(after, input.liveness(), input.leaseMillis(before)));
     }
 }

@@ -5,6 +5,7 @@ import static io.nexus.statemachine.allocator.session.Loops.filter;
 import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
+import io.nexus.statemachine.model.AccountingSession.State;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.LoginAttempt;
@@ -27,21 +28,31 @@ import org.jspecify.annotations.Nullable;
 public final class SessionRenewals {
     private SessionRenewals() {}
 
-    /** Returns the sessions of the lease that a request from this BNG and line can renew. */
+    /**
+     * Returns the entries of the lease that a request from this BNG and line can renew. They include the waiting logins without a
+     * session id, because the BNG can name the address only if it has had the Access-Accept, and its Start may be lost.
+     */
     public static List<AccountingSession> renewable(LeaseUsage usage, Bng bng, AccessLine line) {
         LeaseUsage.Binding binding = usage.binding();
         return binding == null || binding.line().differsInAnyComponent(line)
                 ? List.of()
                 : filter(
                         usage.sessions(),
-                        session -> session.state() == AccountingSession.State.OPEN
-                                && !session.id().isEmpty()
-                                && session.isAt(bng)
-                                && !session.isDisplaced()
-                                && !session.timing().hasTwin());
+                        entry -> (entry.isPending()
+                                        ? entry.id().isEmpty()
+                                        : entry.state() == State.OPEN
+                                                && !entry.id().isEmpty())
+                                && entry.isAt(bng)
+                                && !entry.isDisplaced()
+                                && !entry.timing().hasTwin());
     }
 
-    /** Returns the live session of the lease that the login renews, or null. */
+    /** Returns what identifies a renewable entry in all leases of its line: the session id, or else the login's number. */
+    public static String idOf(AccountingSession entry) {
+        return entry.isPending() ? "login " + Long.toHexString(entry.login()) : entry.id();
+    }
+
+    /** Returns the live entry of the lease that the login renews, or null. */
     public static @Nullable AccountingSession renewedBy(
             LoginAttempt login, LeaseUsage usage, SessionLiveness liveness) {
         if (!login.isRenewal()) {
@@ -49,7 +60,7 @@ public final class SessionRenewals {
         }
         List<AccountingSession> found = filter(
                 renewable(usage, login.bng(), login.line()),
-                session -> session.id().equals(login.renewedSessionId()) && liveness.isLive(session));
+                entry -> idOf(entry).equals(login.renewedSessionId()) && liveness.isLive(entry));
         return found.isEmpty() ? null : found.get(0);
     }
 
@@ -65,15 +76,35 @@ public final class SessionRenewals {
 
     /** True if the session has not reported since its latest renewal, which may thus have been the login of another session. */
     public static boolean isUnconfirmed(AccountingSession session) {
-        return session.state() == AccountingSession.State.OPEN && session.loginAtMillis() > session.seenAtMillis();
+        return session.state() == State.OPEN && session.loginAtMillis() > session.seenAtMillis();
     }
 
-    /** Returns the time of the lease's latest unconfirmed renewal; 0 if it has none. */
-    public static long unconfirmedAtMillis(LeaseUsage usage) {
-        long latest = 0;
-        for (AccountingSession session : usage.sessions()) {
-            latest = isUnconfirmed(session) ? Math.max(latest, session.loginAtMillis()) : latest;
+    /**
+     * Turns the renewal of a session that has just stopped into a waiting login, if the Stop was sent at about the same time. The
+     * request may then have overtaken the Stop and begun a new session. The login has no number, because that session has the
+     * stopped one's Class, and a duplicate of the Stop must not claim it.
+     *
+     * @param stopped the session's entry before the Stop; null if it had none
+     */
+    public static void afterStop(@Nullable AccountingSession stopped, long sentAtMillis, SessionList remaining) {
+        if (stopped == null || !isUnconfirmed(stopped)) {
+            return;
         }
-        return latest;
+        long renewedAt = stopped.loginAtMillis();
+        boolean hasStarted = remaining.has(other -> other.state() == State.OPEN
+                && other.isAt(stopped.bng())
+                && other.timing().measuredAtMillis() >= renewedAt);
+        if (!hasStarted && sentAtMillis < renewedAt + LineMatcher.START_MILLIS_MAX) {
+            remaining.add(new AccountingSession(
+                    State.PENDING,
+                    stopped.bng(),
+                    "",
+                    "",
+                    0,
+                    0,
+                    0,
+                    renewedAt,
+                    Math.max(renewedAt, stopped.expiresAtMillis())));
+        }
     }
 }

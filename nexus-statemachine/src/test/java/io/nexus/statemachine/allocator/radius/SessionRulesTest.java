@@ -42,6 +42,7 @@ final class SessionRulesTest {
             IMPORTED_OTHER_LINE | import; login bng=b
             OTHER_CIRCUIT       | up mac=1 circuit=1; login mac=1 circuit=2
             SAME_SESSION_ID     | up id=s remote=1; login id=s remote=2
+            SAME_ADDRESS        | up id=s port=1; login id= port=1 renews=s
             RETRANSMISSION      | login id= class=7; login id= class=7
             SAME_CIRCUIT        | up circuit=1; login circuit=1 bng=b
             SAME_BEARER         | up imsi=1 bearer=5; login imsi=1 bearer=5
@@ -233,7 +234,8 @@ final class SessionRulesTest {
                         LEASE_SECONDS,
                         packet.containsKey("oneLine"),
                         number("level"),
-                        packet.containsKey("takeover")));
+                        packet.containsKey("takeover"),
+                        packet.getOrDefault("renews", "")));
     }
 
     private Command report(boolean isUpdate) {

@@ -99,7 +99,7 @@ public class LoginPlan {
         this.identity = request.identity;
         this.subscriber = request.subscriber;
         this.renewed = RenewedSession.find(request);
-        this.login = renewed == null ? login : renewed.loginNumber(request);
+        this.login = login;
         this.binding = new Binding(identity.line(), sources.size(), hasIpv4, request.policy.leaseSecondsMin(), 0);
         this.rejectsSecondLine = request.policy.rejectsSecondLine() && !mayBeRunning();
         this.rules = RulesByLevel.of(newAttempt(1, false), identity.attachment());
@@ -166,11 +166,12 @@ public class LoginPlan {
 
     /** True if the request names the address of a running session, which it thus authenticates again. */
     public boolean isRenewal() {
-        return renewed != null;
+        return renewed != null && renewed.isRunning();
     }
 
+    /** Returns the number that the Class attribute carries. */
     public long login() {
-        return login;
+        return renewed != null && renewed.isRunning() ? renewed.loginNumber(request) : login;
     }
 
     /**
@@ -386,7 +387,8 @@ public class LoginPlan {
 
     private long rank(AccountingSession session, List<AccountingSession> users) {
         long loginAt = session.loginAtMillis();
-        if (loginAt == 0 || !identity.isSession(session)) {
+        boolean isRenewed = renewed != null && session.id().equals(renewed.id()) && session.isAt(identity.bng());
+        if (loginAt == 0 || !(identity.isSession(session) || isRenewed)) {
             return session.seenAtMillis();
         }
         boolean isReported = !session.isPending()
@@ -481,7 +483,7 @@ public class LoginPlan {
                 rejectsSecondLine,
                 request.featureLevel,
                 takesOver,
-                renewed == null ? "" : renewed.session().id());
+                renewed == null ? "" : renewed.id());
     }
 
     /** Tells why the login has passed over the name's leases in the group's other pools, which no leader may have seen. */

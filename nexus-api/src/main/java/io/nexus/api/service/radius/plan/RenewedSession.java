@@ -9,6 +9,7 @@ import io.nexus.statemachine.allocator.session.SessionRenewals;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +20,10 @@ import org.jspecify.annotations.Nullable;
  * @param unit the row of that address
  */
 record RenewedSession(StoredUnit unit, AccountingSession session) {
-    /** Returns the session that has reported last, or null if the request renews none. */
+    private static final Comparator<AccountingSession> ORDER =
+            Comparator.comparing(AccountingSession::isReporting).thenComparingLong(AccountingSession::seenAtMillis);
+
+    /** Returns the session that has reported last, or else the latest waiting login, or null if the request renews none. */
     static @Nullable RenewedSession find(LoginPlan.Request request) {
         List<Prefix> named = namedAddresses(request);
         PacketIdentity identity = request.identity();
@@ -28,7 +32,7 @@ record RenewedSession(StoredUnit unit, AccountingSession session) {
             if (any(named, address -> unit.prefix().contains(address)) && LoginPlan.mayBeInUse(unit)) {
                 for (AccountingSession session : SessionRenewals.renewable(
                         Objects.requireNonNull(unit.lastLease()).usage(), identity.bng(), identity.line())) {
-                    if (latest == null || session.seenAtMillis() >= latest.session.seenAtMillis()) {
+                    if (latest == null || ORDER.compare(session, latest.session) >= 0) {
                         latest = new RenewedSession(unit, session);
                     }
                 }
@@ -60,6 +64,15 @@ record RenewedSession(StoredUnit unit, AccountingSession session) {
 
     private static boolean contains(@Nullable PoolEntry pool, List<Prefix> addresses) {
         return pool != null && any(addresses, address -> pool.spec().cidr().contains(address));
+    }
+
+    String id() {
+        return SessionRenewals.idOf(session);
+    }
+
+    /** False if the session has not reported or its lease has ended, so that the request leaves a waiting login. */
+    boolean isRunning() {
+        return session.isReporting() && unit.lineLease() != null;
     }
 
     /**
