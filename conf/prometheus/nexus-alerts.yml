@@ -306,7 +306,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: BNG {{ $labels.bng }} calls, but completes no session table.
+          summary: The session table of BNG {{ $labels.bng }} is overdue.
           runbook_url: docs/operations/runbook.md#nexusbngtableoverdue
 
       - alert: NexusSessionExpirySuspended

@@ -148,6 +148,9 @@ public final class ApiV1Json {
         if (view.learning() != null) {
             json.set("learning", learning(view.learning()));
         }
+        if (view.reuse() != null) {
+            json.set("reuse", ProtoJson.of(view.reuse()));
+        }
         if (view.tableWait() != null) {
             json.set("table_wait", ProtoJson.of(view.tableWait()));
         }

@@ -100,6 +100,9 @@ public final class PoolMapper {
         if (view.learning() != null) {
             pool.setLearning(view.learning());
         }
+        if (view.reuse() != null) {
+            pool.setReuse(view.reuse());
+        }
         if (view.tableWait() != null) {
             pool.setTableWait(view.tableWait());
         }

@@ -221,7 +221,8 @@ public final class MetricNames {
                     "source"),
             gauge(
                     BNG_TABLE_OVERDUE,
-                    "1 while the BNG calls, but has completed no table in the two minutes since Nexus asked for one",
+                    "1 while a BNG on the API calls, but has completed no table in the two minutes since Nexus asked for one,"
+                            + " or while an opted-in RADIUS BNG has missed three tables",
                     "bng",
                     "address",
                     "source"),

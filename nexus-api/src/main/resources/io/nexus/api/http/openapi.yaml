@@ -3923,6 +3923,35 @@ components:
                   percent: {type: integer, description: The part of the required period for which it has reported.}
                   awaits_table: {type: boolean, description: 'The BNG synchronizes, so the pool waits for its table.'}
             summary: {type: string, description: 'The progress in words, which may change.'}
+        reuse:
+          type: object
+          description: On what evidence the pool reuses the address of a RADIUS session. Present if it has such sessions or opted-in BNGs.
+          required: [promise, summary, obstacles, waiting, waiting_summary, bngs]
+          properties:
+            promise:
+              type: string
+              description: >-
+                ACCOUNTING: no address waits for session tables. PARTIAL: addresses wait, but there are obstacles.
+                TABLES: lost or false accounting cannot give one dynamic address to two user names.
+            summary: {type: string, description: 'The same in words, which may change.'}
+            obstacles:
+              type: array
+              items: {type: string}
+              description: Sentences that say what keeps the pool from TABLES. They name no BNG for a limited credential.
+            waiting: {type: integer, description: The addresses without a lease that wait for tables. They may also count as resting or suspect.}
+            waiting_summary: {type: string, description: 'The same in words, with the BNG for which they wait. Empty if none waits.'}
+            bngs:
+              type: array
+              description: 'The opted-in BNGs, at most 100. A limited credential gets only those that have used the pool.'
+              items:
+                type: object
+                required: [name, period_seconds, last_table_ms, uses_pool, overdue]
+                properties:
+                  name: {type: string, description: The name or address with which it was opted in. Empty for a limited credential.}
+                  period_seconds: {type: integer, description: The time between two tables.}
+                  last_table_ms: {type: integer, description: 'Unix milliseconds when its last table was begun, or 0 if there is none.'}
+                  uses_pool: {type: boolean, description: 'It has used the pool, so the addresses wait for its tables.'}
+                  overdue: {type: boolean, description: It has missed three tables.}
         table_wait:
           type: object
           description: Present while new addresses of the pool wait for the session table of a BNG that may use some of them.

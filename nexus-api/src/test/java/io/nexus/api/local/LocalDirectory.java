@@ -133,7 +133,8 @@ public final class LocalDirectory implements PoolDirectory {
                 row.suspect(),
                 row.crossed(),
                 row.leaving(),
-                BlockSummaryRow.of(store.segment(pool.entry().segment()), instance));
+                BlockSummaryRow.of(store.segment(pool.entry().segment()), instance),
+                row.waiting());
     }
 
     @Override

@@ -131,7 +131,8 @@ enum LifeFlaw {
                             0,
                             use.crossedThreshold(),
                             use.toVacate(),
-                            use.blocks());
+                            use.blocks(),
+                            use.waiting());
         }
     }
 }

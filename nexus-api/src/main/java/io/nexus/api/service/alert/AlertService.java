@@ -113,6 +113,7 @@ public final class AlertService {
                         : ConflictAlerts.byPool(conflicts));
         alerts.addAll(TwoAllocatorAlerts.of(survey.overlaps(), context.directory(), isUnlimited && caller.mayRead));
         alerts.addAll(LearningAlerts.of(context, bngs, clock.millis()));
+        alerts.addAll(OverdueTableAlerts.of(context, bngs, clock.millis()));
         alerts.addAll(CredentialAlerts.of(
                 sources.credentials, credential -> isUnlimited || caller.owns(credential), clock.instant()));
         alerts.addAll(BngAlerts.of(bngs, sources.nodes.running()));

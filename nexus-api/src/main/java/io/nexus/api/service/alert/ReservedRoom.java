@@ -152,7 +152,7 @@ public final class ReservedRoom {
             long unit = RowKeys.unit(key);
             byte[] row = rows.get(RowKeys.allocation(pool.instance(), unit));
             boolean isRoom = row == null || isRoom(row, areHoldsBlocked);
-            byOperator[0] += isRoom && !plan.isWithheld(unit) && !onRequest.contains(unit) ? 1 : 0;
+            byOperator[0] += isRoom && !waits(rows, key) && !plan.isWithheld(unit) && !onRequest.contains(unit) ? 1 : 0;
         });
         LongSummaryStatistics ends = new LongSummaryStatistics();
         long[] declined = {0};
@@ -167,6 +167,7 @@ public final class ReservedRoom {
                                 : !areHoldsBlocked && former.kind().isStrictQuarantine() && former.freeAtMillis() > now)
                         && !plan.isWithheld(unit)
                         && !onRequest.contains(unit)
+                        && !waits(rows, key)
                         && rows.get(RowKeys.reservation(pool.instance(), unit)) == null) {
                     if (former.suspicion() == null) {
                         declined[0]++;
@@ -180,10 +181,17 @@ public final class ReservedRoom {
         if (freeOnRequest[0] > 0) {
             rows.scan(
                     RowKeys.allocationsOf(pool.instance()),
-                    (key, value) -> freeOnRequest[0] -=
-                            onRequest.contains(RowKeys.unit(key)) && !isRoom(value, areHoldsBlocked) ? 1 : 0);
+                    (key, value) -> freeOnRequest[0] -= onRequest.contains(RowKeys.unit(key))
+                                    && (!isRoom(value, areHoldsBlocked) || waits(rows, key))
+                            ? 1
+                            : 0);
         }
         return new Reserved(freeOnRequest[0], byOperator[0], ends.getCount(), ends.getMin(), declined[0]);
+    }
+
+    /** The pool's room already excludes a unit that waits for session tables, so it must not count twice. */
+    private static boolean waits(Rows rows, byte[] unitKey) {
+        return rows.get(RowKeys.reuseWait(RowKeys.instance(unitKey), RowKeys.unit(unitKey))) != null;
     }
 
     /** Returns whether {@link Capacity#room} counts the unit that has this row. */

@@ -91,7 +91,7 @@ final class SyncAlerts {
                 .build();
     }
 
-    private static String list(List<String> items) {
+    static String list(List<String> items) {
         int more = items.size() - NAMED_MAX;
         return String.join(", ", items.subList(0, Math.min(items.size(), NAMED_MAX)))
                 + (more > 0 ? " and " + more + " more" : "");

@@ -3,16 +3,18 @@ package io.nexus.api.service.alert;
 import io.nexus.api.common.Remedy;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.bng.BngStatus;
+import io.nexus.api.service.bng.OptInStatus;
 import io.nexus.api.service.bng.TableWaitStatus;
 import io.nexus.api.v1.Alert;
 import io.nexus.api.v1.TableWait;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.rows.OptInRow;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
  * Tells the reader of a capacity alert about addresses that could serve new subscribers without any growth: those
- * that a BNG keeps although its calls do not reach the pool, and those that wait for a session table.
+ * that a BNG keeps although its calls do not reach the pool, and those that wait for session tables.
  */
 final class WithheldAddresses {
     private static final int NAMED_MAX = 3;
@@ -32,6 +34,14 @@ final class WithheldAddresses {
             if (wait != null && causes.size() < NAMED_MAX) {
                 causes.add("In pool " + pool.spec().id() + ", " + wait.getSummary()
                         + " They become available when that table has arrived.");
+                commands.add(Remedy.nexus("pool show").operand(pool.spec().id()).text());
+            }
+            OptInStatus tables = OptInStatus.of(pool, context.directory());
+            OptInRow slowest = tables.slowest();
+            if (slowest != null && tables.waiting() > 0 && causes.size() < NAMED_MAX) {
+                boolean mayName = OverdueTableAlerts.mayName(slowest.label(), context.scope(), bngs);
+                causes.add("In pool " + pool.spec().id() + ", " + tables.describeWaiting(mayName)
+                        + ". Check that the tables arrive.");
                 commands.add(Remedy.nexus("pool show").operand(pool.spec().id()).text());
             }
         }
@@ -71,7 +81,7 @@ final class WithheldAddresses {
                 : alert.toBuilder()
                         .setAdvice(String.join(" ", causes) + " If that is not enough: " + alert.getAdvice())
                         .clearCommands()
-                        .addAllCommands(commands)
+                        .addAllCommands(commands.stream().distinct().toList())
                         .addAllCommands(alert.getCommandsList())
                         .build();
     }

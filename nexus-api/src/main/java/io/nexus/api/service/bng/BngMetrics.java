@@ -22,14 +22,16 @@ final class BngMetrics {
 
     private final Meters meters;
     private final Supplier<List<BngStatus>> survey;
+    private final Supplier<List<OverdueTables>> overdue;
 
-    private BngMetrics(Meters meters, Supplier<List<BngStatus>> survey) {
+    private BngMetrics(Meters meters, Supplier<List<BngStatus>> survey, Supplier<List<OverdueTables>> overdue) {
+        this.overdue = overdue;
         this.meters = meters;
         this.survey = survey;
     }
 
-    static void register(Meters meters, Supplier<List<BngStatus>> survey) {
-        new BngMetrics(meters, survey).registerAll();
+    static void register(Meters meters, Supplier<List<BngStatus>> survey, Supplier<List<OverdueTables>> overdue) {
+        new BngMetrics(meters, survey, overdue).registerAll();
     }
 
     private void registerAll() {
@@ -44,7 +46,7 @@ final class BngMetrics {
         flag(MetricNames.BNG_SILENT, bng -> bng.state() == State.SILENT);
         flag(MetricNames.BNG_DISPROVED, bng -> bng.evidence().isRecentlyDisproved());
         flag(MetricNames.BNG_DUPLICATE_ID, BngStatus::hasDuplicateId);
-        flag(MetricNames.BNG_TABLE_OVERDUE, bng -> bng.sync().isTableOverdue());
+        family(MetricNames.BNG_TABLE_OVERDUE, this::overdueTables);
         count(MetricNames.BNG_SILENT_PATHS, bng -> bng.silentPaths().size());
         count(MetricNames.BNG_UNMEASURED, bng -> bng.evidence().unmeasured());
         count(MetricNames.BNG_LEASES, BngStatus::leases);
@@ -56,6 +58,13 @@ final class BngMetrics {
         family(MetricNames.BNG_LAST_REPORT, bng -> bng.reportedAtMillis() / 1e3, Math::min);
     }
 
+    /** An opted-in BNG may have no session, and then is not in the survey. Its series therefore has only its label. */
+    private Map<Bng, Double> overdueTables() {
+        Map<Bng, Double> values = values(bng -> bng.sync().isTableOverdue() ? 1 : 0, Math::max);
+        overdue.get().stream().limit(SERIES_MAX).forEach(bng -> values.put(Bng.named(bng.label()), 1.0));
+        return values;
+    }
+
     private void flag(String name, Predicate<BngStatus> isSet) {
         family(name, bng -> isSet.test(bng) ? 1 : 0, Math::max);
     }
@@ -64,22 +73,31 @@ final class BngMetrics {
         family(name, bng -> (double) value.applyAsLong(bng), Double::sum);
     }
 
-    /** @param merge combines BNGs with one gateway id, which have equal labels, so that neither hides a fault of the other */
     private void family(String name, ToDoubleFunction<BngStatus> value, BinaryOperator<Double> merge) {
+        family(name, () -> values(value, merge));
+    }
+
+    /** @param merge combines BNGs with one gateway id, which have equal labels, so that neither hides a fault of the other */
+    private Map<Bng, Double> values(ToDoubleFunction<BngStatus> value, BinaryOperator<Double> merge) {
+        Map<Bng, Double> values = new LinkedHashMap<>();
+        survey.get().stream()
+                .sorted(Comparator.comparing(BngMetrics::isHealthy))
+                .limit(SERIES_MAX)
+                .forEach(bng -> values.merge(bng.identities().get(0), value.applyAsDouble(bng), merge));
+        return values;
+    }
+
+    private void family(String name, Supplier<Map<Bng, Double>> values) {
         meters.family(name, samples -> {
-            Map<Bng, Double> values = new LinkedHashMap<>();
-            survey.get().stream()
-                    .sorted(Comparator.comparing(BngMetrics::isHealthy))
-                    .limit(SERIES_MAX)
-                    .forEach(bng -> values.merge(bng.identities().get(0), value.applyAsDouble(bng), merge));
-            values.forEach((identity, merged) -> samples.add(
-                    merged,
-                    "bng",
-                    BngMonitor.escape(identity.name()),
-                    "address",
-                    BngMonitor.addresses(identity),
-                    "source",
-                    BngMonitor.escape(identity.source())));
+            values.get()
+                    .forEach((identity, merged) -> samples.add(
+                            merged,
+                            "bng",
+                            BngMonitor.escape(identity.name()),
+                            "address",
+                            BngMonitor.addresses(identity),
+                            "source",
+                            BngMonitor.escape(identity.source())));
         });
     }
 

@@ -172,4 +172,8 @@ public final class BngQueryService {
                             && ExpiryGuardRow.decode(guard).limits().isSuspended();
                 });
     }
+
+    List<OverdueTables> overdueTables(PoolDirectory directory) {
+        return OverdueTables.find(directory, clock.millis());
+    }
 }

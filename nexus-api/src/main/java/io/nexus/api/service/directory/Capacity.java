@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param blocked the unallocated units that no new subscriber can get, because of a strict hold, a quarantine or a decline
  * @param possiblyBlocked the unallocated units that are on soft hold or quarantined. A pool's counters do not separate
  *     the two, and a new subscriber can get only the former.
+ * @param waiting the unallocated units that wait for session tables, beyond those that count as blocked. Holds and waits both begin
+ *     when a lease ends, so the smaller number is taken to be a part of the larger.
  * @param crossedThreshold the highest utilization threshold that one of the pools has crossed, in percent; 0 for none
  */
 public record Capacity(
@@ -31,6 +33,7 @@ public record Capacity(
         double allocated,
         double blocked,
         double possiblyBlocked,
+        double waiting,
         double size,
         int crossedThreshold) {
 
@@ -60,6 +63,7 @@ public record Capacity(
         double allocated = 0;
         double blocked = 0;
         double possiblyBlocked = 0;
+        double waiting = 0;
         double size = 0;
         int crossedThreshold = 0;
         for (PoolEntry pool : members) {
@@ -70,17 +74,20 @@ public record Capacity(
                 long used = Math.max(0, usage.allocated() - usage.toVacate());
                 allocated += (double) (members.size() > 1 ? Math.min(used, usage.size()) : used);
                 double held = (double) Math.min(usage.onHold(), Math.max(0, usage.size() - used));
+                double waits = (double) Math.min(usage.waiting(), Math.max(0, usage.size() - used));
                 PoolTerms terms = pool.spec().terms();
                 if (terms.holdPolicy() == HoldPolicy.STRICT || terms.holdSeconds() == 0) {
                     blocked += held;
+                    waits = Math.max(0, waits - held);
                 } else if (terms.quarantineSeconds() > 0) {
-                    possiblyBlocked += held;
+                    possiblyBlocked += Math.max(0, held - waits);
                 }
+                waiting += waits;
                 size += (double) usage.size();
                 crossedThreshold = Math.max(crossedThreshold, usage.crossedThreshold());
             }
         }
-        return new Capacity(group, open, allocated, blocked, possiblyBlocked, size, crossedThreshold);
+        return new Capacity(group, open, allocated, blocked, possiblyBlocked, waiting, size, crossedThreshold);
     }
 
     private static boolean isOnlyOnRequest(PoolSpec spec) {
@@ -96,9 +103,9 @@ public record Capacity(
         return allocated / size;
     }
 
-    /** Returns the number of units that are neither allocated nor blocked. */
+    /** Returns the number of units that are not allocated, blocked or waiting. */
     public double room() {
-        return Math.max(0, size - allocated - blocked);
+        return Math.max(0, size - allocated - blocked - waiting);
     }
 
     public boolean isFull() {

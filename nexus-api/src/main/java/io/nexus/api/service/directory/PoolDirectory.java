@@ -163,6 +163,7 @@ public interface PoolDirectory {
      * @param crossedThreshold the highest utilization threshold that counts as crossed, in percent; 0 for none
      * @param toVacate the number of allocations outside the range to which the pool is shrinking
      * @param blocks {@link BlockSummaryRow#NONE} for a pool without blocks
+     * @param waiting the number of unallocated units that wait for session tables; they may also be on hold or suspect
      */
     record PoolUsage(
             long allocated,
@@ -172,11 +173,12 @@ public interface PoolDirectory {
             long suspect,
             int crossedThreshold,
             long toVacate,
-            BlockSummaryRow blocks) {
+            BlockSummaryRow blocks,
+            long waiting) {
 
         /** Creates a usage with no units on hold. */
         public PoolUsage(long allocated, long size, boolean sealed) {
-            this(allocated, size, sealed, 0, 0, 0, 0, BlockSummaryRow.NONE);
+            this(allocated, size, sealed, 0, 0, 0, 0, BlockSummaryRow.NONE, 0);
         }
 
         /**

@@ -213,7 +213,8 @@ public final class StorePoolDirectory implements PoolDirectory, FeedListener {
                         row.suspect(),
                         row.crossed(),
                         row.leaving(),
-                        blocks.getOrDefault(instance, BlockSummaryRow.NONE));
+                        blocks.getOrDefault(instance, BlockSummaryRow.NONE),
+                        row.waiting());
     }
 
     @Override

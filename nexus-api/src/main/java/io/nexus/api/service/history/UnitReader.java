@@ -1,6 +1,7 @@
 package io.nexus.api.service.history;
 
 import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.bng.OptInStatus;
 import io.nexus.api.service.bng.TableWaitStatus;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.service.history.UnitView.State;
@@ -20,6 +21,7 @@ import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.CutoffsRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.ReservationRow;
+import io.nexus.statemachine.rows.ReuseWaitRow;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.rows.SegmentPool;
 import io.nexus.statemachine.rows.SubscriberHash;
@@ -218,6 +220,9 @@ public final class UnitReader {
                 : effective instanceof FormerRow former
                         ? describeFormer(former, claims, clockMillis(pool))
                         : describeUnused(pool, unit, claimant);
+        if (!(effective instanceof AllocationRow)) {
+            description = withReuseWait(description, pool, unit, reservation != null && reservation.origin() != null);
+        }
         boolean isOverridden = effective instanceof AllocationRow lease
                 && claimant != null
                 && !claimant.is(lease.holder(), lease.mac());
@@ -439,6 +444,30 @@ public final class UnitReader {
         return claimant != null
                 ? new Description(State.RESERVED, null, 0, 0, "reserved for " + claimant)
                 : new Description(State.FREE, null, 0, 0, "has no allocation, hold or reservation");
+    }
+
+    /** The wait has its own row, so it also applies to an address that has no other, and it overrides the end of a hold. */
+    private Description withReuseWait(Description plain, PoolEntry pool, long unit, boolean isStatic) {
+        byte[] row = store.segment(pool.segment()).get(RowKeys.reuseWait(pool.instance(), unit));
+        if (row == null || plain.state == State.EXCLUDED) {
+            return plain;
+        }
+        ReuseWaitRow wait = ReuseWaitRow.decode(row);
+        String text = ReuseWaitText.of(wait, OptInStatus.of(pool, directory), isStatic, scope);
+        return plain.state == State.FREE
+                ? new Description(
+                        State.QUARANTINED,
+                        plain.holder,
+                        wait.sinceMillis(),
+                        0,
+                        "a session may still use it, so " + text)
+                : new Description(
+                        plain.state,
+                        plain.holder,
+                        plain.sinceMillis,
+                        plain.untilMillis,
+                        plain.explanation + "; in any case, " + text,
+                        plain.suspect);
     }
 
     private String describeWait(PoolEntry pool, long unit, @Nullable UnitRow row) {

@@ -4,6 +4,8 @@ import io.nexus.api.common.Warning;
 import io.nexus.api.metrics.Meters;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.bng.OptInStatus;
+import io.nexus.api.service.bng.TableWaitStatus;
 import io.nexus.api.service.directory.PoolDirectory;
 import io.nexus.api.v1.AwaitedBng;
 import io.nexus.api.v1.Learning;
@@ -13,6 +15,7 @@ import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.LearningRow.BngProgress;
 import io.nexus.statemachine.rows.LearningRow.Phase;
+import io.nexus.statemachine.rows.OptInRow;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Comparator;
@@ -36,7 +39,8 @@ public final class LearningStatus {
     private LearningStatus() {}
 
     /** Returns null for a pool that behaves as usual. A limited caller may lack the right to list BNGs, so it gets no names. */
-    public static @Nullable Learning of(PoolEntry pool, @Nullable LearningRow row, Scope scope, long nowMillis) {
+    public static @Nullable Learning of(PoolEntry pool, PoolDirectory pools, Scope scope, long nowMillis) {
+        LearningRow row = pools.learning(pool.instance());
         if (row == null || row.phase() == Phase.OVER) {
             return null;
         }
@@ -45,9 +49,13 @@ public final class LearningStatus {
                 .map(bng -> awaited(bng, nowMillis))
                 .sorted(Comparator.comparingInt(bng -> bng.getSilent() ? -1 : bng.getPercent()))
                 .toList();
+        OptInStatus tables = OptInStatus.of(pool, pools);
+        List<String> awaitedTables =
+                tables.awaitedAfterLoss(nowMillis).stream().map(OptInRow::label).toList();
+        long endMillis = Math.max(row.expectedEndMillis(nowMillis), tables.expectedEndMillis(nowMillis));
         Learning.Builder status = Learning.newBuilder()
                 .setPhase(row.phase().name())
-                .setExpectedEnd(row.untilMillis() == Long.MAX_VALUE ? 0 : row.expectedEndMillis(nowMillis) / 1_000)
+                .setExpectedEnd(row.untilMillis() == Long.MAX_VALUE ? 0 : endMillis / 1_000)
                 .setLossEndedMs(row.loss().endedMillis())
                 .setBngs((int) row.decidingBngs(nowMillis).stream()
                         .filter(each -> !each.bng().equals(LearningRow.FIRST_CALLER))
@@ -58,11 +66,17 @@ public final class LearningStatus {
         }
         String summary = summary(
                 row.phase(), status.build(), !bngsWithoutCalls(row, nowMillis).isEmpty());
+        if (!awaitedTables.isEmpty()) {
+            summary += " The pool needs two session tables of "
+                    + (scope.isUnlimited() ? TableWaitStatus.describe(awaitedTables) : "each opted-in BNG")
+                    + " that were begun after " + Instant.ofEpochSecond((tables.tablesCountFromMillis() + 999) / 1_000)
+                    + ", and waits longer if they are late.";
+        }
         if (row.awaitsFirstTables(nowMillis)) {
             summary +=
                     " New sessions of BNGs wait for 30 seconds from the first call, and for the tables of those that synchronize.";
         } else if (row.phase() == Phase.LEARNING && pool.spec().options().sharedRange() != null) {
-            boolean hasLearned = awaited.isEmpty() && row.untilMillis() <= nowMillis;
+            boolean hasLearned = awaited.isEmpty() && awaitedTables.isEmpty() && row.untilMillis() <= nowMillis;
             summary = (hasLearned ? "The pool awaits no BNG." : summary)
                     + " It does not resume by itself, because the old allocator's share ("
                     + pool.spec().options().sharedRange()
@@ -135,7 +149,7 @@ public final class LearningStatus {
         for (PoolEntry pool : pools.all()) {
             LearningRow row = pools.learning(pool.instance());
             if (row != null && row.phase() == Phase.LEARNING) {
-                waiting.put(pool.spec().id(), Objects.requireNonNull(of(pool, row, scope, nowMillis)));
+                waiting.put(pool.spec().id(), Objects.requireNonNull(of(pool, pools, scope, nowMillis)));
             }
         }
         return waiting;

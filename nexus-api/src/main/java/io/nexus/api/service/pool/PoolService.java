@@ -22,6 +22,7 @@ import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.history.UnitReader;
 import io.nexus.api.service.lookup.Lookups;
 import io.nexus.api.service.read.ReplicaFreshness;
+import io.nexus.api.v1.AddressReuse;
 import io.nexus.api.v1.KeptAddresses;
 import io.nexus.api.v1.Learning;
 import io.nexus.api.v1.TableWait;
@@ -124,6 +125,7 @@ public final class PoolService {
      * @param learning null unless the pool is guarding against lost writes
      * @param tableWait null unless new addresses of the pool wait for a session table
      * @param kept the BNGs that keep addresses of the pool without a lease
+     * @param reuse null unless the pool has RADIUS sessions or opted-in BNGs
      */
     public record PoolView(
             PoolEntry entry,
@@ -135,7 +137,8 @@ public final class PoolService {
             long lastEndMillis,
             @Nullable Learning learning,
             @Nullable TableWait tableWait,
-            List<KeptAddresses> kept) {
+            List<KeptAddresses> kept,
+            @Nullable AddressReuse reuse) {
         /** Returns ACTIVE, DRAINING, SHRINKING, LEARNING, RETURNING (being restored) or SEALED. */
         public String state() {
             if (usage.sealed()) {
@@ -513,10 +516,10 @@ public final class PoolService {
                 context.directory().forecast(entry.instance()),
                 context.directory().isRestoring(entry),
                 shrinkLeases.lastEndMillis(entry.instance()),
-                LearningStatus.of(
-                        entry, context.directory().learning(entry.instance()), context.scope(), clock.millis()),
+                LearningStatus.of(entry, context.directory(), context.scope(), clock.millis()),
                 TableWaitStatus.of(entry, context.directory(), context.scope()),
-                KeptAddressStatus.of(entry, context.directory(), context.scope()));
+                KeptAddressStatus.of(entry, context.directory(), context.scope()),
+                ReuseStatus.of(entry, context.directory(), context.scope(), clock.millis()));
     }
 
     /** Returns the tracker of the leases that shrinking pools are waiting for. */

@@ -19,7 +19,7 @@ export function poolView(context) {
   return view("Pool", context, (id) => get(`api/v1/pools/${encodeURIComponent(id)}`), (pool) => {
     const groups = loadGroups().then((all) => all.filter((group) => group.pools.includes(pool.id)));
     return {
-      top: [lostWrites(pool), tableWait(pool), blockPause(pool), suspects(pool), section("", async () => (await groups).map(groupRoom))],
+      top: [lostWrites(pool), tableWait(pool), reuseWait(pool), blockPause(pool), suspects(pool), section("", async () => (await groups).map(groupRoom))],
       isInGroup: groups.then((found) => found.length > 0, () => false),
       settings: async () => [poolSettings(pool), await ispsOf([pool.id, ...(await groups).map((group) => group.id)], context)],
       remedies: async () => remedies([pool], (await groups)[0], await loadPools(context, [])),
@@ -30,6 +30,11 @@ export function poolView(context) {
 /** @param {{table_wait?: {summary: string}}} pool */
 function tableWait({ table_wait: wait }) {
   return wait !== undefined && el("p", { class: "warn" }, wait.summary);
+}
+
+/** @param {{reuse?: {waiting: number, waiting_summary: string}}} pool */
+function reuseWait({ reuse }) {
+  return reuse !== undefined && reuse.waiting > 0 && note(`${reuse.waiting_summary} The map may show such an address as held or free.`);
 }
 
 /** @param {{learning?: {phase: string, summary: string}}} pool */

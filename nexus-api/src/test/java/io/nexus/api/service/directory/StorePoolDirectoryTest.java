@@ -65,11 +65,11 @@ class StorePoolDirectoryTest {
         segment.allocate(pool, "two");
         segment.release(pool, "one");
         assertThat(directory.usage(1))
-                .isEqualTo(new PoolDirectory.PoolUsage(1, 253, false, 1, 0, 0, 0, BlockSummaryRow.NONE));
+                .isEqualTo(new PoolDirectory.PoolUsage(1, 253, false, 1, 0, 0, 0, BlockSummaryRow.NONE, 0));
         segment.release(pool, "two");
         segment.seal(pool);
         assertThat(directory.usage(1))
-                .isEqualTo(new PoolDirectory.PoolUsage(0, 253, true, 2, 0, 0, 0, BlockSummaryRow.NONE));
+                .isEqualTo(new PoolDirectory.PoolUsage(0, 253, true, 2, 0, 0, 0, BlockSummaryRow.NONE, 0));
     }
 
     @Test

@@ -44,7 +44,8 @@ final class ForecastHttpTest {
                         view.lastEndMillis(),
                         null,
                         null,
-                        view.kept()))
+                        view.kept(),
+                        view.reuse()))
                 .path("forecast");
     }
 }

@@ -261,13 +261,14 @@ public final class PoolCommand {
                         pool.getOwner().isEmpty() ? "unknown" : server.names().of(pool.getOwner()))
                 .row("replicas", replicas(pool))
                 .row("use", utilization(pool))
-                .row("free", Math.max(0, pool.getSize() - inUse(pool) - pool.getResting()))
+                .row("free", free(pool))
                 .row("net rate", rate(pool.getForecast()))
                 .row("forecast", forecast(pool.getForecast()));
         if (pool.getSuspect() > 0) {
             table.row(
                     "suspect",
-                    pool.getSuspect() + " of the free: a session may still use them, so they are given out last"
+                    pool.getSuspect() + (pool.getReuse().getWaiting() == 0 ? " of the free" : "")
+                            + ": a session may still use them, so they are given out last"
                             + (pool.getKeptCount() == 0 ? "" : ", and not at all while a BNG keeps them"));
         }
         pool.getKeptList().forEach(kept -> table.row("kept", describe(kept)));
@@ -284,6 +285,9 @@ public final class PoolCommand {
                                 + TableWaitStatus.waiveCommand(spec.getId(), bng) + "` ends this wait");
             }
         }
+        if (pool.hasReuse()) {
+            ReuseRows.show(pool.getReuse(), table);
+        }
         if (pool.hasShrinking()) {
             table.row("shrinking", shrinking(pool));
         }
@@ -297,6 +301,13 @@ public final class PoolCommand {
             table.row("token", pool.getToken());
         }
         server.show(table);
+    }
+
+    /** An address may both be on hold and wait for tables. The counters do not say how many do, so the result may be an upper bound. */
+    private static String free(Pool pool) {
+        long waiting = pool.getReuse().getWaiting();
+        long free = Math.max(0, pool.getSize() - inUse(pool) - Math.max(pool.getResting(), waiting));
+        return (free > 0 && waiting > 0 && pool.getResting() > 0 ? "at most " : "") + free;
     }
 
     private static String describe(AwaitedBng bng) {

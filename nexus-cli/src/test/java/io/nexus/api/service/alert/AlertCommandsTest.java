@@ -14,6 +14,8 @@ import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.bng.ApiUse;
 import io.nexus.api.service.bng.BngEvidence;
 import io.nexus.api.service.bng.BngStatus;
+import io.nexus.api.service.bng.OptInStatus;
+import io.nexus.api.service.bng.OverdueTables;
 import io.nexus.api.service.bng.SyncStatus;
 import io.nexus.api.service.bng.TableSummary;
 import io.nexus.api.service.directory.Capacity;
@@ -37,6 +39,7 @@ import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Role;
 import io.nexus.statemachine.model.UnplacedSessions;
 import io.nexus.statemachine.rows.CollisionRow;
+import io.nexus.statemachine.rows.OptInRow;
 import io.nexus.statemachine.rows.SyncRow;
 import io.nexus.statemachine.rows.TableChecks;
 import java.io.IOException;
@@ -73,7 +76,7 @@ final class AlertCommandsTest {
     private static final Pattern PLACEHOLDER = Pattern.compile("\\b[A-Z][A-Z_-]{3,}\\b");
     private static final Pattern QUOTED_COMMAND = Pattern.compile("`(nexus [^`]+)`");
     private static final Pattern FREES_ADDRESSES =
-            Pattern.compile("nexus (release|pool (resume|release-suspects|dismiss-collisions|delete))");
+            Pattern.compile("nexus (release|pool (resume|release-suspects|dismiss-collisions|delete)|bng opt-out)");
     private static final HttpClient HTTP = HttpClient.newHttpClient();
     private static final PoolEntry POOL = new PoolEntry(
             new PoolSpec(
@@ -149,6 +152,10 @@ final class AlertCommandsTest {
             assertThat(result.output)
                     .as("%s finds the address that only the BNG has", command)
                     .contains("10.0.0.250");
+        } else if (command.startsWith("nexus bng opt-out")) {
+            assertThat(result.output)
+                    .as("%s, for a BNG that is not opted in", command)
+                    .contains("No BNG with the name or address");
         } else if (command.startsWith("nexus disconnect")) {
             assertThat(result.output)
                     .as("%s selects the second session", command)
@@ -289,10 +296,15 @@ final class AlertCommandsTest {
         UpstreamHealth unserved =
                 UpstreamHealth.newBuilder().addUnservedEntries("bngs").build();
         alerts.addAll(UpstreamAlerts.of(List.of(new UpstreamSurvey.View("n1", unserved)), id -> id));
-        alerts.add(CapacityAlerts.oldShareAlert(new Capacity(null, List.of(POOL), 0, 0, 0, 1, 0)));
+        alerts.add(CapacityAlerts.oldShareAlert(new Capacity(null, List.of(POOL), 0, 0, 0, 0, 1, 0)));
         alerts.add(BackupMonitor.overdue(1, 60));
         TableWait wait = TableWait.newBuilder().addAllBngs(AWKWARD_NAMES).build();
         alerts.add(LearningAlerts.awaitsTable("-homes", wait, AlertKind.Severity.WARNING));
+        for (String name : AWKWARD_NAMES) {
+            OptInRow row = OptInRow.of(name, Bng.named(name), 60_000, 1).usingPool();
+            var pool = new OverdueTables.InPool(new OptInStatus(POOL, List.of(row), 1, null, false), row);
+            alerts.add(OverdueTableAlerts.alert(new OverdueTables(name, List.of(pool), true), true));
+        }
         return alerts;
     }
 

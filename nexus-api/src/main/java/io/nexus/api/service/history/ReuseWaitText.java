@@ -1,0 +1,28 @@
+package io.nexus.api.service.history;
+
+import io.nexus.api.service.access.Scope;
+import io.nexus.api.service.bng.OptInStatus;
+import io.nexus.statemachine.model.Ids;
+import io.nexus.statemachine.rows.ReuseWaitRow;
+
+/** Explains why an address without a lease waits for session tables, and who may have it meanwhile. */
+final class ReuseWaitText {
+    private ReuseWaitText() {}
+
+    /**
+     * A limited caller learns neither the BNG nor a subscriber of another realm.
+     *
+     * @param isStatic the address is static, so the pool takes an unknown user for its owner
+     */
+    static String of(ReuseWaitRow wait, OptInStatus pool, boolean isStatic, Scope scope) {
+        String user = wait.subscriber();
+        String meanwhile;
+        if (user.isEmpty()) {
+            meanwhile = isStatic ? "only its static user may get it" : "nobody gets it, because its user is unknown";
+        } else {
+            meanwhile = "nobody but " + (scope.allowsRealm(Ids.realm(user)) ? user : "its last user") + " may get it";
+        }
+        return "it waits until " + pool.tablesShow(scope.isUnlimited()) + " that it is unused, and until then "
+                + meanwhile;
+    }
+}
