@@ -81,6 +81,22 @@ final class BngSyncCommandTest {
     }
 
     @Test
+    void poolShow_namesThePromiseAndTheWaitingAddresses() throws Exception {
+        assertThat(nexus.ok("pool show homes")).doesNotContain("reuse");
+        connect(2, false);
+        connect(3, false);
+        assertThat(nexus.ok("pool show homes")).containsPattern("reuse +Accounting decides.*\\Rbecause .* BNG bng-1;");
+
+        atLevel5(() -> sync(ExitCode.OK, COMPLETE + " --every 5m", "echo", "10.0.0.2\n10.0.0.3"));
+        nexus.ok("release user3 --pool homes");
+
+        assertThat(nexus.ok("pool show homes"))
+                .containsPattern("opted in +bng-1: a table every 300 s, the last at 2")
+                .containsPattern("waiting +1 address waits until two session tables of BNG bng-1")
+                .containsPattern("free +1019");
+    }
+
+    @Test
     void differences_areListedAndThenRepaired() throws Exception {
         for (int number = 2; number <= 4; number++) {
             connect(number, false);
