@@ -190,14 +190,14 @@ public final class AccessControl {
     }
 
     private static @Nullable Problem authorize(String operation, AccessRule rule, Credential credential) {
-        if (!rule.permission().roles().contains(credential.role())) {
+        if (!rule.roles().contains(credential.role())) {
             return Problem.of(
                     Reason.PERMISSION_DENIED,
                     "Credential %s has the role %s, but %s needs %s.",
                     credential.name(),
                     credential.role().text(),
                     operation,
-                    rule.permission().roles().stream().map(Role::text).collect(Collectors.joining(" or ")));
+                    rule.roles().stream().map(Role::text).collect(Collectors.joining(" or ")));
         }
         if (rule.permission() == Permission.ALLOCATE
                 && !rule.checksGateway()

@@ -68,7 +68,6 @@ public final class AccessRules {
                 rules,
                 needs(MONITOR).scoped(),
                 "nexus.v1.PoolService/GetPool",
-                "nexus.v1.PoolService/ListPools",
                 "nexus.v1.GroupService/GetGroup",
                 "nexus.v1.GroupService/ListGroups",
                 "nexus.v1.UsageService/GetUsage",
@@ -138,7 +137,6 @@ public final class AccessRules {
                 "nexus.v1.PoolService/ListReservations",
                 "nexus.v1.UsageService/GetAddressMap",
                 "GET /api/v1/pools/{id}/map",
-                "nexus.v1.BngService/ListBngs",
                 "GET /api/v1/bngs",
                 "GET /lookup",
                 "GET /api/v1/allocations",
@@ -198,9 +196,11 @@ public final class AccessRules {
                 "nexus.v1.GatewayService/ReleaseGateway",
                 "POST /api/v1/gateways/{gateway}/release");
 
-        // Session listings. A comparison changes no lease, but it goes through the log.
-        add(rules, needs(PROVISION).scoped(), "nexus.v1.BngService/CompareListing");
-        add(rules, needs(PROVISION).scoped().andAudited(), "nexus.v1.BngService/ApplyListing");
+        // The calls of `nexus bng sync`. A comparison changes no lease, but it goes through the log.
+        add(rules, needs(MONITOR).scoped().alsoForListingRole(), "nexus.v1.PoolService/ListPools");
+        add(rules, needs(READ).scoped().alsoForListingRole(), "nexus.v1.BngService/ListBngs");
+        add(rules, needs(PROVISION).scoped().alsoForListingRole(), "nexus.v1.BngService/CompareListing");
+        add(rules, needs(PROVISION).scoped().andAudited().alsoForListingRole(), "nexus.v1.BngService/ApplyListing");
 
         // Requests to BNGs
         add(

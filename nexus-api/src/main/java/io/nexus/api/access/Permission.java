@@ -5,13 +5,13 @@ import io.nexus.statemachine.model.Role;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A class of operations, and the roles that may call them. */
+/** A class of operations, and the roles that may call them. {@link AccessRule#roles} adds the role {@code listing} to single operations. */
 @SuppressWarnings("ImmutableEnumChecker") // the list of roles is unmodifiable
 public enum Permission {
     /** Needs no credential. */
     PUBLIC(Role.values()),
     /** Status, metrics and pool utilization; no subscriber data. */
-    MONITOR(Role.values()),
+    MONITOR(Role.MONITOR, Role.READER, Role.BNG, Role.PROVISIONER, Role.ADMIN),
     READ(Role.READER, Role.BNG, Role.PROVISIONER, Role.ADMIN),
     /** Who had an address in the past. */
     HISTORY(Role.READER, Role.PROVISIONER, Role.ADMIN),

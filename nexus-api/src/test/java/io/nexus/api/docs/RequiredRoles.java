@@ -18,9 +18,8 @@ final class RequiredRoles {
         if (rule.permission() == Permission.PUBLIC) {
             return "no credential needed";
         }
-        String roles = rule.permission().roles().stream()
-                .map(role -> Markdown.code(role.text()))
-                .collect(Collectors.joining(", "));
+        String roles =
+                rule.roles().stream().map(role -> Markdown.code(role.text())).collect(Collectors.joining(", "));
         // An admin never has a scope.
         return rule.appliesScope() || rule.permission() == Permission.ADMINISTER ? roles : roles + " (without a scope)";
     }

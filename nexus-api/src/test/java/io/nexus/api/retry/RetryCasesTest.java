@@ -67,6 +67,14 @@ final class RetryCasesTest {
         assertThat(nexus.call("CreateCredential", create).reason()).isEqualTo("UPGRADE_REQUIRED");
     }
 
+    /** A node of an earlier release could not decode such a credential. */
+    @Test
+    void credentialWithTheRoleListing_needsLevel5() {
+        nexus.cluster.router.featureLevel(FeatureLevel.LEVEL_4);
+        String create = "name: 'k' role: 'listing' kind: 'certificate' common_name: 'k'";
+        assertThat(nexus.call("CreateCredential", create).reason()).isEqualTo("UPGRADE_REQUIRED");
+    }
+
     @Test
     void confirmRetriedThroughAGroup_doesNotMoveTheSubscriberBack() {
         groupWithAFullHome();

@@ -110,6 +110,9 @@ public record Credential(
 
     /** The lowest {@link FeatureLevel} at which a node may store this credential. */
     public int requiredFeatureLevel() {
+        if (role == Role.LISTING) {
+            return FeatureLevel.LEVEL_5;
+        }
         if (!limits.gateway.isEmpty()) {
             return FeatureLevel.LEVEL_4;
         }

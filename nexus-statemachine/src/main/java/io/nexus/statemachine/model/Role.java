@@ -13,7 +13,9 @@ public enum Role {
     /** Does all of the above, and changes pools, pool groups, ISPs, reservations and records. */
     PROVISIONER,
     /** Also manages nodes, credentials, backups and recovery. */
-    ADMIN;
+    ADMIN,
+    /** Only makes the calls of {@code nexus bng sync}: lists pools and BNGs, and compares and applies listings. From feature level 5. */
+    LISTING;
 
     /** Returns the name that users see. */
     public String text() {

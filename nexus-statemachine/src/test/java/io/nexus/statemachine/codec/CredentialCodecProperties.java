@@ -33,9 +33,11 @@ final class CredentialCodecProperties {
                     new CredentialCommand.RestoreCredential(credential))) {
                 byte[] bytes = CommandCodec.encode(command);
                 assertThat(CommandCodec.decode(ByteBuffer.wrap(bytes))).isEqualTo(command);
-                int level = !credential.limits().gateway().isEmpty()
-                        ? FeatureLevel.LEVEL_4
-                        : credential.limits().grants().isEmpty() ? FeatureLevel.LEVEL_1 : FeatureLevel.LEVEL_2;
+                int level = credential.role() == Role.LISTING
+                        ? FeatureLevel.LEVEL_5
+                        : !credential.limits().gateway().isEmpty()
+                                ? FeatureLevel.LEVEL_4
+                                : credential.limits().grants().isEmpty() ? FeatureLevel.LEVEL_1 : FeatureLevel.LEVEL_2;
                 boolean storesCredential = command instanceof CredentialCommand.CreateCredential
                         || command instanceof CredentialCommand.RestoreCredential;
                 assertThat(command.requiredFeatureLevel()).isEqualTo(storesCredential ? level : FeatureLevel.LEVEL_1);

@@ -205,6 +205,12 @@ class AccessMatrixIntegrationTest {
         return operation.replaceFirst("^HEAD ", "GET ");
     }
 
+    private static boolean mayCall(String role, String operation) {
+        return role.equals("listing")
+                ? OPEN.contains(operation) || operation.matches(".*/(ListPools|ListBngs|CompareListing|ApplyListing)")
+                : rolesOf(operation).contains(role);
+    }
+
     private static List<String> rolesOf(String operation) {
         if (operation.equals(JOIN)) {
             return List.of();
@@ -281,14 +287,13 @@ class AccessMatrixIntegrationTest {
     @Test
     void eachRole_reachesExactlyItsOperations() throws Exception {
         SoftAssertions softly = new SoftAssertions();
-        for (String role : List.of("monitor", "reader", "bng", "provisioner", "admin")) {
+        for (String role : List.of("monitor", "reader", "bng", "listing", "provisioner", "admin")) {
             String key = key("a-" + role, role, request -> request);
             for (var operation : operations.entrySet()) {
                 Response response = operation.getValue().call(key, NOTHING);
                 softly.assertThat(response.verdict())
                         .as("%s as %s: %s", operation.getKey(), role, response.text())
-                        .isEqualTo(
-                                rolesOf(asGet(operation.getKey())).contains(role) ? Verdict.ADMITTED : Verdict.DENIED);
+                        .isEqualTo(mayCall(role, asGet(operation.getKey())) ? Verdict.ADMITTED : Verdict.DENIED);
             }
         }
         softly.assertAll();

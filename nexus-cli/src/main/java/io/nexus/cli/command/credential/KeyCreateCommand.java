@@ -52,7 +52,7 @@ final class KeyCreateCommand implements Callable<Integer> {
             names = "--role",
             required = true,
             paramLabel = "ROLE",
-            description = "One of monitor, reader, bng, provisioner and admin.")
+            description = "One of monitor, reader, bng, listing, provisioner and admin.")
     String role = "";
 
     @Option(names = "--pool", paramLabel = "POOL[,POOL]", description = "Limit it to these pools or pool groups.")

@@ -121,7 +121,7 @@ public final class CertCommand {
             out.println("Wrote client.crt, client.key, ca.crt and " + Profile.FILE_NAME + " to " + dir.resolve(name)
                     + ". The certificate expires at " + issued.expiry() + ".");
             out.println();
-            out.println("Give it a role (monitor, reader, bng, provisioner or admin):");
+            out.println("Give it a role (monitor, reader, bng, listing, provisioner or admin):");
             out.println("  nexus key create " + name + " --certificate --role reader --profile "
                     + path(CertificateStore.ADMIN + "/" + Profile.FILE_NAME));
             out.println();
