@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.function.ToIntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * Removes the addresses from which tunnels are opened. A listing shows such an address as a session's caller id, but it belongs to
@@ -75,7 +76,8 @@ final class CallerAddresses {
         if (start >= 0
                 && value.region(start, text.length()).lookingAt()
                 && !SessionListing.addressesIn(value.group()).isEmpty()) {
-            text.replace(start, value.end(), " ".repeat(value.end() - start));
+            // A replacement would move the rest of the line, which in JSON is the whole listing.
+            IntStream.range(start, value.end()).forEach(index -> text.setCharAt(index, ' '));
         }
     }
 }

@@ -69,7 +69,9 @@ public final class SessionListing {
     private static final Pattern ERROR = Pattern.compile(
             "(?i)^\\h*+(?![#;])(?:(?:\\W{1,4}|\\w++: )?(?:error|failure|interrupted|aborted)(?![\\w-])(?!\\h{2})"
                     + "|.*?\\b(?:timed out|try again|failed to|permission denied|not enough permissions|syntax error|invalid input"
-                    + "|(?:bad|unknown|unrecognized|incomplete) command)\\b)");
+                    + "|(?:bad|unknown|unrecognized|incomplete) command)\\b|\\{.*?\"error\"\\h*+:)");
+
+    private static final Pattern JSON_ARRAY = Pattern.compile("\\s*+\\[\\s*+\\{");
 
     /** The last characters of command prompts, XML and JSON, which need no line end. */
     private static final String CLOSING_CHARACTERS = "#>$%]}";
@@ -146,6 +148,8 @@ public final class SessionListing {
         boolean endsWithItsTotal = total == sessions && TOTAL.matcher(lastPage).find();
         if (pages.length > 1 && !endsWithItsTotal && addressesIn(lastPage).isEmpty()) {
             doubts.add("The listing ends at the prompt of a pager.");
+        } else if (JSON_ARRAY.matcher(text).lookingAt() && !text.stripTrailing().endsWith("]")) {
+            doubts.add("The listing ends in the middle of a JSON array.");
         } else if (endsMidLine(text)) {
             doubts.add(
                     "The listing ends in the middle of a line. If that line is complete, add a line break after it.");
