@@ -11,12 +11,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Reads the text of a configuration file, which is UTF-8, or UTF-16 with a byte order mark. */
-final class ConfigText {
+public final class ConfigText {
     private static final int BYTES_MAX = 256 << 10;
 
     private ConfigText() {}
 
-    static Parsed<String> read(Path file) throws IOException {
+    public static Parsed<String> read(Path file) throws IOException {
         return read(file, BYTES_MAX);
     }
 

@@ -18,7 +18,7 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
 
 /** Parses a YAML file into nodes, and collects up to 100 errors about them, each with its line and column. */
-final class YamlDocument {
+public final class YamlDocument {
     private static final int ERRORS_MAX = 100;
     /** Every entry of the RADIUS clients file may refer to shared lists. The parser does not copy them. */
     private static final int ALIASES_MAX = 4_096;
@@ -28,14 +28,14 @@ final class YamlDocument {
     private final List<String> errors;
 
     /** @param errors the list to which error messages are added */
-    YamlDocument(String file, String text, List<String> errors) {
+    public YamlDocument(String file, String text, List<String> errors) {
         this.file = file;
         this.text = text;
         this.errors = errors;
     }
 
     /** Returns the document, or nothing if the text is empty or is not YAML. */
-    Optional<Node> compose() {
+    public Optional<Node> compose() {
         LoadSettings settings = LoadSettings.builder()
                 .setLabel(file)
                 .setUseMarks(true)
@@ -67,7 +67,7 @@ final class YamlDocument {
     }
 
     /** Returns the entries of a mapping. An entry with a duplicate or non-scalar key is reported and skipped. */
-    List<NodeTuple> entries(Node node, String path, String expected) {
+    public List<NodeTuple> entries(Node node, String path, String expected) {
         if (!(node instanceof MappingNode mapping)) {
             error(node, path, "expected " + expected + ", got " + describe(node));
             return List.of();
@@ -88,7 +88,7 @@ final class YamlDocument {
         return entries;
     }
 
-    void reportUnknown(Node node, String kind, String path, Set<String> known) {
+    public void reportUnknown(Node node, String kind, String path, Set<String> known) {
         String suggestion = SpellingSuggester.suggest(path.substring(path.lastIndexOf('.') + 1), known);
         String hint = suggestion == null
                 ? "; expected one of " + String.join(", ", known)
@@ -96,7 +96,7 @@ final class YamlDocument {
         error(node, path, "unknown " + kind + hint);
     }
 
-    void error(Node node, String path, String message) {
+    public void error(Node node, String path, String message) {
         if (errors.size() < ERRORS_MAX) {
             errors.add(position(node.getStartMark()) + (path.isEmpty() ? " " : " " + path + ": ") + message);
         } else if (errors.size() == ERRORS_MAX) {
@@ -109,7 +109,7 @@ final class YamlDocument {
                 .orElse(file);
     }
 
-    static String scalar(Node node) {
+    public static String scalar(Node node) {
         return ((ScalarNode) node).getValue();
     }
 
@@ -117,7 +117,7 @@ final class YamlDocument {
         return node.getTag().equals(Tag.NULL);
     }
 
-    static String describe(Node node) {
+    public static String describe(Node node) {
         if (node instanceof ScalarNode scalar) {
             String value = ValueKind.quoted(scalar.getValue());
             return scalar.isPlain() ? value : "the string " + value;

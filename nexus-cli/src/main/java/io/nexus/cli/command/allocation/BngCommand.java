@@ -8,6 +8,7 @@ import io.nexus.api.v1.ListBngsResponse;
 import io.nexus.api.v1.RequestTableRequest;
 import io.nexus.api.v1.RequestTableResponse;
 import io.nexus.cli.command.data.BngOptOutCommand;
+import io.nexus.cli.command.data.BngSyncAllCommand;
 import io.nexus.cli.command.data.BngSyncCommand;
 import io.nexus.cli.command.option.FreshnessOptions;
 import io.nexus.cli.command.option.NonEmptyConverter;
@@ -30,6 +31,7 @@ import picocli.CommandLine.Parameters;
             BngCommand.Show.class,
             BngSyncCommand.class,
             BngOptOutCommand.class,
+            BngSyncAllCommand.class,
             BngCommand.RequestTable.class
         },
         footerHeading = "%nExamples:%n",

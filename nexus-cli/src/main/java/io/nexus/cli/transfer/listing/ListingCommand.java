@@ -14,8 +14,20 @@ import java.util.concurrent.TimeoutException;
 public final class ListingCommand {
     private final List<String> command;
     private final long timeoutSeconds;
+    private final boolean isUnattended;
 
+    /** Creates a command whose error output goes to that of this process. */
     public ListingCommand(List<String> command, long timeoutSeconds) {
+        this(command, timeoutSeconds, false);
+    }
+
+    /** Returns a command that may run beside others. Only the end of its error output is shown, as part of a failure's message. */
+    public static ListingCommand unattended(List<String> command, long timeoutSeconds) {
+        return new ListingCommand(command, timeoutSeconds, true);
+    }
+
+    private ListingCommand(List<String> command, long timeoutSeconds, boolean isUnattended) {
+        this.isUnattended = isUnattended;
         this.command = List.copyOf(command);
         this.timeoutSeconds = timeoutSeconds;
     }
@@ -24,20 +36,22 @@ public final class ListingCommand {
     public byte[] run() throws IOException, InterruptedException {
         Process process;
         try {
-            ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
+            ProcessBuilder builder = new ProcessBuilder(command)
+                    .redirectError(isUnattended ? ProcessBuilder.Redirect.PIPE : ProcessBuilder.Redirect.INHERIT);
             // The command talks to a router, so it gets no key, token or profile of Nexus.
             builder.environment().keySet().removeIf(name -> name.startsWith("NEXUS_"));
             process = builder.start();
         } catch (IOException e) {
             throw failed("did not start: " + e.getMessage());
         }
+        ErrorOutputTail errors = ErrorOutputTail.read(process.getErrorStream());
         FutureTask<byte[]> output = new FutureTask<>(() -> {
             byte[] bytes = process.getInputStream().readNBytes(SessionListing.BYTES_MAX + 1);
             if (bytes.length > SessionListing.BYTES_MAX) {
                 throw new IOException("it printed more than 32 MiB");
             }
             if (process.waitFor() != 0) {
-                throw new IOException("its exit code is " + process.exitValue());
+                throw new IOException("its exit code is " + process.exitValue() + errors.inParentheses());
             }
             return bytes;
         });
@@ -51,8 +65,8 @@ public final class ListingCommand {
             throw failed(
                     "failed: " + Objects.requireNonNullElse(e.getCause(), e).getMessage());
         } catch (TimeoutException e) {
-            throw failed("did not end within " + timeoutSeconds
-                    + " s. Turn the BNG's pager off, or raise --command-timeout");
+            throw failed("did not end within " + timeoutSeconds + " s. Turn the BNG's pager off, or raise "
+                    + (isUnattended ? "command_timeout or the period" : "--command-timeout"));
         } finally {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly();

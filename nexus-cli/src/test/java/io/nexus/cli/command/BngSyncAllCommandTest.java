@@ -1,0 +1,126 @@
+package io.nexus.cli.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.local.EmbeddedNode;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs {@code nexus bng sync-all} against a node. The BNG bng-N has one session, with the address 10.0.0.N. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class BngSyncAllCommandTest {
+    private Path dir;
+    private EmbeddedNode node;
+
+    @BeforeAll
+    void start(@TempDir Path temporary) throws Exception {
+        dir = temporary;
+        node = new EmbeddedNode(dir.resolve("data"));
+        NodeCommands.of(node.grpc()).ok("pool create homes --cidr 10.0.0.0/24 --ttl 3600");
+        for (int number = 2; number <= 5; number++) {
+            connect(number);
+        }
+        // A leader raises a segment to the cluster's feature level only after its first pool exists.
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> syncAll(ExitCode.OK, "- {name: bng-2, command: [echo, 10.0.0.2]}"));
+    }
+
+    @AfterAll
+    void stop() {
+        node.close();
+    }
+
+    private void connect(int number) throws Exception {
+        String json = """
+                {"Acct-Status-Type": "Start", "NAS-Identifier": "bng-%1$d", "User-Name": "user%1$d",
+                 "Acct-Session-Id": "S%1$d", "Framed-IP-Address": "10.0.0.%1$d"}""".formatted(number);
+        HttpRequest start = HttpRequest.newBuilder(URI.create("http://" + node.http() + "/api/v1/radius/accounting"))
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString(json))
+                .build();
+        assertThat(HttpClient.newHttpClient()
+                        .send(start, HttpResponse.BodyHandlers.discarding())
+                        .statusCode())
+                .isEqualTo(204);
+    }
+
+    private List<String> syncAll(ExitCode expected, String entries) throws IOException {
+        return syncAll(expected, node.grpc(), "5m", entries);
+    }
+
+    private List<String> syncAll(ExitCode expected, String server, String period, String entries) throws IOException {
+        Path file = Files.writeString(dir.resolve("bngs.yaml"), "period: " + period + "\nbngs:\n" + entries);
+        return new NodeCommands(List.of("--server", server))
+                .run(expected, "bng sync-all --config", file)
+                .lines()
+                .toList();
+    }
+
+    /** The first command ends only after the second has begun, so the two must run at the same time. */
+    @Test
+    void bngs_runAtTheSameTime() throws IOException {
+        assertThat(syncAll(ExitCode.OK, """
+                        - {name: bng-2, command: [sh, -c, "until test -e $0; do sleep 0.05; done; echo 10.0.0.2", "%1$s"]}
+                        - {name: bng-3, command: [sh, -c, "touch $0; echo banner >&2; echo 10.0.0.3", "%1$s"], pools: [homes]}
+                        """.formatted(dir.resolve("begun"))))
+                .containsExactlyInAnyOrder("bng-2: ok: 1 agreed.", "bng-3 (homes): ok: 1 agreed.");
+    }
+
+    @Test
+    void failuresOfSomeBngs_leaveTheOthersAlone() throws IOException {
+        Path pid = dir.resolve("pid");
+
+        List<String> lines = syncAll(ExitCode.FAILED, """
+                - {name: bng-2, command: [sh, -c, "echo $$ >$0; exec sleep 600", "%s"], command_timeout: 1s}
+                - {name: bng-3, command: [sh, -c, "echo banner >&2; echo Host key changed >&2; exit 255"]}
+                - {name: bng-4, command: [echo, 10.0.0.4]}
+                """.formatted(pid));
+
+        assertThat(lines)
+                .containsExactlyInAnyOrder(
+                        "bng-2: failed: The command did not end within 1 s. Turn the BNG's pager off, or raise command_timeout or the period. Nothing was changed.",
+                        "bng-3: failed: The command failed: its exit code is 255 (Host key changed). Nothing was changed.",
+                        "bng-4: ok: 1 agreed.");
+        long hanging = Long.parseLong(Files.readString(pid).strip());
+        await().until(() -> ProcessHandle.of(hanging).isEmpty());
+    }
+
+    @Test
+    void conflict_hasItsOwnExitCodeUnlessAnotherBngFails() throws IOException {
+        String conflict = "- {name: bng-5, command: [echo, \"username,ip\\neve,10.0.0.5\"]}\n";
+
+        assertThat(syncAll(ExitCode.VIOLATED, conflict))
+                .containsExactly("bng-5: differences remain: 0 agreed, 1 conflict.");
+        assertThat(syncAll(ExitCode.REFUSED, conflict + "- {name: bng-4, command: [printf, 10.0.0.4]}"))
+                .anyMatch(line -> line.startsWith("bng-4: failed: The listing looks cut short"));
+    }
+
+    /** The socket accepts connections, and never answers. */
+    @Test
+    void clusterThatHangs_endsTheRunWithALineForEachBng() throws IOException {
+        try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getByName("127.0.0.1"))) {
+            assertThat(syncAll(ExitCode.UNAVAILABLE, "127.0.0.1:" + silent.getLocalPort(), "10s", """
+                            - {name: bng-2, command: [echo, 10.0.0.2]}
+                            - {name: bng-3, command: [echo, 10.0.0.3]}
+                            """))
+                    .hasSize(2)
+                    .allMatch(line -> line.matches("bng-[23]: failed: .+"));
+        }
+    }
+}
