@@ -218,6 +218,8 @@
                     <data><type>file</type><src>${project.basedir}/../scripts/nexus.service</src><dst>/lib/systemd/system/nexus.service</dst></data>
                     <data><type>file</type><src>${project.basedir}/../scripts/nexus-backup.service</src><dst>/lib/systemd/system/nexus-backup.service</dst></data>
                     <data><type>file</type><src>${project.basedir}/../scripts/nexus-backup.timer</src><dst>/lib/systemd/system/nexus-backup.timer</dst></data>
+                    <data><type>file</type><src>${project.basedir}/../scripts/nexus-bng-sync.service</src><dst>/lib/systemd/system/nexus-bng-sync.service</dst></data>
+                    <data><type>file</type><src>${project.basedir}/../scripts/nexus-bng-sync.timer</src><dst>/lib/systemd/system/nexus-bng-sync.timer</dst></data>
                     <data><type>file</type><src>${dist.staging}/generated/completion/nexus.bash</src><dst>/usr/share/bash-completion/completions/nexus</dst></data>
                     <data><type>file</type><src>${project.basedir}/src/deb/copyright</src><dst>/usr/share/doc/nexus/copyright</dst></data>
                     <data><type>file</type><src>${project.basedir}/src/deb/lintian-overrides</src><dst>/usr/share/lintian/overrides/nexus</dst></data>

@@ -56,6 +56,16 @@
       <fileMode>0644</fileMode>
     </file>
     <file>
+      <source>${project.basedir}/../scripts/nexus-bng-sync.service</source>
+      <outputDirectory>systemd</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
+      <source>${project.basedir}/../scripts/nexus-bng-sync.timer</source>
+      <outputDirectory>systemd</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
       <source>${project.basedir}/../LICENSE</source>
       <outputDirectory>.</outputDirectory>
     </file>

@@ -1,0 +1,8 @@
+# shellcheck shell=bash
+# shellcheck source=/dev/null
+source "$ROOT/nexus-cli/src/test/manual/lib/machine.sh"
+
+install_node
+nexus pool create homes --cidr 100.64.0.0/24
+list_sessions ann 100.64.0.2 bob 100.64.0.3
+follow profile install
