@@ -6,10 +6,12 @@ for directory in /etc /var/lib; do
   mount -t overlay overlay -o "lowerdir=$directory,upperdir=$PWD/overlay$directory/upper,workdir=$PWD/overlay$directory/work" \
     "$directory" || exit 1
 done
-rm -rf /etc/nexus /var/lib/nexus /var/lib/nexus.old /var/lib/nexus-backup
+rm -rf /etc/nexus /var/lib/nexus /var/lib/nexus.old /var/lib/nexus-backup /var/lib/nexus-bng-sync
 mkdir /etc/nexus
 echo 'nexus:x:10001:10001::/var/lib/nexus:/usr/sbin/nologin' >>/etc/passwd
 echo 'nexus:x:10001:' >>/etc/group
+echo 'nexus-bng-sync:x:10002:10002::/var/lib/nexus-bng-sync:/usr/sbin/nologin' >>/etc/passwd
+echo 'nexus-bng-sync:x:10002:' >>/etc/group
 ip address add 192.0.2.1/24 dev lo
 printf '127.0.0.1 localhost %s\n192.0.2.1 n1.example.net\n' "$(hostname)" >/etc/hosts
 
@@ -23,9 +25,10 @@ systemctl() {
       kill "$node_pid"
       wait "$node_pid" || [ $? = 143 ]
       ;;
-    'start nexus-backup')
-      sed -n 's/^Environment=/export /p; s|^ExecStart=/opt/nexus/bin/||p' "$ROOT/scripts/nexus-backup.service" |
-        bash >>nexus-backup.log 2>&1
+    'start nexus-backup' | 'start nexus-bng-sync')
+      # No systemd runs here that --timer could ask.
+      sed -n 's/^Environment=/export /p; s/ --timer .*//; s|^ExecStart=/opt/nexus/bin/||p' "$ROOT/scripts/$2.service" |
+        bash >>"$2.log" 2>&1
       ;;
     *) return 1 ;;
   esac
