@@ -114,7 +114,7 @@ final class BngSyncAllCommandTest {
     /** The socket accepts connections, and never answers. */
     @Test
     void clusterThatHangs_endsTheRunWithALineForEachBng() throws IOException {
-        try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getByAddress(new byte[] {127, 0, 0, 1}))) {
             assertThat(syncAll(ExitCode.UNAVAILABLE, "127.0.0.1:" + silent.getLocalPort(), "10s", """
                             - {name: bng-2, command: [echo, 10.0.0.2]}
                             - {name: bng-3, command: [echo, 10.0.0.3]}

@@ -14,9 +14,8 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
@@ -63,7 +62,7 @@ public final class TimerRun {
         });
         try (NexusClient client = new NexusClient(settings)) {
             CompletionService<BngSyncResult> finished = new ExecutorCompletionService<>(threads);
-            Map<Future<BngSyncResult>, Bng> running = new LinkedHashMap<>();
+            IdentityHashMap<Future<BngSyncResult>, Bng> running = new IdentityHashMap<>();
             config.bngs().forEach(bng -> running.put(finished.submit(() -> syncWithRetry(client, bng)), bng));
             while (!running.isEmpty()) {
                 Future<BngSyncResult> next = finished.poll(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
