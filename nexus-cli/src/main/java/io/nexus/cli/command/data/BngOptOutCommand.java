@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
             "Stop waiting for a RADIUS BNG's session tables.",
             "Its pools then reuse addresses on the evidence of accounting alone. The next `nexus bng sync --every` opts the BNG in again. See docs/operations/bng-sync.md."
         },
-        footerHeading = "%nExample:%n",
+        footerHeading = "%nExamples:%n",
         footer = "  nexus bng opt-out bng-1")
 public final class BngOptOutCommand implements Callable<Integer> {
     @Mixin

@@ -37,7 +37,7 @@ import picocli.CommandLine.Option;
         footerHeading = "%nExamples:%n",
         footer = {
             "  nexus bng sync bng-1 -- ssh bng-1 accel-cmd show sessions",
-            "  nexus bng sync bng-1 --apply --complete --every 5m -- ssh bng-1 accel-cmd show sessions",
+            "  nexus bng sync bng-1 --apply --complete --every 5m -- ./list-sessions bng-1",
             "  nexus bng sync bng-1 --apply --complete --file table.txt --as-of 10m"
         })
 public final class BngSyncCommand implements Callable<Integer> {
