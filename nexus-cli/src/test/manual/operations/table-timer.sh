@@ -10,7 +10,7 @@ report_start() {
 }
 
 install_node
-nexus pool create homes --cidr 100.64.0.0/24
+nexus pool create homes --cidr 100.64.0.0/24 --timeout 60
 radius_key=$(nexus key create radius --role bng)
 report_start ann 100.64.0.2
 report_start bob 100.64.0.3
