@@ -44,10 +44,10 @@ public final class ReuseWaits {
         return user != null && !user.equals(subscriber);
     }
 
-    /** Like {@link #keepsOut}, for a subscriber who can take no other address. An unknown user is then likely to be that subscriber. */
+    /** Like {@link #keepsOut}, for a subscriber who can take no other address. The wait may then have that name with or without its realm. */
     public boolean keepsOutOfStatic(UnitState unit, String subscriber) {
         String user = possibleUser(unit);
-        return user != null && !ReportMatcher.areRelated(subscriber, user);
+        return user != null && (user.equals(UNKNOWN) || !ReportMatcher.areRelated(subscriber, user));
     }
 
     /** Returns whom the unit's wait names, or would name if its lease ended now. No BNG uses an address that was only offered. */
