@@ -12,12 +12,13 @@ import io.nexus.statemachine.model.ListingMark;
  * Value of an OPT_IN row: a RADIUS BNG that sends its session table to a pool at regular intervals. Needs feature level 5.
  *
  * <pre>
- * | version | label | BNG | period | uses the pool: u8 | heard | last begun | earlier begun | skipped |
+ * | version | label | BNG | period | uses the pool: u8 | since | heard | last begun | earlier begun | skipped |
  * Numbers are vints, and times are in milliseconds.
  * </pre>
  *
  * @param label the name or address by which the operator calls the BNG
  * @param usesPool the BNG has had a login, a report or a listed address in the pool, so the pool's addresses wait for its tables
+ * @param sinceMillis when the BNG was opted in
  * @param heardMillis when the last table was applied; before the first, when the BNG was opted in
  * @param lastBegunMillis when the last table was begun; 0 if there is none
  * @param earlierBegunMillis when the table before the last was begun; 0 if there is none
@@ -29,6 +30,7 @@ public record OptInRow(
         Bng bng,
         long periodMillis,
         boolean usesPool,
+        long sinceMillis,
         long heardMillis,
         long lastBegunMillis,
         long earlierBegunMillis,
@@ -36,33 +38,58 @@ public record OptInRow(
     /** A BNG is overdue when it has missed this many tables. */
     public static final int MISSED_TABLES_MAX = 3;
 
+    /** A BNG may need this long after an Access-Accept before it lists the address. */
+    public static final long LOGIN_MILLIS_MAX = 120_000;
+
     private static final int VERSION = 1;
 
     /** Returns the row of a BNG that has not sent a table yet. */
     public static OptInRow of(String label, Bng bng, long periodMillis, long nowMillis) {
-        return new OptInRow(label, bng, periodMillis, false, nowMillis, 0, 0, 0);
+        return new OptInRow(label, bng, periodMillis, false, nowMillis, nowMillis, 0, 0, 0);
     }
 
     public OptInRow usingPool() {
-        return new OptInRow(label, bng, periodMillis, true, heardMillis, lastBegunMillis, earlierBegunMillis, skipped);
+        return new OptInRow(
+                label, bng, periodMillis, true, sinceMillis, heardMillis, lastBegunMillis, earlierBegunMillis, skipped);
     }
 
     public OptInRow withSettings(Bng nextBng, long nextPeriodMillis) {
         return new OptInRow(
-                label, nextBng, nextPeriodMillis, usesPool, heardMillis, lastBegunMillis, earlierBegunMillis, skipped);
+                label,
+                nextBng,
+                nextPeriodMillis,
+                usesPool,
+                sinceMillis,
+                heardMillis,
+                lastBegunMillis,
+                earlierBegunMillis,
+                skipped);
     }
 
     public OptInRow afterTable(long begunMillis, long nowMillis) {
-        return new OptInRow(label, bng, periodMillis, usesPool, nowMillis, begunMillis, lastBegunMillis, 0);
+        return new OptInRow(
+                label, bng, periodMillis, usesPool, sinceMillis, nowMillis, begunMillis, lastBegunMillis, 0);
     }
 
     public OptInRow afterSkip() {
         return new OptInRow(
-                label, bng, periodMillis, usesPool, heardMillis, lastBegunMillis, earlierBegunMillis, skipped + 1);
+                label,
+                bng,
+                periodMillis,
+                usesPool,
+                sinceMillis,
+                heardMillis,
+                lastBegunMillis,
+                earlierBegunMillis,
+                skipped + 1);
     }
 
+    /**
+     * True once this BNG no longer keeps the pool from having the promise. A lease that ended before the opt-in has no wait, so only
+     * the tables can protect its address. They count from two minutes after the opt-in, because the BNG may not list a new session earlier.
+     */
     public boolean hasTwoTables() {
-        return earlierBegunMillis != 0;
+        return earlierBegunMillis >= sinceMillis + LOGIN_MILLIS_MAX;
     }
 
     /** Returns how long the BNG may go without a table until it is overdue. Half a period allows for the run time of the last one. */
@@ -87,7 +114,7 @@ public record OptInRow(
     public byte[] encode() {
         ByteWriter out = new ByteWriter().u8(VERSION).string(label);
         LeaseUsageCodec.writeBng(out, bng);
-        out.vint(periodMillis).bool(usesPool).vint(heardMillis);
+        out.vint(periodMillis).bool(usesPool).vint(sinceMillis).vint(heardMillis);
         return out.vint(lastBegunMillis).vint(earlierBegunMillis).vint(skipped).toByteArray();
     }
 
@@ -102,6 +129,7 @@ public record OptInRow(
                 LeaseUsageCodec.readBng(in),
                 in.vint(),
                 in.bool(),
+                in.vint(),
                 in.vint(),
                 in.vint(),
                 in.vint(),

@@ -48,7 +48,7 @@ public record OptInStatus(
 
     /** Returns the time from which a table shows every session that lost writes may have started. */
     public long tablesCountFromMillis() {
-        return lossEndedMillis() + SessionTables.LOGIN_MILLIS_MAX;
+        return lossEndedMillis() + OptInRow.LOGIN_MILLIS_MAX;
     }
 
     /** Returns the BNGs whose tables a learning pool still needs; see {@link SessionTables#areAwaitedAfterLoss}. */
@@ -84,9 +84,7 @@ public record OptInStatus(
     private long givenUpMillis(OptInRow bng) {
         return bng.usesPool()
                 ? Long.MAX_VALUE
-                : Math.max(lossEndedMillis(), bng.heardMillis())
-                        + bng.patienceMillis()
-                        + SessionTables.LOGIN_MILLIS_MAX;
+                : Math.max(lossEndedMillis(), bng.heardMillis()) + bng.patienceMillis() + OptInRow.LOGIN_MILLIS_MAX;
     }
 
     private long lossEndedMillis() {

@@ -93,7 +93,8 @@ final class ReuseStatus {
                 .map(OptInRow::label)
                 .toList();
         if (!beginners.isEmpty()) {
-            obstacles.add("The pool does not have two tables of " + describe(beginners, scope) + " yet.");
+            obstacles.add("The pool does not have two tables of " + describe(beginners, scope)
+                    + " yet. Tables count from two minutes after the opt-in.");
         }
         if (mayLackSessions(status, users)) {
             obstacles.add(

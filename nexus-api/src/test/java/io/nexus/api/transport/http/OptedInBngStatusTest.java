@@ -131,6 +131,9 @@ final class OptedInBngStatusTest {
         assertThat(reuse("v4").toString())
                 .contains("PARTIAL", "two tables of BNG 192.0.2.1")
                 .doesNotContain("sessions of");
+        nexus.pass(120);
+        sendTable("192.0.2.1", "v4");
+        assertThat(reuse("v4").toString()).contains("PARTIAL"); // the first table came too soon after the opt-in
         sendTable("192.0.2.1", "v4");
         assertThat(reuse("v4").toString()).contains("\"TABLES\"", "\"obstacles\":[]", "\"period_seconds\":60");
 
@@ -144,6 +147,8 @@ final class OptedInBngStatusTest {
     @Test
     void bngThatReportsWithoutItsName_isStillOptedIn() {
         RadiusLine ann = line("ann", 1).up();
+        sendTable("bng-1", "v4");
+        nexus.pass(120);
         sendTable("bng-1", "v4");
         sendTable("bng-1", "v4");
         ann.report("Interim-Update", "NAS-Identifier", "");

@@ -2,6 +2,7 @@ package io.nexus.statemachine.allocator.state;
 
 import static io.nexus.statemachine.allocator.session.Loops.any;
 import static io.nexus.statemachine.allocator.session.Loops.filter;
+import static io.nexus.statemachine.rows.OptInRow.LOGIN_MILLIS_MAX;
 
 import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.Bng;
@@ -17,9 +18,6 @@ import java.util.function.Predicate;
  */
 @Internal
 public record SessionTables(BatchTransaction transaction, RowOverlay rows) {
-    /** A BNG may need this long after an Access-Accept before it lists the address. */
-    public static final long LOGIN_MILLIS_MAX = TimeUnit.MINUTES.toMillis(2);
-
     /** Opts the BNG in, or updates its settings. Returns false if the pool has reached its limit of BNGs. */
     public boolean optIn(PoolState pool, String label, Bng bng, long periodMillis) {
         OptInRow row = pool.optedIn().get(label);

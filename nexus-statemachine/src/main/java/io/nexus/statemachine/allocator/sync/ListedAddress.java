@@ -2,7 +2,7 @@ package io.nexus.statemachine.allocator.sync;
 
 import static io.nexus.statemachine.allocator.session.Loops.any;
 import static io.nexus.statemachine.allocator.session.Loops.filter;
-import static io.nexus.statemachine.allocator.state.SessionTables.LOGIN_MILLIS_MAX;
+import static io.nexus.statemachine.rows.OptInRow.LOGIN_MILLIS_MAX;
 
 import io.nexus.statemachine.allocator.index.UnitBitmap;
 import io.nexus.statemachine.allocator.session.ReportMatcher;
