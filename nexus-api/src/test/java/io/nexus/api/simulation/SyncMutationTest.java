@@ -2,16 +2,9 @@ package io.nexus.api.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.File;
 import java.io.IOException;
-import java.net.URL;
-import java.net.URLClassLoader;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
-import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,8 +12,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Compiles one class of the state machine without a rule of docs/design/claims.md, and requires that the simulation then fails. */
 public class SyncMutationTest {
-    private static final Path SOURCES = Path.of("../nexus-statemachine/src/main/java/io/nexus/statemachine/allocator");
-
     /**
      * Replaces one expression of a source file. At feature level 5, the second denial makes up for most faults of a single table, so
      * the rules that protect a session from one table are tested at level 4.
@@ -75,62 +66,32 @@ public class SyncMutationTest {
                 "false",
                 HarmSearch.afterLoss(Variation.NAMED_ADDRESSES));
 
-        final String file;
-        final String right;
-        final String wrong;
+        @SuppressWarnings("ImmutableEnumChecker") // the record has only strings
+        final Mutant mutant;
 
         @SuppressWarnings("ImmutableEnumChecker") // the record and its fleet are immutable
         final HarmSearch search;
 
         Mutation(String file, String right, String wrong, HarmSearch search) {
             this.search = search;
-            this.file = file;
-            this.right = right;
-            this.wrong = wrong;
+            this.mutant = new Mutant(file, right, wrong);
         }
     }
 
     @ParameterizedTest
     @EnumSource
     void mutation_stillMatchesItsSource(Mutation mutation) throws IOException {
-        assertThat(Files.readString(SOURCES.resolve(mutation.file))).containsOnlyOnce(mutation.right);
+        mutation.mutant.assertMatchesItsSource();
     }
 
     @Tag("release")
     @ParameterizedTest
     @EnumSource
     void serverThatBreaksARule_harmsASession(Mutation mutation, @TempDir Path classes) throws Exception {
-        Path source = SOURCES.resolve(mutation.file);
-        Path changed = Files.writeString(
-                classes.resolve(source.getFileName()),
-                Files.readString(source).replace(mutation.right, mutation.wrong));
-        String classPath = System.getProperty("java.class.path");
-        assertThat(ToolProvider.getSystemJavaCompiler()
-                        .run(
-                                null,
-                                null,
-                                null,
-                                "-proc:none",
-                                "-cp",
-                                classPath,
-                                "-d",
-                                classes.toString(),
-                                changed.toString()))
-                .isZero();
-        List<URL> urls = new ArrayList<>();
-        for (String entry : (classes + File.pathSeparator + classPath).split(File.pathSeparator, -1)) {
-            urls.add(Path.of(entry).toUri().toURL());
-        }
+        Optional<?> seed = mutation.mutant.search(getClass(), mutation.name(), classes);
 
-        try (URLClassLoader loader =
-                new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
-            Optional<?> seed = (Optional<?>) loader.loadClass(getClass().getName())
-                    .getMethod("search", String.class)
-                    .invoke(null, mutation.name());
-
-            assertThat(seed).isPresent();
-            System.out.println(mutation + " fails seed " + seed.orElseThrow());
-        }
+        assertThat(seed).isPresent();
+        System.out.println(mutation + " fails seed " + seed.orElseThrow());
     }
 
     /** Runs in the class loader that has the changed class. */
