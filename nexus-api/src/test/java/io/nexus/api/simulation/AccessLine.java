@@ -206,9 +206,7 @@ final class AccessLine implements Line {
             device += 256; // the subscriber replaces the router
             change();
         } else if (run.model().hasChurn() && !user().equals(SHARED_USER) && random.chance(0.3)) {
-            successors++; // a new subscriber, for whom the pool holds no address
-            device += 256;
-            change();
+            replaceSubscriber();
         }
         if (!mayLogIn()) {
             loop.after(random.between(1_000, 8_000), this::dial);
@@ -216,6 +214,15 @@ final class AccessLine implements Line {
         }
         drains = false;
         logIn(Packet.Delivery.UNRELIABLE);
+    }
+
+    /** A new subscriber, for whom the pool holds no address, takes over the line unless it has the shared user name. */
+    void replaceSubscriber() {
+        if (!user().equals(SHARED_USER)) {
+            successors++;
+            device += 256;
+            change();
+        }
     }
 
     boolean mayLogIn() {

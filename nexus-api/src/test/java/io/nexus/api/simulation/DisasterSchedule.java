@@ -8,7 +8,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -185,10 +184,10 @@ final class DisasterSchedule implements FaultSchedule {
                 ? SEGMENTS
                 : Set.of(random.oneOf(List.copyOf(cluster.pools())).segment());
         long lostFromMillis = loop.now();
-        Map<Integer, SegmentImage> old = images(segments);
+        Map<Integer, SegmentImage> old = cluster.images(segments);
         run.trace().log(null, () -> "writes to segments " + segments + " will be lost from now on");
         cluster.run(random.between(1_000, 120_000));
-        Map<Integer, SegmentImage> newer = random.chance(0.5) ? images(segments) : old;
+        Map<Integer, SegmentImage> newer = random.chance(0.5) ? cluster.images(segments) : old;
         restoresReplayedReports =
                 server.detailFile().wasInUseSince(lostFromMillis - run.isp().longestLeaseMillis());
         cluster.run(random.between(1_000, 120_000));
@@ -242,11 +241,5 @@ final class DisasterSchedule implements FaultSchedule {
         cluster.run(random.between(140_000, 200_000));
         outages.setLostSegments(Set.of());
         cluster.suspendExpiry(false);
-    }
-
-    private Map<Integer, SegmentImage> images(Set<Integer> segments) {
-        Map<Integer, SegmentImage> images = new TreeMap<>();
-        segments.forEach(segment -> images.put(segment, cluster.image(segment)));
-        return images;
     }
 }

@@ -70,10 +70,16 @@ enum Exemption {
     /** A BNG that synchronizes did not reach the pool after lost writes, so the tables of another BNG with its id passed for its own. */
     CUT_OFF_NAMESAKE(Category.SAFETY),
 
+    /** A BNG of the pool has not yet sent two tables that were begun two minutes after its opt-in, so the pool has no promise. */
+    BEFORE_TWO_TABLES(Category.SAFETY),
+    /** The reuse rule tells subscribers apart by their user names, so it does not protect two lines of one name from each other. */
+    SHARED_USER_NAME(Category.SAFETY, Population.AMBIGUOUS),
     /** Leases whose end Nexus cannot prove fill the pools, for up to {@code leases.silent_bng_max}. */
     POOL_AWAITS_EVIDENCE(Category.RECOVERY),
     /** Such a lease blocks a static address or the one-line policy, and the packets do not prove that it is this line's. */
     LINE_AWAITS_EVIDENCE(Category.RECOVERY),
+    /** A BNG's packets have come through two proxies, so its label seems to belong to two BNGs, and Nexus refuses its tables. */
+    AMBIGUOUS_LABEL(Category.RECOVERY),
     /** A forced recovery has found two subscribers on an address, which stays quarantined until the operator dismisses that. */
     COLLISION_AWAITS_OPERATOR(Category.RECOVERY),
     /** A learning pool waits for a BNG that no longer reports to it, until the operator ends the wait. */

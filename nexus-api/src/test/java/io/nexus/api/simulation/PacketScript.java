@@ -75,6 +75,14 @@ import org.jspecify.annotations.Nullable;
  * path                        The name of the accounting path; by default the node's
  * }</pre>
  *
+ * <h2>Session tables</h2>
+ *
+ * <pre>{@code
+ * table BNG [ADDRESS[=USER]...]
+ *                             Sends a complete table to all pools, which opts the BNG in with a period of five minutes.
+ * promise POOL BNG            => yes if the BNG's tables suffice for the promise of the reuse rule, or no
+ * }</pre>
+ *
  * <h2>Faults and repairs</h2>
  *
  * <pre>{@code
@@ -189,6 +197,7 @@ final class PacketScript implements AutoCloseable {
             case "address" -> queries.address(step.word());
             case "sessions" -> queries.sessions(step.word());
             case "learning" -> queries.learning(cluster.pool(step.word()));
+            case "promise" -> queries.promise(cluster.pool(step.word()), step.word());
             case "history" -> queries.history(step.word(), ScriptStep.named(marks, "time", step.word()));
             default -> {
                 runWithoutResult(verb, step);

@@ -15,8 +15,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Plays each {@link PacketScript}. Those in {@code level3} assert faults of that closed feature level, and run only there. All
- * others also run at the highest level, and at level 4 if they state a result for it. {@code -Dnexus.scripts=TEXT} selects the scripts whose path contains the text.
+ * Plays each {@link PacketScript}. Those in {@code level3} assert faults of that closed feature level, and run only there. Those in
+ * {@code tables} run only at the highest level. All others run at both, and at level 4 if they state a result for it.
+ * {@code -Dnexus.scripts=TEXT} selects the scripts whose path contains the text.
  */
 final class PacketScriptTest {
     private static final Path SCRIPTS = Path.of("src/test/resources/radius-scripts");
@@ -35,6 +36,9 @@ final class PacketScriptTest {
     private static Stream<Integer> levelsOf(Path script) {
         if (script.startsWith("level3")) {
             return Stream.of(FeatureLevel.LEVEL_3);
+        }
+        if (script.startsWith("tables")) {
+            return Stream.of(FeatureLevel.HIGHEST);
         }
         try {
             return Files.readString(SCRIPTS.resolve(script)).contains(PacketScript.UP_TO_LEVEL_4)

@@ -1,5 +1,6 @@
 package io.nexus.api.simulation;
 
+import io.nexus.api.error.Problem;
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Requests;
@@ -14,13 +15,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** The cluster of a {@link PacketScript}, with the steps that configure it, break it and repair it. */
 final class ScriptedCluster implements AutoCloseable {
     private static final int DETECTION_MILLIS = 10_000;
+    private static final int TABLE_SECONDS = 300;
     private static final Set<Integer> SEGMENTS =
             IntStream.rangeClosed(1, LocalCluster.SEGMENTS).boxed().collect(Collectors.toUnmodifiableSet());
 
@@ -119,10 +123,27 @@ final class ScriptedCluster implements AutoCloseable {
                 Map<Integer, SegmentImage> survivors = prepareRepair(step.word());
                 repairs.recover(survivors, step.key("orphans").map(this::backup).orElse(survivors));
             }
+            case "table" -> sendTable(step.word(), step);
             case "resume" -> repairs.endLearning();
             default -> throw new IllegalArgumentException("unknown step " + verb);
         }
         simulated.run(0); // the replicas apply what the step has committed
+    }
+
+    private void sendTable(String bng, ScriptStep step) {
+        Map<String, String> users = new TreeMap<>(step.keys(address -> true));
+        users.replaceAll((address, user) -> user + "@" + Isp.REALM);
+        step.remainingWords().forEach(address -> users.put(address, ""));
+        ListingChannel channel = new ListingChannel(run, simulated, run.random("tables"));
+        CompletableFuture<@Nullable Problem> failure = new ListingRun(
+                        run, simulated, channel, bng, TABLE_SECONDS, new Listing(now()))
+                .start(listing -> listing.users.putAll(users));
+        do {
+            simulated.run(10);
+        } while (!failure.isDone());
+        if (failure.join() != null) {
+            throw failure.join().exception();
+        }
     }
 
     private void createPool(String name, String cidr, ScriptStep step) {

@@ -7,6 +7,7 @@ import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.LearningRow;
+import io.nexus.statemachine.rows.OptInRow;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.rows.UnitRow;
 import java.util.stream.Collectors;
@@ -41,6 +42,11 @@ final class ScriptedQueries {
                         .map(session -> session.id() + ":" + session.state())
                         .sorted())
                 : "none";
+    }
+
+    String promise(PoolEntry pool, String bng) {
+        OptInRow row = cluster.optIn(pool, bng);
+        return row != null && row.hasTwoTables() ? "yes" : "no";
     }
 
     String learning(PoolEntry pool) {

@@ -19,8 +19,10 @@ import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.rows.AwaitedTablesRow;
 import io.nexus.statemachine.rows.BngRow;
 import io.nexus.statemachine.rows.CollisionRow;
+import io.nexus.statemachine.rows.CountersRow;
 import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.NexusIndexRule;
+import io.nexus.statemachine.rows.OptInRow;
 import io.nexus.statemachine.rows.RowKeys;
 import io.nexus.statemachine.rows.SyncRow;
 import io.nexus.statemachine.rows.UnitRow;
@@ -31,6 +33,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
@@ -285,6 +288,12 @@ final class SimulatedCluster implements AutoCloseable {
         return SegmentImage.of(store.segment(segment));
     }
 
+    Map<Integer, SegmentImage> images(Set<Integer> segments) {
+        Map<Integer, SegmentImage> images = new TreeMap<>();
+        segments.forEach(segment -> images.put(segment, image(segment)));
+        return images;
+    }
+
     /** Replaces the segment's rows at its leader and at every node. */
     void install(SegmentImage image) {
         isInstalling = true;
@@ -371,6 +380,17 @@ final class SimulatedCluster implements AutoCloseable {
     LearningRow learning(PoolEntry pool) {
         byte[] row = store.segment(pool.segment()).get(RowKeys.learning(pool.instance()));
         return row == null ? null : LearningRow.decode(row);
+    }
+
+    CountersRow counters(PoolEntry pool) {
+        return CountersRow.decode(store.segment(pool.segment()).get(RowKeys.counters(pool.instance())));
+    }
+
+    /** Returns null if the pool has no opted-in BNG with this label. */
+    @Nullable
+    OptInRow optIn(PoolEntry pool, String label) {
+        byte[] row = store.segment(pool.segment()).get(RowKeys.optIn(pool.instance(), label));
+        return row == null ? null : OptInRow.decode(row);
     }
 
     /** Returns the pool's row for a BNG on the API, or null. */

@@ -19,6 +19,7 @@ import io.nexus.api.service.access.CallContextFactory;
 import io.nexus.api.service.access.Scope;
 import io.nexus.api.service.allocation.AllocationService;
 import io.nexus.api.service.allocation.BngReleaseService;
+import io.nexus.api.service.bng.BngQueryService;
 import io.nexus.api.service.directory.PoolResolver;
 import io.nexus.api.service.directory.StorePoolDirectory;
 import io.nexus.api.service.lookup.LookupService;
@@ -33,6 +34,7 @@ import io.nexus.api.service.pool.SingleReplicaPools;
 import io.nexus.api.service.radius.DroppedReports;
 import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.api.service.record.RecordService;
+import io.nexus.api.service.sync.ListingService;
 import io.nexus.api.service.sync.SyncService;
 import io.nexus.crdt.Step;
 import io.nexus.statemachine.model.Credential;
@@ -58,6 +60,7 @@ final class SimulatedNode {
     final CatalogueServices catalogue;
     final BngReleaseService gateways;
     final SyncService sync;
+    final ListingService listings;
     final RecordService records;
     final AccessControl access;
     final InstantSource clock;
@@ -133,6 +136,8 @@ final class SimulatedNode {
                 ages);
         gateways = new BngReleaseService(router, ages, InstantSource.system());
         sync = new SyncService(router, ages, allocations.reclaimConflicts(), clock);
+        listings =
+                new ListingService(router, sync, new BngQueryService(ages, router::featureLevel, clock, Runnable::run));
     }
 
     private CallContextFactory newContexts() {

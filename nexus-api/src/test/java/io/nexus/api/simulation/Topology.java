@@ -1,6 +1,7 @@
 package io.nexus.api.simulation;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -10,6 +11,7 @@ final class Topology {
     final List<Bng> bngs = new ArrayList<>();
     final List<AccessLine> lines = new ArrayList<>();
     final boolean sharedIdentifier;
+    private final Map<Bng, String> labels = new HashMap<>();
     private final Run run;
     private final RandomStream random;
 
@@ -23,6 +25,11 @@ final class Topology {
 
     List<AccessLine> linesAt(Bng bng) {
         return lines.stream().filter(line -> line.bng().equals(bng)).toList();
+    }
+
+    /** Returns a name or address that only this BNG has. */
+    String labelOf(Bng bng) {
+        return labels.get(bng);
     }
 
     /** The BNGs may share a factory NAS-Identifier or a default NAS-IP-Address, but not both. */
@@ -45,7 +52,9 @@ final class Topology {
                     new Bng.Identity(both, both, source),
                     new Bng.Identity(both, unique, source),
                     new Bng.Identity(unique, unique, source)));
-            bngs.add(new Bng(run, network, random.chance(0.5) ? common : BngProfile.random(run), identity));
+            Bng bng = new Bng(run, network, random.chance(0.5) ? common : BngProfile.random(run), identity);
+            bngs.add(bng);
+            labels.put(bng, unique.values().iterator().next());
         }
     }
 

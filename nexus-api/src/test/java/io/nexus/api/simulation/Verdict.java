@@ -72,4 +72,11 @@ final class Verdict {
         this.population = population;
         this.trace = trace;
     }
+
+    /** Forgets the results of a category that the run does not judge. */
+    void discard(Violation.Category category) {
+        failures.removeIf(failure -> failure.kind().category == category);
+        counts.keySet().removeIf(kind -> kind.category == category);
+        excused.keySet().removeIf(excuse -> excuse.kind().category == category);
+    }
 }
