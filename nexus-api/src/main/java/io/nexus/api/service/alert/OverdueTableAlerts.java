@@ -58,8 +58,8 @@ final class OverdueTableAlerts {
                     .build();
         }
         return alert.setAdvice(facts
-                        + " Check the timer that runs `nexus bng sync` for this BNG with `systemctl status`, and read the"
-                        + " journal of its service. If the tables cannot resume, opt the BNG out. Nexus then relies on"
+                        + " Check the timer that sends the tables, with `systemctl status nexus-bng-sync.timer` and"
+                        + " `journalctl -u nexus-bng-sync`. If the tables cannot resume, opt the BNG out. Nexus then relies on"
                         + " its accounting alone, and may give out an address that is still in use there.")
                 .addCommands(optOutCommand(bng))
                 .build();

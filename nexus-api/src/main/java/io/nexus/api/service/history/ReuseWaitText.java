@@ -9,19 +9,12 @@ import io.nexus.statemachine.rows.ReuseWaitRow;
 final class ReuseWaitText {
     private ReuseWaitText() {}
 
-    /**
-     * A limited caller learns neither the BNG nor a subscriber of another realm.
-     *
-     * @param isStatic the address is static, so the pool takes an unknown user for its owner
-     */
-    static String of(ReuseWaitRow wait, OptInStatus pool, boolean isStatic, Scope scope) {
+    /** A limited caller learns neither the BNG nor a subscriber of another realm. */
+    static String of(ReuseWaitRow wait, OptInStatus pool, Scope scope) {
         String user = wait.subscriber();
-        String meanwhile;
-        if (user.isEmpty()) {
-            meanwhile = isStatic ? "only its static user may get it" : "nobody gets it, because its user is unknown";
-        } else {
-            meanwhile = "nobody but " + (scope.allowsRealm(Ids.realm(user)) ? user : "its last user") + " may get it";
-        }
+        String meanwhile = user.isEmpty()
+                ? "nobody gets it, because its user is unknown"
+                : "nobody but " + (scope.allowsRealm(Ids.realm(user)) ? user : "its last user") + " may get it";
         return "it waits until " + pool.tablesShow(scope.isUnlimited()) + " that it is unused, and until then "
                 + meanwhile;
     }

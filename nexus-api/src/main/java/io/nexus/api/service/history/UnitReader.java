@@ -221,7 +221,7 @@ public final class UnitReader {
                         ? describeFormer(former, claims, clockMillis(pool))
                         : describeUnused(pool, unit, claimant);
         if (!(effective instanceof AllocationRow)) {
-            description = withReuseWait(description, pool, unit, reservation != null && reservation.origin() != null);
+            description = withReuseWait(description, pool, unit);
         }
         boolean isOverridden = effective instanceof AllocationRow lease
                 && claimant != null
@@ -447,13 +447,13 @@ public final class UnitReader {
     }
 
     /** The wait has its own row, so it also applies to an address that has no other, and it overrides the end of a hold. */
-    private Description withReuseWait(Description plain, PoolEntry pool, long unit, boolean isStatic) {
+    private Description withReuseWait(Description plain, PoolEntry pool, long unit) {
         byte[] row = store.segment(pool.segment()).get(RowKeys.reuseWait(pool.instance(), unit));
         if (row == null || plain.state == State.EXCLUDED) {
             return plain;
         }
         ReuseWaitRow wait = ReuseWaitRow.decode(row);
-        String text = ReuseWaitText.of(wait, OptInStatus.of(pool, directory), isStatic, scope);
+        String text = ReuseWaitText.of(wait, OptInStatus.of(pool, directory), scope);
         return plain.state == State.FREE
                 ? new Description(
                         State.QUARANTINED,
