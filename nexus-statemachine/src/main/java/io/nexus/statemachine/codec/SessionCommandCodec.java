@@ -40,7 +40,7 @@ final class SessionCommandCodec {
     static final int LOGIN_4 = 162;
     static final int REPORT_4 = 163;
 
-    /** A login of feature level 4, followed by the id of the session that it renews. Needs feature level 5. */
+    /** A login of feature level 4, followed by the ids of the sessions that it renews. Needs feature level 5. */
     static final int RENEWAL = 172;
 
     // The types by feature level, from level 1.
@@ -147,7 +147,7 @@ final class SessionCommandCodec {
                                 ? IspEntryCodec.REJECT
                                 : attempt.takesOver() ? IspEntryCodec.TAKE_OVER : 0);
         if (attempt.isRenewal()) {
-            writer.string(attempt.renewedSessionId());
+            ListCodec.write(writer, attempt.renewedIds(), ByteWriter::string);
         }
     }
 
@@ -159,8 +159,8 @@ final class SessionCommandCodec {
         long number = reader.u64();
         long leaseSeconds = reader.vint();
         int secondLine = reader.vint(IspEntryCodec.TAKE_OVER);
-        String renewedSessionId = type == RENEWAL ? reader.string() : "";
-        if (type == RENEWAL && renewedSessionId.isEmpty()) {
+        List<String> renewedIds = type == RENEWAL ? ListCodec.read(reader, 1, ByteReader::string) : List.of();
+        if (type == RENEWAL && renewedIds.isEmpty()) {
             throw reader.malformed("a renewal names no session");
         }
         LoginAttempt attempt = new LoginAttempt(
@@ -173,7 +173,7 @@ final class SessionCommandCodec {
                 secondLine == IspEntryCodec.REJECT,
                 SessionRuleLevel.of(LOGINS.indexOf(type) + 1),
                 secondLine == IspEntryCodec.TAKE_OVER,
-                renewedSessionId);
+                renewedIds);
         int step = reader.u8();
         if (LOGINS.contains(step)
                 || step == DedupCodec.ONCE

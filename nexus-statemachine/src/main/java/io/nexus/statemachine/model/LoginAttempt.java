@@ -1,5 +1,7 @@
 package io.nexus.statemachine.model;
 
+import java.util.List;
+
 /**
  * One Access-Request as a node handles it.
  *
@@ -10,7 +12,8 @@ package io.nexus.statemachine.model;
  * @param rejectsSecondLine the user name may have only one line
  * @param featureLevel the {@link SessionRuleLevel}, which selects the rules that compare lines
  * @param takesOver the login gets its static address from another line of the user name that has missed a report; needs feature level 3
- * @param renewedSessionId the session whose address a request without a session id names, as {@code SessionRenewals.idOf} gives it; otherwise empty. It needs feature level 5.
+ * @param renewedIds if a request without a session id names the address of a lease, the ids of that lease's sessions and logins, as
+ *     {@code SessionRenewals.idsOf} gives them; otherwise empty. They need feature level 5.
  */
 public record LoginAttempt(
         LeaseUsage.Binding binding,
@@ -22,7 +25,7 @@ public record LoginAttempt(
         boolean rejectsSecondLine,
         int featureLevel,
         boolean takesOver,
-        String renewedSessionId) {
+        List<String> renewedIds) {
     /** Creates a login that renews no session. */
     public LoginAttempt(
             LeaseUsage.Binding binding,
@@ -34,7 +37,17 @@ public record LoginAttempt(
             boolean rejectsSecondLine,
             int featureLevel,
             boolean takesOver) {
-        this(binding, bng, sessionId, login, attempt, leaseSeconds, rejectsSecondLine, featureLevel, takesOver, "");
+        this(
+                binding,
+                bng,
+                sessionId,
+                login,
+                attempt,
+                leaseSeconds,
+                rejectsSecondLine,
+                featureLevel,
+                takesOver,
+                List.of());
     }
 
     /** Creates a login without takeover. */
@@ -70,8 +83,12 @@ public record LoginAttempt(
             throw new IllegalArgumentException("A takeover needs feature level 3, and excludes the one-line policy");
         }
         TextLimit.require("session id", sessionId, AccountingSession.ID_BYTES_MAX);
-        TextLimit.require("renewed session id", renewedSessionId, AccountingSession.ID_BYTES_MAX);
-        if (!renewedSessionId.isEmpty() && (!sessionId.isEmpty() || featureLevel < FeatureLevel.LEVEL_4)) {
+        renewedIds = List.copyOf(renewedIds);
+        if (renewedIds.size() > 2 * LeaseUsage.SESSIONS_MAX) {
+            throw new IllegalArgumentException("A renewal has more ids than a lease can have: " + renewedIds.size());
+        }
+        renewedIds.forEach(id -> TextLimit.require("renewed id", id, AccountingSession.ID_BYTES_MAX));
+        if (!renewedIds.isEmpty() && (!sessionId.isEmpty() || featureLevel < FeatureLevel.LEVEL_4)) {
             throw new IllegalArgumentException(
                     "A renewal has no session id of its own, and needs the rules of feature level 4");
         }
@@ -81,7 +98,7 @@ public record LoginAttempt(
     }
 
     public boolean isRenewal() {
-        return !renewedSessionId.isEmpty();
+        return !renewedIds.isEmpty();
     }
 
     public AccessLine line() {

@@ -4,7 +4,7 @@ import io.nexus.crdt.Internal;
 
 /**
  * The {@link FeatureLevel} that a login or report carries, which selects its rules. A cluster at level 5 proposes the
- * logins and reports of level 4, because its only new rule is selected by {@link LoginAttempt#renewedSessionId}.
+ * logins and reports of level 4, because its only new rule is selected by {@link LoginAttempt#renewedIds}.
  */
 @Internal
 public final class SessionRuleLevel {

@@ -149,11 +149,11 @@ final class SessionCodecTest {
     void renewal_needsLevelFive() {
         Command step = new Command.Allocate(1, Identity.of("u"), new byte[0], null, null, 9);
         Command renewal = new SessionCommand.Login(
-                step, new LoginAttempt(BINDING, BNG, "", 5, 6, 9, true, FeatureLevel.LEVEL_4, false, "i"));
+                step, new LoginAttempt(BINDING, BNG, "", 5, 6, 9, true, FeatureLevel.LEVEL_4, false, List.of("i")));
 
         assertBytes(
                 renewal,
-                "ac" + BINDING_BYTES + BNG_BYTES + "00" + "0000000000000005" + "0000000000000006" + "0901" + "0169"
+                "ac" + BINDING_BYTES + BNG_BYTES + "00" + "0000000000000005" + "0000000000000006" + "0901" + "010169"
                         + HEX.formatHex(CommandCodec.encode(step)).substring(2));
         assertThat(renewal.requiredFeatureLevel()).isEqualTo(FeatureLevel.LEVEL_5);
     }

@@ -163,7 +163,7 @@ final class RadiusSession implements Cloneable {
                                         rejectsSecondLine,
                                         a.featureLevel(),
                                         a.takesOver(),
-                                        id)));
+                                        List.of(id))));
     }
 
     Command loginCommand(Command step) {

@@ -280,6 +280,9 @@ public final class ReportHandler {
                     input.timer.time(
                             result, reference == Reference.NAMED, tracker.requestedMillis(), spannedBits(lease)),
                     subscriber);
+            if (transaction.rules().tracksRenewals()) {
+                session = SessionRenewals.afterReport(result.previous(), session, input.timer.sentAtMillis());
+            }
             sessions.replace(result.session(), session);
             conflicts.check(lease, sessions, session, result.previous());
             extend(lease, sessions, binding, session.expiresAtMillis(), verifies);

@@ -9,6 +9,8 @@ import io.nexus.statemachine.model.AccountingSession.State;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.LoginAttempt;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -17,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * The rule {@link LineRule#SAME_ADDRESS}. A <em>renewal</em> is an Access-Request without a session id that names the address of a
  * running session of its user name. RouterOS' DHCP server sends one whenever its client renews the DHCP lease. Pure.
  *
- * <p>The node translates the address into the session's id, because the pool of the other address family does not know the
- * address. Each leader then checks that its own lease lists that session, and that the line does not differ.
+ * <p>The node translates the address into the ids of its lease's sessions, because the pool of the other address family
+ * does not know the address. Each leader then checks that its own lease lists one of them, and that the line does not differ.
  *
  * <p>A BNG may also name a line's previous address in a new login, as a hint (RFC 2865, section 5.8). If the previous session's
  * Stop has not arrived, that login looks like a renewal. A renewal is therefore {@linkplain #isUnconfirmed unconfirmed} until
@@ -26,6 +28,10 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public final class SessionRenewals {
+    /** Puts the session that has reported last after all other sessions and waiting logins. */
+    public static final Comparator<AccountingSession> RECENCY =
+            Comparator.comparing(AccountingSession::isReporting).thenComparingLong(AccountingSession::seenAtMillis);
+
     private SessionRenewals() {}
 
     /**
@@ -47,9 +53,15 @@ public final class SessionRenewals {
                                 && !entry.timing().hasTwin());
     }
 
-    /** Returns what identifies a renewable entry in all leases of its line: the session id, or else the login's number. */
-    public static String idOf(AccountingSession entry) {
-        return entry.isPending() ? "login " + Long.toHexString(entry.login()) : entry.id();
+    /**
+     * Returns what identifies a renewable entry in all leases of its line: the session id and the login's number. A report may have
+     * reached one lease and not another, and only the number then connects the session with its waiting login.
+     */
+    public static List<String> idsOf(AccountingSession entry) {
+        String login = "login " + Long.toHexString(entry.login());
+        return entry.isPending()
+                ? List.of(login)
+                : entry.login() == 0 ? List.of(entry.id()) : List.of(entry.id(), login);
     }
 
     /** Returns the live entry of the lease that the login renews, or null. */
@@ -60,8 +72,8 @@ public final class SessionRenewals {
         }
         List<AccountingSession> found = filter(
                 renewable(usage, login.bng(), login.line()),
-                entry -> idOf(entry).equals(login.renewedSessionId()) && liveness.isLive(entry));
-        return found.isEmpty() ? null : found.get(0);
+                entry -> liveness.isLive(entry) && !Collections.disjoint(idsOf(entry), login.renewedIds()));
+        return found.isEmpty() ? null : Collections.max(found, RECENCY);
     }
 
     /**
@@ -77,6 +89,18 @@ public final class SessionRenewals {
     /** True if the session has not reported since its latest renewal, which may thus have been the login of another session. */
     public static boolean isUnconfirmed(AccountingSession session) {
         return session.state() == State.OPEN && session.loginAtMillis() > session.seenAtMillis();
+    }
+
+    /**
+     * Returns the session after a Start or Interim-Update. A report that was sent before the renewal does not confirm it.
+     *
+     * @param previous the session's entry before the report; null if it had none
+     */
+    public static AccountingSession afterReport(
+            @Nullable AccountingSession previous, AccountingSession session, long sentAtMillis) {
+        return previous != null && isUnconfirmed(previous) && sentAtMillis < previous.loginAtMillis()
+                ? session.withTiming(session.timing().withLoginAt(session.seenAtMillis() + 1))
+                : session;
     }
 
     /**

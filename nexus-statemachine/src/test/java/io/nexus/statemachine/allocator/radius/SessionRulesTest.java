@@ -235,7 +235,7 @@ final class SessionRulesTest {
                         packet.containsKey("oneLine"),
                         number("level"),
                         packet.containsKey("takeover"),
-                        packet.getOrDefault("renews", "")));
+                        packet.containsKey("renews") ? List.of(packet.get("renews")) : List.of()));
     }
 
     private Command report(boolean isUpdate) {

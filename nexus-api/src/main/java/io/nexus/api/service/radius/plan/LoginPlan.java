@@ -101,7 +101,7 @@ public class LoginPlan {
         this.renewed = RenewedSession.find(request);
         this.login = login;
         this.binding = new Binding(identity.line(), sources.size(), hasIpv4, request.policy.leaseSecondsMin(), 0);
-        this.rejectsSecondLine = request.policy.rejectsSecondLine() && !mayBeRunning();
+        this.rejectsSecondLine = request.policy.rejectsSecondLine() && renewed == null && !mayBeRunning();
         this.rules = RulesByLevel.of(newAttempt(1, false), identity.attachment());
         this.isNameShared = subscriber.isCrowded() || any(sources, this::hasSeveralLines);
     }
@@ -387,7 +387,7 @@ public class LoginPlan {
 
     private long rank(AccountingSession session, List<AccountingSession> users) {
         long loginAt = session.loginAtMillis();
-        boolean isRenewed = renewed != null && session.id().equals(renewed.id()) && session.isAt(identity.bng());
+        boolean isRenewed = renewed != null && renewed.includes(session);
         if (loginAt == 0 || !(identity.isSession(session) || isRenewed)) {
             return session.seenAtMillis();
         }
@@ -483,7 +483,7 @@ public class LoginPlan {
                 rejectsSecondLine,
                 request.featureLevel,
                 takesOver,
-                renewed == null ? "" : renewed.id());
+                renewed == null ? List.of() : renewed.ids());
     }
 
     /** Tells why the login has passed over the name's leases in the group's other pools, which no leader may have seen. */

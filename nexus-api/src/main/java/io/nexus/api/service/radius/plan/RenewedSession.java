@@ -9,7 +9,7 @@ import io.nexus.statemachine.allocator.session.SessionRenewals;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
-import java.util.Comparator;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -18,27 +18,30 @@ import org.jspecify.annotations.Nullable;
  * The running session whose address an Access-Request names, as the local replica shows it; see {@link SessionRenewals}. Pure.
  *
  * @param unit the row of that address
+ * @param session the session that has reported last, or else the latest waiting login
+ * @param ids those of all sessions and waiting logins that the request may belong to
  */
-record RenewedSession(StoredUnit unit, AccountingSession session) {
-    private static final Comparator<AccountingSession> ORDER =
-            Comparator.comparing(AccountingSession::isReporting).thenComparingLong(AccountingSession::seenAtMillis);
-
-    /** Returns the session that has reported last, or else the latest waiting login, or null if the request renews none. */
+record RenewedSession(StoredUnit unit, AccountingSession session, List<String> ids) {
+    /** Returns null if the request renews no session. */
     static @Nullable RenewedSession find(LoginPlan.Request request) {
         List<Prefix> named = namedAddresses(request);
         PacketIdentity identity = request.identity();
-        RenewedSession latest = null;
         for (StoredUnit unit : request.subscriber().units()) {
             if (any(named, address -> unit.prefix().contains(address)) && LoginPlan.mayBeInUse(unit)) {
-                for (AccountingSession session : SessionRenewals.renewable(
-                        Objects.requireNonNull(unit.lastLease()).usage(), identity.bng(), identity.line())) {
-                    if (latest == null || ORDER.compare(session, latest.session) >= 0) {
-                        latest = new RenewedSession(unit, session);
-                    }
+                List<AccountingSession> entries = SessionRenewals.renewable(
+                        Objects.requireNonNull(unit.lastLease()).usage(), identity.bng(), identity.line());
+                if (!entries.isEmpty()) {
+                    return new RenewedSession(
+                            unit,
+                            Collections.max(entries, SessionRenewals.RECENCY),
+                            entries.stream()
+                                    .flatMap(entry -> SessionRenewals.idsOf(entry).stream())
+                                    .distinct()
+                                    .toList());
                 }
             }
         }
-        return latest;
+        return null;
     }
 
     /** Returns the login's pools that contain a named address. A replica that lags may lack the session's Start or its Stop. */
@@ -66,8 +69,9 @@ record RenewedSession(StoredUnit unit, AccountingSession session) {
         return pool != null && any(addresses, address -> pool.spec().cidr().contains(address));
     }
 
-    String id() {
-        return SessionRenewals.idOf(session);
+    /** True if the entry, which may be one of another lease, is among those that the request may belong to. */
+    boolean includes(AccountingSession entry) {
+        return entry.isAt(session.bng()) && !Collections.disjoint(SessionRenewals.idsOf(entry), ids);
     }
 
     /** False if the session has not reported or its lease has ended, so that the request leaves a waiting login. */
