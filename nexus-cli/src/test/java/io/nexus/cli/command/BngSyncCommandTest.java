@@ -249,8 +249,9 @@ final class BngSyncCommandTest {
 
     @Test
     void damagedListing_isRefusedWithItsLine_andStillProtects() throws Exception {
+        nexus.ok("pool create pd --cidr 2001:db8::/48 --prefix-length 56 --ttl 3600");
         for (int number = 98; number <= 100; number++) {
-            connect(number, false);
+            connect(number, number == 98);
         }
         String rows = "eve     10.0.0.50\nuser98  10.0.0.98\nuser99  10.0.0.99\n";
 
@@ -258,6 +259,13 @@ final class BngSyncCommandTest {
                 .contains("Line 4 of the listing has a wrapped");
         assertThat(sync(ExitCode.REFUSED, COMPLETE, "echo", rows + "action timed out"))
                 .contains("Line 4 of the listing looks like an error");
+        assertThat(sync(
+                        ExitCode.VIOLATED,
+                        "bng-1",
+                        "echo",
+                        "user98  vlan 101  up\nuser98  10.0.0.98 up\nuser99  10.0.0.99 up\nuser100 10.0.0.100 u"))
+                .as("the holder of an unlisted prefix has a row without an address")
+                .doesNotContain("wrapped");
         nexus.ok("lookup user100");
         assertThat(nexus.ok("explain 10.0.0.50")).contains("in the session listing of bng-1");
     }
@@ -301,6 +309,10 @@ final class BngSyncCommandTest {
         connect(2, true);
         assertThat(sync(ExitCode.REFUSED, table, "true")).contains("no address");
         assertThat(sync(ExitCode.OK, table, "echo", "10.0.0.2")).contains("1 agreed, 1 not_covered");
+        sync(ExitCode.OK, table, "echo", "10.0.0.2 10.0.0.10 10.0.0.11 10.0.0.12 10.0.0.13 10.0.0.14");
+        assertThat(sync(ExitCode.OK, table, "echo", "10.0.0.2 10.0.0.10"))
+                .as("a crash has ended sessions that never reported")
+                .contains("4 only_nexus");
         nexus.ok("release user2 --pool homes");
         assertThat(nexus.run(ExitCode.REFUSED, "allocate eve --pool homes --ip 10.0.0.2"))
                 .contains("two session tables of BNG bng-1");

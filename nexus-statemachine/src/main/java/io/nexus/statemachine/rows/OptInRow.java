@@ -12,7 +12,7 @@ import io.nexus.statemachine.model.ListingMark;
  * Value of an OPT_IN row: a RADIUS BNG that sends its session table to a pool at regular intervals. Needs feature level 5.
  *
  * <pre>
- * | version | label | BNG | period | uses the pool: u8 | since | heard | last begun | earlier begun | skipped |
+ * | version | label | BNG | period | uses the pool: u8 | since | heard | last begun | earlier begun | skipped | skipped at |
  * Numbers are vints, and times are in milliseconds.
  * </pre>
  *
@@ -23,6 +23,7 @@ import io.nexus.statemachine.model.ListingMark;
  * @param lastBegunMillis when the last table was begun; 0 if there is none
  * @param earlierBegunMillis when the table before the last was begun; 0 if there is none
  * @param skipped the number of listings since the last table that said nothing about the pool
+ * @param skippedAtMillis when the last of those was applied; 0 if there is none
  */
 @Internal
 public record OptInRow(
@@ -34,7 +35,8 @@ public record OptInRow(
         long heardMillis,
         long lastBegunMillis,
         long earlierBegunMillis,
-        int skipped) {
+        int skipped,
+        long skippedAtMillis) {
     /** A BNG is overdue when it has missed this many tables. */
     public static final int MISSED_TABLES_MAX = 3;
 
@@ -45,12 +47,21 @@ public record OptInRow(
 
     /** Returns the row of a BNG that has not sent a table yet. */
     public static OptInRow of(String label, Bng bng, long periodMillis, long nowMillis) {
-        return new OptInRow(label, bng, periodMillis, false, nowMillis, nowMillis, 0, 0, 0);
+        return new OptInRow(label, bng, periodMillis, false, nowMillis, nowMillis, 0, 0, 0, 0);
     }
 
     public OptInRow usingPool() {
         return new OptInRow(
-                label, bng, periodMillis, true, sinceMillis, heardMillis, lastBegunMillis, earlierBegunMillis, skipped);
+                label,
+                bng,
+                periodMillis,
+                true,
+                sinceMillis,
+                heardMillis,
+                lastBegunMillis,
+                earlierBegunMillis,
+                skipped,
+                skippedAtMillis);
     }
 
     public OptInRow withSettings(Bng nextBng, long nextPeriodMillis) {
@@ -63,15 +74,16 @@ public record OptInRow(
                 heardMillis,
                 lastBegunMillis,
                 earlierBegunMillis,
-                skipped);
+                skipped,
+                skippedAtMillis);
     }
 
     public OptInRow afterTable(long begunMillis, long nowMillis) {
         return new OptInRow(
-                label, bng, periodMillis, usesPool, sinceMillis, nowMillis, begunMillis, lastBegunMillis, 0);
+                label, bng, periodMillis, usesPool, sinceMillis, nowMillis, begunMillis, lastBegunMillis, 0, 0);
     }
 
-    public OptInRow afterSkip() {
+    public OptInRow afterSkip(long nowMillis) {
         return new OptInRow(
                 label,
                 bng,
@@ -81,7 +93,8 @@ public record OptInRow(
                 heardMillis,
                 lastBegunMillis,
                 earlierBegunMillis,
-                skipped + 1);
+                skipped + 1,
+                nowMillis);
     }
 
     /**
@@ -115,7 +128,11 @@ public record OptInRow(
         ByteWriter out = new ByteWriter().u8(VERSION).string(label);
         LeaseUsageCodec.writeBng(out, bng);
         out.vint(periodMillis).bool(usesPool).vint(sinceMillis).vint(heardMillis);
-        return out.vint(lastBegunMillis).vint(earlierBegunMillis).vint(skipped).toByteArray();
+        return out.vint(lastBegunMillis)
+                .vint(earlierBegunMillis)
+                .vint(skipped)
+                .vint(skippedAtMillis)
+                .toByteArray();
     }
 
     /** Throws {@link io.nexus.statemachine.codec.MalformedBytes} or IllegalArgumentException if the value is invalid. */
@@ -133,7 +150,8 @@ public record OptInRow(
                 in.vint(),
                 in.vint(),
                 in.vint(),
-                in.vint(Integer.MAX_VALUE));
+                in.vint(Integer.MAX_VALUE),
+                in.vint());
         in.end();
         return row;
     }

@@ -194,6 +194,9 @@ class ReuseRuleTest extends RadiusHttpTestBase {
 
         assertThat(bob.access(ID, "redial").text("reason")).isEqualTo("POOL_EXHAUSTED");
         assertThat(http.allocate("bob", "v4").text("reason")).isEqualTo("ADDRESS_QUARANTINED");
+        assertThat(bob.access().text("reason"))
+                .as("a restarted BNG may reuse the replayed session id")
+                .isEqualTo("POOL_EXHAUSTED");
         http.delete("/api/v1/allocations/bob?pool_id=v4");
         assertThat(bob.access(ID, "again").text("reason")).isEqualTo("POOL_EXHAUSTED");
     }
@@ -233,15 +236,60 @@ class ReuseRuleTest extends RadiusHttpTestBase {
         query = "pool_id=pd";
         table("bng-1");
         RadiusLine cid = line("cid", 8).query(query).up().stop();
-        assertThat(fill()).hasSize(1);
+        RadiusLine dan = line("dan", 7).query(query).up();
         for (int listing = 0; listing < 3; listing++) {
             assertThat(fill()).isEmpty();
-            http.cluster.passSeconds(300);
+            pass(1, 300, dan);
+            http.cluster.passSeconds(1);
             step(begin("bng-1"), "SKIP_TABLE");
             step(begin("bng-1"), "SKIP_TABLE"); // a second timer
         }
 
         assertThat(fill()).containsExactly(cid.prefix());
+    }
+
+    @Test
+    void lostStopOfThePoolsLastSession_optsNoBngOut() {
+        for (int listing = 0; listing < 5; listing++) {
+            http.cluster.passSeconds(300);
+            step(begin("bng-1"), "SKIP_TABLE");
+        }
+        ann.stop();
+
+        assertThat(fill()).isEmpty();
+    }
+
+    @Test
+    void redialInAPoolWithBlocks_takesNoFurtherAddress() {
+        pool = "blocks";
+        http.pool(pool, "10.1.0.0/27", "\"ttl\":3600,\"hold_seconds\":0,\"block_length\":29");
+        table("bng-1");
+        RadiusLine cid = line("cid", 8).query("pool_id=blocks").up().stop();
+        String address = cid.ip();
+
+        assertThat(cid.with(ID, "redial").up().ip()).isEqualTo(address);
+    }
+
+    @Test
+    void tableThatShowsTheEndedSessionByItsMacAddress_leavesTheAddressToItsSubscriber() {
+        String address = ann.ip();
+        ListingRequest begun = begin("bng-1");
+        http.cluster.passSeconds(1);
+        ann.stop();
+        step(begun, "PROTECT", address + " 02:aa:00:00:00:01");
+
+        assertThat(ann.with(ID, "redial").up().ip()).isEqualTo(address);
+    }
+
+    @Test
+    void runningSessionOfAnotherAllocator_keepsItsAddress() {
+        pool = "shared";
+        http.pool(pool, "10.1.0.0/28", "\"ttl\":3600,\"shared_range\":\"10.1.0.8/29\"");
+        table("bng-1");
+        line("cid", 8).with("Framed-IP-Address", "10.1.0.9").report("Start").report("Stop");
+        RadiusLine bob = line("bob", 9).query("pool_id=shared").report("Start", "Framed-IP-Address", "10.1.0.9");
+
+        assertThat(bob.login().ip()).isEqualTo("10.1.0.9");
     }
 
     @ParameterizedTest

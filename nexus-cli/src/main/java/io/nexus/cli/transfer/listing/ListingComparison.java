@@ -12,7 +12,6 @@ import io.nexus.statemachine.command.ListingStep.Verdict;
 import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.RadiusAttribute;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -100,7 +99,7 @@ public final class ListingComparison {
         Map<PoolListing, List<ListingFinding>> missing = new HashMap<>();
         pools.forEach(pool -> missing.put(pool, compare(pool, listing)));
         isEmpty = kinds.isEmpty();
-        findDamagedRows(listing, missing.values());
+        findDamagedRows(listing, missing);
         rows.keySet().removeIf(pool -> !selected.contains(pool.pool.id()));
         rows.forEach((pool, ofPool) -> {
             if (!coversAllSelected
@@ -116,11 +115,18 @@ public final class ListingComparison {
                         ofPool.add(new ListingRow(pool.pool.id(), judgeMissing(pool, finding), "", finding, false))));
     }
 
-    private void findDamagedRows(SessionListing listing, Collection<List<ListingFinding>> missing) {
+    /** A row may lack its address for a good reason: the session is new, or the listing has the holder's other address or other kinds. */
+    private void findDamagedRows(SessionListing listing, Map<PoolListing, List<ListingFinding>> missing) {
+        Set<String> listedHolders = rows().stream()
+                .filter(row -> row.result() == Result.AGREED)
+                .map(row -> row.finding().getSubscriberId())
+                .collect(Collectors.toSet());
         NavigableMap<String, String> holders = new TreeMap<>();
-        missing.stream()
-                .flatMap(List::stream)
-                .forEach(finding -> holders.put(finding.getIp(), finding.getSubscriberId()));
+        missing.forEach((pool, findings) -> findings.stream()
+                .filter(finding -> (isEmpty || kinds.contains(pool.kind())) && !is(finding, Verdict.RECENT))
+                .forEach(finding -> holders.put(
+                        finding.getIp(),
+                        listedHolders.contains(finding.getSubscriberId()) ? "" : finding.getSubscriberId())));
         NavigableSet<String> shown = new TreeSet<>();
         Set<String> expected = new HashSet<>();
         for (ListingRow row : rows()) {
@@ -252,8 +258,9 @@ public final class ListingComparison {
         if (isEmpty && (!isEmptyTable() || lacksReportingSession(rows()))) {
             doubts.add("The listing has no address of the pools.");
         }
-        // A pool that has lost writes waits for two tables. Its old leases must not make it refuse them for good.
-        boolean trustsLeases = periodSeconds == 0 || learningPools.isEmpty();
+        // After a restore or a crash, silent leases could have an opted-in BNG's tables refused for good. Its second
+        // table makes up for a cut.
+        boolean trustsLeases = periodSeconds == 0;
         doubts.addAll(doubtsOfText);
         if (since > 0) {
             doubts.add("The listing lacks " + Plurals.count(since, "session") + " that reported afterwards.");

@@ -255,6 +255,7 @@ public final class LoginHandler {
                     pool.plan().prefix(lease.unit()),
                     isFixed,
                     isContested,
+                    transaction.waits().namesOtherThanHolder(lease),
                     transaction.guard().liveness(pool)));
         }
         return leases;

@@ -179,6 +179,9 @@ public final class ReportHandler {
                 || (reference == Reference.TAGGED && forgotten.isOnlyShownByClass(unitState));
         int earlierMatches = matches.size();
         apply(commandId, unitState, reference, isNamed);
+        if (isNamed && pool.waits().contains(unitState.unit()) && mayComeFromOtherAllocator(unitState)) {
+            transaction.waits().forget(transaction.unit(pool, unitState.unit()));
+        }
         // After a takeover, the lease's entries may name the other line, so a report without the address counts too.
         boolean isOfSharedLease = matches.size() > earlierMatches
                 && reference != Reference.REPLACED
@@ -200,6 +203,13 @@ public final class ReportHandler {
         } else {
             recorder.record(after.row().holder());
         }
+    }
+
+    /** The old allocator of a shadow trial or a shared range reuses addresses without waiting, and its sessions must keep them. */
+    private boolean mayComeFromOtherAllocator(UnitState unit) {
+        ReportTiming timing = report.timing();
+        return (timing != null && timing.isCopy())
+                || pool.entry().spec().isShared(pool.plan().prefix(unit.unit()));
     }
 
     private void apply(long commandId, UnitState unitState, Reference reference, boolean isNamed) {

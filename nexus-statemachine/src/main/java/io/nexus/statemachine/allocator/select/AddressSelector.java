@@ -301,15 +301,18 @@ public final class AddressSelector {
                 && hold.freeAtMillis() <= pool.lostWrites().endedMillis()) {
             previous = null; // the hold ran out in the lost period
         }
-        Selected inBlock = blockSelector.select(pool, request, previous);
+        // The subscriber takes its own waiting address, or each redial would make a further one wait.
+        long waiting = transaction.waits().freeFor(pool, request.holder.subscriber());
+        boolean waitsInBlock =
+                previous == null && waiting != UnitBitmap.NONE && pool.blocks().isBoundTo(waiting, request.gateway);
+        Selected inBlock = waitsInBlock ? null : blockSelector.select(pool, request, previous);
         if (inBlock != null && !pool.awaitedTables().covers(inBlock.unit)) {
             return inBlock;
         }
         if (previous != null) {
             return new Selected(Prospect.RETURNED, previous.unit());
         }
-        long waiting = transaction.waits().freeFor(pool, request.holder.subscriber());
-        if (waiting != UnitBitmap.NONE) { // or each redial would make a further address wait
+        if (waiting != UnitBitmap.NONE) {
             return new Selected(Prospect.RETURNED, waiting);
         }
         long next = pool.nextFree(request.seed);

@@ -49,9 +49,15 @@ public class LoginRules {
      *
      * @param isFixed the address is permanent or reserved, so another cannot replace it
      * @param isContested another allocator hands the address out, or lost writes are known to have given it to another holder
+     * @param isOfOtherUser Nexus last granted the address to another subscriber, so only a report, which may be a replay, speaks for this one
      */
     public record Lease(
-            AllocationRow row, Prefix address, boolean isFixed, boolean isContested, SessionLiveness liveness) {}
+            AllocationRow row,
+            Prefix address,
+            boolean isFixed,
+            boolean isContested,
+            boolean isOfOtherUser,
+            SessionLiveness liveness) {}
 
     /**
      * A lease, compared with the login.
@@ -144,7 +150,7 @@ public class LoginRules {
 
     /** Only a running session keeps a contested address. Another allocator, for example, frees it when the session ends. */
     private boolean isLostAtRedial(Lease lease, LineRule rule) {
-        return lease.isContested && !lease.isFixed && !reauthenticates(lease.row, rule);
+        return !lease.isFixed && (lease.isOfOtherUser || (lease.isContested && !reauthenticates(lease.row, rule)));
     }
 
     /** True if a login for any address must get another one. A running session has the address already, so a change would only end it. */

@@ -50,6 +50,11 @@ public final class ReuseWaits {
         return user != null && (user.equals(UNKNOWN) || !ReportMatcher.areRelated(subscriber, user));
     }
 
+    /** True if the lease's wait names a known subscriber other than its holder. Even a re-authentication must then get another address. */
+    public boolean namesOtherThanHolder(UnitState lease) {
+        return keepsOut(lease, lease.row().holder().subscriber()) && !UNKNOWN.equals(possibleUser(lease));
+    }
+
     /** Returns whom the unit's wait names, or would name if its lease ended now. No BNG uses an address that was only offered. */
     private static @Nullable String possibleUser(UnitState unit) {
         ReuseWaitRow wait = unit.pool().waits().get(unit.unit());
@@ -113,7 +118,11 @@ public final class ReuseWaits {
         boolean isAnonymous = name.isEmpty() && transaction.tables().areAwaitedAfterLoss(pool);
         boolean fitsWait = wait != null && !isAnonymous && ReportMatcher.areRelated(wait.subscriber(), name);
         if (!unit.isAllocated()) { // rule 5
-            begin(unit, wait == null ? name : fitsWait ? wait.subscriber() : UNKNOWN);
+            // A table that is older than the end shows the ended session, perhaps by its MAC address.
+            boolean showsEndedLease = wait != null
+                    && begunMillis <= wait.sinceMillis()
+                    && !transaction.tables().areAwaitedAfterLoss(pool);
+            begin(unit, wait == null ? name : fitsWait || showsEndedLease ? wait.subscriber() : UNKNOWN);
         } else if (mayBeOfHolder && !isAnonymous) {
             boolean isShownByLease = wait != null
                     && wait.sinceMillis() < begunMillis
@@ -130,9 +139,9 @@ public final class ReuseWaits {
         }
     }
 
-    /** Removes the wait of a lease whose holder is known to be the only possible user. */
+    /** Removes the wait of a lease, which now stands for its holder. */
     public void forget(UnitState lease) {
-        if (lease.pool().waits().contains(lease.unit())) {
+        if (lease.isAllocated() && lease.pool().waits().contains(lease.unit())) {
             put(lease.pool(), lease.unit(), null);
         }
     }

@@ -10,6 +10,7 @@ import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.OptInRow;
 import io.nexus.statemachine.rows.RowKeys;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
 /**
@@ -94,16 +95,23 @@ public record SessionTables(BatchTransaction transaction, RowOverlay rows) {
     }
 
     /**
-     * Notes a listing that has no address of the pool, although the BNG reports sessions there. One may be cut short. Several in a
-     * row show that the BNG's command does not list this kind of address, so the pool stops waiting for tables that will never come.
+     * Notes a listing that has no address of the pool, although a session of the BNG there seems to be on time. That session may have
+     * lost its Stop, so only a report since the previous listing speaks against this one. Three such listings in a row show that the
+     * BNG's command does not list this kind of address. The pool then stops waiting for tables that will never come.
+     *
+     * @param hasReportedSince tests whether a session of the BNG in the pool has reported after a time
      */
-    public void skip(PoolState pool, String label, long begunMillis) {
+    public void skip(PoolState pool, String label, long begunMillis, LongPredicate hasReportedSince) {
         OptInRow row = pool.optedIn().get(label);
-        if (row == null || begunMillis <= afterSteps(row.heardMillis()) + row.skipped() * row.periodMillis()) {
-            return; // at most one counts for each period, however many timers run
+        if (row == null || begunMillis <= afterSteps(row.skippedAtMillis()) + row.periodMillis() / 2) {
+            return; // a retry, or a second timer
         }
-        if (row.skipped() + 1 < OptInRow.MISSED_TABLES_MAX) {
-            put(pool, row.afterSkip());
+        if (!hasReportedSince.test(Math.max(row.heardMillis(), row.skippedAtMillis()))) {
+            if (row.skipped() == 0) {
+                count(pool, label, begunMillis);
+            }
+        } else if (row.skipped() + 1 < OptInRow.MISSED_TABLES_MAX) {
+            put(pool, row.afterSkip(transaction.clockMillis()));
         } else {
             optOut(pool, row::equals);
         }

@@ -162,7 +162,7 @@ final class ListedAddress {
                 : any(own, session -> session.isUser() && !ListingMark.isMark(session));
         return isAtBng
                 && (ReportMatcher.areRelated(row.holder().subscriber(), name)
-                        || name.equalsIgnoreCase(HexFormat.ofDelimiter(":").formatHex(row.mac()))
+                        || isMac(name, row.mac())
                         || any(
                                 own,
                                 session -> session.isUser()
@@ -190,7 +190,12 @@ final class ListedAddress {
         return entry != null
                 && entry.reason() == EndReason.RELEASED
                 && isBng(entry.attachment().gateway())
-                && ReportMatcher.areRelated(entry.holder().subscriber(), name);
+                && (ReportMatcher.areRelated(entry.holder().subscriber(), name)
+                        || (transaction.rules().qualifiesAgreedAddresses() && isMac(name, entry.mac())));
+    }
+
+    private static boolean isMac(String name, byte[] mac) {
+        return name.equalsIgnoreCase(HexFormat.ofDelimiter(":").formatHex(mac));
     }
 
     private boolean isOnTime(AccountingSession session) {
@@ -257,6 +262,10 @@ final class ListedAddress {
     }
 
     /* --------------- an address that the listing lacks --------------- */
+
+    boolean hasReportedSince(long millis) {
+        return any(own, session -> session.isReporting() && session.seenAtMillis() >= millis);
+    }
 
     boolean mayBeUsedByBng() {
         if (lease == null) {

@@ -68,7 +68,7 @@ record ListingHandler(SyncHandler.Context context, LearningHandler learning, Poo
             }
             case STOP_AWAITING -> learning.onListing(pool, bng -> ListingMark.isCalled(bng, step.label()));
             case COUNT_TABLE -> tables.count(pool, step.label(), begunMillis);
-            case SKIP_TABLE -> tables.skip(pool, step.label(), begunMillis);
+            case SKIP_TABLE -> tables.skip(pool, step.label(), begunMillis, this::hasReportedSince);
             default -> {
                 return applyToEntries();
             }
@@ -80,6 +80,13 @@ record ListingHandler(SyncHandler.Context context, LearningHandler learning, Poo
     private boolean isAwaited() {
         return step.action() == Action.STOP_AWAITING
                 && any(pool.lostWrites().row().bngs(), each -> ListingMark.isCalled(each.bng(), step.label()));
+    }
+
+    private boolean hasReportedSince(long millis) {
+        return pool.bngs().all().stream()
+                .filter(bng -> ListingMark.isCalled(bng, step.label()))
+                .flatMap(bng -> pool.bngs().unitsFrom(bng, 0, SCANNED_MAX).stream())
+                .anyMatch(unit -> address(unit).hasReportedSince(millis));
     }
 
     private Outcome applyToEntries() {
