@@ -165,7 +165,7 @@ class ReuseRuleTest extends RadiusHttpTestBase {
                 .up()
                 .stop();
         twoTables("bng-1");
-        assertThat(line("bob", 9).access().body()).contains("bng-2");
+        assertThat(fill()).isEmpty();
 
         twoTables("bng-2");
         assertThat(fill()).containsExactly(ann.ip());

@@ -12,7 +12,6 @@ import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.SplitMarks;
 import io.nexus.statemachine.rows.AllocationRow;
-import io.nexus.statemachine.rows.OptInRow;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -129,11 +128,11 @@ public final class Rejections {
         if (pool.countWaiting() > 0) {
             return Rejected.because(
                     Reason.POOL_EXHAUSTED,
-                    "Pool %s is exhausted: %d allocated, and %d wait until %s that they are unused.",
+                    "Pool %s is exhausted: %d allocated, and %d wait until two session tables show that they are unused. `nexus pool show %s` names the BNG.",
                     poolId,
                     pool.allocated(),
                     pool.countWaiting(),
-                    tablesShow(pool));
+                    pool.entry().spec().id());
         }
         if (pool.holds().suspectCount() > 0) {
             return Rejected.because(
@@ -296,24 +295,19 @@ public final class Rejections {
     public static Rejected awaitsProof(PoolState pool, long unit) {
         return Rejected.because(
                 Reason.ADDRESS_QUARANTINED,
-                "%s goes to no other subscriber until %s that it is unused.",
+                "%s goes to no other subscriber until two session tables show that it is unused. `nexus pool show %s` names the BNG.",
                 pool.plan().prefix(unit),
-                tablesShow(pool));
+                pool.entry().spec().id());
     }
 
     /** Refuses to give waiting units up, for the same reason as {@link #suspectsRemain}. */
     public static Rejected waitsRemain(PoolState pool, long count) {
         return Rejected.because(
                 Reason.POOL_IN_USE,
-                "%d of the addresses of pool %s wait until %s that they are unused. Try again after the next tables.",
+                "%d of the addresses of pool %s wait until two session tables show that they are unused. `nexus pool show %s` names the BNG.",
                 count,
                 pool.entry().spec().id(),
-                tablesShow(pool));
-    }
-
-    private static String tablesShow(PoolState pool) {
-        OptInRow slowest = pool.optedIn().slowest();
-        return "two session tables" + (slowest == null ? "" : " of BNG " + slowest.label()) + " show";
+                pool.entry().spec().id());
     }
 
     public static Rejected learning(PoolState pool) {
