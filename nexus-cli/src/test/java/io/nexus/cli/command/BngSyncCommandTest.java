@@ -315,7 +315,7 @@ final class BngSyncCommandTest {
                 .contains("4 only_nexus");
         nexus.ok("release user2 --pool homes");
         assertThat(nexus.run(ExitCode.REFUSED, "allocate eve --pool homes --ip 10.0.0.2"))
-                .contains("two session tables of BNG bng-1");
+                .contains("until two session tables");
         nexus.ok("verify");
 
         nexus.ok("backup", dir.resolve("backup"));
