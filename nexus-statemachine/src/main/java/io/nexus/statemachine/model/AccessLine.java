@@ -58,12 +58,16 @@ public record AccessLine(
         return new AccessLine(mac, agentCircuit, other.agentRemote, caller, portId, nasPort, imsi, bearer, endpoint);
     }
 
-    /** True if any component, even NAS-Port, is known on both lines and differs. */
+    /** True if any component, even NAS-Port, is known on both lines and differs. A Calling-Station-Id may be either of two components. */
     @Internal
     public boolean differsInAnyComponent(AccessLine other) {
         long[] own = components();
         long[] others = other.components();
-        return IntStream.range(0, own.length).anyMatch(i -> differ(own[i], others[i]));
+        boolean hasOtherStationId = (mac | caller) != 0
+                && (other.mac | other.caller) != 0
+                && !agree(mac, other.mac)
+                && !agree(caller, other.caller);
+        return hasOtherStationId || IntStream.range(0, own.length).anyMatch(i -> differ(own[i], others[i]));
     }
 
     public boolean hasSameDevice(AccessLine other) {
