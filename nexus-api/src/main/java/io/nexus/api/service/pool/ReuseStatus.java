@@ -31,7 +31,7 @@ final class ReuseStatus {
         PARTIAL("An address is reused only after two session tables lack it, but a duplicate is still possible."),
         TABLES(
                 "An address is reused only after two session tables lack it, so lost or false accounting cannot give it to"
-                        + " two user names.");
+                        + " two user names, provided that only the opted-in BNGs use the pool.");
 
         private final String summary;
 
@@ -99,6 +99,9 @@ final class ReuseStatus {
         if (mayLackSessions(status, users)) {
             obstacles.add(
                     "The pool may have lost writes, and has not yet learned from the tables which addresses are in use.");
+        }
+        if (radius.stream().anyMatch(row -> row.paths().isCopied())) {
+            obstacles.add("The pool gets copied accounting, so another allocator may still hand out its addresses.");
         }
         if (status.pool().spec().options().sharedRange() != null) {
             obstacles.add("Another allocator hands out "

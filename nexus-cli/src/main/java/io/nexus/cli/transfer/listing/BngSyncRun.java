@@ -132,7 +132,7 @@ public final class BngSyncRun {
                     : new CommandException(
                             ExitCode.USAGE,
                             "The pools are in the address spaces " + String.join(", ", spaces)
-                                    + ". List the sessions of one, and name it with --space.");
+                                    + ". List the sessions of one, and name it with --space, or with the key space in the timer's file.");
         }
         return pools.stream().filter(pool -> spaces.contains(pool.space())).toList();
     }
@@ -155,7 +155,9 @@ public final class BngSyncRun {
         String problem = "No RADIUS BNG with the name or address " + TerminalText.quote(options.bng())
                 + " has a session; see `nexus bng list`.";
         if (options.applies()) {
-            throw new CommandException(ExitCode.NOT_FOUND, problem + " If the name is right, add --force.");
+            throw new CommandException(
+                    ExitCode.NOT_FOUND,
+                    problem + " If the name is right, run `nexus bng sync --apply` once with --force.");
         }
         warnings.accept(problem);
     }

@@ -65,7 +65,8 @@ public final class ListingCommand {
             throw failed(
                     "failed: " + Objects.requireNonNullElse(e.getCause(), e).getMessage());
         } catch (TimeoutException e) {
-            throw failed("did not end within " + timeoutSeconds + " s. Turn the BNG's pager off, or raise "
+            throw failed("did not end within " + timeoutSeconds + " s" + errors.inParentheses()
+                    + ". Check that the BNG is reachable, turn its pager off, or raise "
                     + (isUnattended ? "command_timeout or the period" : "--command-timeout"));
         } finally {
             process.descendants().forEach(ProcessHandle::destroyForcibly);

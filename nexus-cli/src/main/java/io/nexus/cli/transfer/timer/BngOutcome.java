@@ -24,6 +24,9 @@ public record BngOutcome(ExitCode code, String line) {
                     "The listing looks cut short, so no session was ended. " + String.join(" ", result.doubts()));
         }
         String details = result.summary() + "."
+                + (result.rows().isEmpty()
+                        ? " Neither the listing nor Nexus has a session of this BNG. If it is not idle, check its name and command."
+                        : "")
                 + (result.omittedPools().isEmpty()
                         ? ""
                         : " The listing has no address of " + String.join(", ", result.omittedPools())
@@ -38,7 +41,7 @@ public record BngOutcome(ExitCode code, String line) {
                 bng,
                 ExitCode.UNAVAILABLE,
                 "The run reached its time limit of " + DurationText.describe(limit.toSeconds())
-                        + " before the cluster had applied the listing.");
+                        + " before the listing was read and applied.");
     }
 
     static BngOutcome failed(Bng bng, Throwable failure) {

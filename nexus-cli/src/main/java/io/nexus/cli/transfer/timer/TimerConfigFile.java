@@ -10,6 +10,7 @@ import io.nexus.statemachine.command.ListingStep;
 import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.Parsed;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -50,7 +51,10 @@ public final class TimerConfigFile {
         try {
             text = ConfigText.read(file);
         } catch (IOException e) {
-            throw new CommandException(ExitCode.USAGE, file + ": cannot be read: " + e, e);
+            throw new CommandException(
+                    ExitCode.USAGE,
+                    file + (e instanceof NoSuchFileException ? ": does not exist" : ": cannot be read: " + e),
+                    e);
         }
         if (!text.isOk()) {
             throw new CommandException(ExitCode.USAGE, file + ": " + text.problem());
