@@ -135,13 +135,13 @@ public final class AddressSelector {
     }
 
     /**
-     * True if another subscriber may be using the selected unit. A holder keeps its lease, unless only a report has created it. For a
-     * login, the LoginHandler has checked that lease, and has asked for another address if necessary.
+     * True if another subscriber may be using the selected unit. A holder keeps its lease, unless only a report has created it. A login
+     * for any address has evaded such a lease already, so only one for a static address is refused here.
      */
     private boolean awaitsProof(UnitState unit, Request request, Prospect prospect) {
         String subscriber = request.holder.subscriber();
         if (prospect == Prospect.HELD_ALREADY) {
-            return !suspects.isForLogin()
+            return (!suspects.isForLogin() || transaction.waits().namesOtherThanHolder(unit))
                     && unit.row().usage().binding() != null
                     && unit.row().type() != AllocType.PERMANENT
                     && transaction.waits().keepsOutOfStatic(unit, subscriber);

@@ -50,9 +50,14 @@ public final class ReuseWaits {
         return user != null && (user.equals(UNKNOWN) || !ReportMatcher.areRelated(subscriber, user));
     }
 
-    /** True if the lease's wait names a known subscriber other than its holder. Even a re-authentication must then get another address. */
+    /**
+     * True if only reports, which may be replays, say that the lease's holder has the address. That is so if the wait names another
+     * subscriber, or if it names nobody and the lease has no record of a login. Even a re-authentication must then not get the address.
+     */
     public boolean namesOtherThanHolder(UnitState lease) {
-        return keepsOut(lease, lease.row().holder().subscriber()) && !UNKNOWN.equals(possibleUser(lease));
+        return keepsOut(lease, lease.row().holder().subscriber())
+                && (!UNKNOWN.equals(possibleUser(lease))
+                        || lease.row().usage().sessions().stream().allMatch(session -> session.loginAtMillis() == 0));
     }
 
     /** Returns whom the unit's wait names, or would name if its lease ended now. No BNG uses an address that was only offered. */
