@@ -72,6 +72,8 @@ enum Exemption {
 
     /** A BNG of the pool has not yet sent two tables that were begun two minutes after its opt-in, so the pool has no promise. */
     BEFORE_TWO_TABLES(Category.SAFETY),
+    /** Before the pool had the promise, it leased an address in use to another subscriber. Tables without user names agree with that lease. */
+    LEASED_BEFORE_TWO_TABLES(Category.SAFETY),
     /** The reuse rule tells subscribers apart by their user names, so it does not protect two lines of one name from each other. */
     SHARED_USER_NAME(Category.SAFETY, Population.AMBIGUOUS),
     /** Leases whose end Nexus cannot prove fill the pools, for up to {@code leases.silent_bng_max}. */
