@@ -38,7 +38,7 @@ final class FalseAccounting {
         this.cluster = cluster;
         this.server = server;
         this.tables = tables;
-        earlyStopRate = random.oneOf(List.of(0.0, 0.1, 0.4));
+        earlyStopRate = random.oneOf(List.of(0.0, 0.2, 0.6));
         cluster.listenToRows((address, row) ->
                 holders.compute(address, (key, before) -> row instanceof AllocationRow ? row.holder() : null));
     }
@@ -54,7 +54,10 @@ final class FalseAccounting {
             latestReports.put(packet.line(), packet);
             // The BNG may not list the session yet, so only the time since the end protects its address.
             if (packet.isStart() && random.chance(earlyStopRate)) {
-                loop.after(random.between(1, 10_000), null, () -> sendStop(packet));
+                loop.after(random.between(1, 10_000), null, () -> {
+                    sendStop(packet);
+                    maybeStopAccounting(packet.line());
+                });
             }
         }
         if (isStopped(packet.bng()) || isStopped(packet.line())) {
@@ -103,7 +106,6 @@ final class FalseAccounting {
         }
     }
 
-    /** The session's next report would correct the mistake, so its accounting often stops too. */
     private void endFalsely(AddressUse use) {
         Packet latest = latestReports.get(use.line);
         if (latest != null && random.chance(0.7)) {
@@ -111,8 +113,13 @@ final class FalseAccounting {
         } else {
             release(use.address);
         }
-        if (random.chance(0.6)) {
-            stopAccounting(use.line, use.line.toString());
+        maybeStopAccounting(use.line);
+    }
+
+    /** The next report of a session would correct its false end, so its accounting often stops too. */
+    private void maybeStopAccounting(AccessLine line) {
+        if (random.chance(0.7)) {
+            stopAccounting(line, line.toString());
         }
     }
 

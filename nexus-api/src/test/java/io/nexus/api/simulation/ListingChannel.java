@@ -29,6 +29,7 @@ final class ListingChannel {
     private final SimulatedCluster cluster;
     private final RandomStream random;
     private final double faultRate;
+    private final double slowBngRate;
 
     ListingChannel(Run run, SimulatedCluster cluster, RandomStream random) {
         this.run = run;
@@ -36,12 +37,16 @@ final class ListingChannel {
         this.cluster = cluster;
         this.random = random;
         faultRate = random.oneOf(List.of(0.0, 0.01, 0.04));
+        slowBngRate = random.oneOf(List.of(0.0, 0.1, 0.4));
     }
 
     /** Completes after the time that a BNG needs before or after it reads its sessions, which is sometimes minutes. */
     CompletableFuture<Void> awaitBng() {
         CompletableFuture<Void> over = new CompletableFuture<>();
-        loop.after(random.between(1, meets(5 * faultRate) ? DELAY_MILLIS_MAX : 2_000), null, () -> over.complete(null));
+        loop.after(
+                random.between(1, meets(slowBngRate) ? random.oneOf(List.of(60_000, DELAY_MILLIS_MAX)) : 2_000),
+                null,
+                () -> over.complete(null));
         return over;
     }
 
