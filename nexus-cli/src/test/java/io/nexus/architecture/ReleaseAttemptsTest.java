@@ -71,7 +71,8 @@ final class ReleaseAttemptsTest {
 
         commit("nexus-api/src/test/resources/radius-scripts/new.txt");
         release();
-        assertThat(stagesThatRan()).containsExactlyInAnyOrder("radius-seeds", "api-seeds", "sync-seeds");
+        assertThat(stagesThatRan())
+                .containsExactlyInAnyOrder("radius-seeds", "listing-seeds", "api-seeds", "sync-seeds");
 
         commit("some/new/file");
         assertThat(release("--status").exitCode()).isOne();

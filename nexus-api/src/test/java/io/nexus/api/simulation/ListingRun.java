@@ -13,9 +13,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,17 +54,12 @@ final class ListingRun {
     /**
      * Completes with the failure that has aborted the run, or with null if all pools have counted the table.
      *
-     * @param read fills the listing, once the run has the pools' tokens
+     * @param read is called once the run has the pools' tokens, and completes when it has filled the listing
      */
-    CompletableFuture<@Nullable Problem> start(Consumer<Listing> read) {
+    CompletableFuture<@Nullable Problem> start(Supplier<CompletableFuture<?>> read) {
         log("begins");
         return inEachPool(this::begin)
-                .thenCompose(done -> channel.awaitBng())
-                .thenRun(() -> {
-                    read.accept(listing);
-                    run.trace().logRow(null, () -> name + " shows " + listing.users + " and omits " + listing.omitted);
-                })
-                .thenCompose(done -> channel.awaitBng())
+                .thenCompose(done -> read.get())
                 .thenCompose(done -> inEachPool(this::scan))
                 .thenCompose(done -> inEachPool(this::protect))
                 .thenCompose(done -> inEachPool(this::complete))

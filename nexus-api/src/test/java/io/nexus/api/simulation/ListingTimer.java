@@ -77,7 +77,9 @@ final class ListingTimer {
         }
         Listing listing = new Listing(loop.now());
         var unused = new ListingRun(run, cluster, channel, label, periodMillis / 1_000, listing)
-                .start(listings::fill)
+                .start(() -> channel.awaitBng()
+                        .thenRun(() -> listings.fill(listing))
+                        .thenCompose(done -> channel.awaitBng()))
                 .thenAccept(failure -> loop.after(0, null, () -> ended(listing, failure)));
     }
 

@@ -78,8 +78,9 @@ import org.jspecify.annotations.Nullable;
  * <h2>Session tables</h2>
  *
  * <pre>{@code
- * table BNG [ADDRESS[=USER]...]
+ * table BNG [ADDRESS[=USER]...] takes=0
  *                             Sends a complete table to all pools, which opts the BNG in with a period of five minutes.
+ *                             If it "takes" time from its beginning until it is applied, the script goes on meanwhile.
  * promise POOL BNG            => yes if the BNG's tables suffice for the promise of the reuse rule, or no
  * }</pre>
  *

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** The cluster of a {@link PacketScript}, with the steps that configure it, break it and repair it. */
 final class ScriptedCluster implements AutoCloseable {
     private static final int DETECTION_MILLIS = 10_000;
+    private static final int TABLE_POLL_MILLIS = 50;
     private static final int TABLE_SECONDS = 300;
     private static final Set<Integer> SEGMENTS =
             IntStream.rangeClosed(1, LocalCluster.SEGMENTS).boxed().collect(Collectors.toUnmodifiableSet());
@@ -131,17 +132,19 @@ final class ScriptedCluster implements AutoCloseable {
     }
 
     private void sendTable(String bng, ScriptStep step) {
-        Map<String, String> users = new TreeMap<>(step.keys(address -> true));
-        users.replaceAll((address, user) -> user + "@" + Isp.REALM);
-        step.remainingWords().forEach(address -> users.put(address, ""));
+        long takesMillis = step.key("takes").map(ScriptStep::millis).orElse(0L);
+        Listing listing = new Listing(now());
+        step.keys(address -> true).forEach((address, user) -> listing.users.put(address, user + "@" + Isp.REALM));
+        step.remainingWords().forEach(address -> listing.users.put(address, ""));
         ListingChannel channel = new ListingChannel(run, simulated, run.random("tables"));
-        CompletableFuture<@Nullable Problem> failure = new ListingRun(
-                        run, simulated, channel, bng, TABLE_SECONDS, new Listing(now()))
-                .start(listing -> listing.users.putAll(users));
+        CompletableFuture<Void> read = new CompletableFuture<>();
+        run.loop().after(takesMillis, null, () -> read.complete(null));
+        CompletableFuture<@Nullable Problem> failure =
+                new ListingRun(run, simulated, channel, bng, TABLE_SECONDS, listing).start(() -> read);
         do {
-            simulated.run(10);
-        } while (!failure.isDone());
-        if (failure.join() != null) {
+            simulated.run(TABLE_POLL_MILLIS);
+        } while (takesMillis == 0 && !failure.isDone());
+        if (failure.getNow(null) != null) {
             throw failure.join().exception();
         }
     }

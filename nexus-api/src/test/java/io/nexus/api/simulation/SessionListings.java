@@ -54,6 +54,7 @@ final class SessionListings {
                 listing.users.put(use.address, hasNames ? use.login.userName() : "");
             }
         }
+        run.trace().logRow(null, () -> bng.name() + " shows " + listing.users + " and omits " + listing.omitted);
     }
 
     private long drawFirstListing(AddressUse use) {
