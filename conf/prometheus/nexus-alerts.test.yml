@@ -602,10 +602,6 @@ tests:
   - name: NexusBngTableOverdue
     interval: 1m
     input_series:
-      - series: nexus_bng_table_overdue{job="nexus", instance="n1", bng="opted-in", source="192.0.2.1"}
-        values: 0x22
-      - series: nexus_bng_table_overdue{job="nexus", instance="n1", bng="opted-in"}
-        values: _x5 1x6 stale
       - series: nexus_bng_table_overdue{job="nexus", instance="n1", bng="edge", source="API"}
         values: 0x4 1x6 0x10
     alert_rule_test:
@@ -618,6 +614,18 @@ tests:
             exp_annotations:
               summary: The session table of BNG edge is overdue.
               runbook_url: docs/operations/runbook.md#nexusbngtableoverdue
+
+  - name: NexusBngTableOverdue for a RADIUS BNG
+    interval: 1m
+    input_series:
+      - series: nexus_bng_table_overdue{job="nexus", instance="n1", bng="opted-in", source="192.0.2.1"}
+        values: 0x22
+      - series: nexus_bng_table_overdue{job="nexus", instance="n1", bng="opted-in"}
+        values: _x5 1x6 stale
+    alert_rule_test:
+      - alertname: NexusBngTableOverdue
+        eval_time: 7m
+        exp_alerts:
           - exp_labels: {job: nexus, bng: opted-in, severity: warning}
             exp_annotations:
               summary: The session table of BNG opted-in is overdue.
