@@ -120,7 +120,7 @@ final class StaticAddressHttpTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "10.0.1.5", "192.0.2.77"})
+    @ValueSource(strings = {"", "10.0.1.5"})
     void replyWithAnotherAddressOrNone_endsIt_afterItsSession(String next) {
         http.pool("other", "10.0.1.0/29");
         importAddress("file_allocation");

@@ -5,6 +5,7 @@ import static io.nexus.statemachine.allocator.session.Loops.filter;
 
 import io.nexus.api.service.radius.packet.PacketIdentity;
 import io.nexus.api.service.read.StoredUnit;
+import io.nexus.statemachine.allocator.session.LineMatcher;
 import io.nexus.statemachine.allocator.session.SessionRenewals;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.PoolEntry;
@@ -30,7 +31,12 @@ record RenewedSession(StoredUnit unit, AccountingSession session, List<String> i
             if (any(named, address -> unit.prefix().contains(address)) && LoginPlan.mayBeInUse(unit)) {
                 List<AccountingSession> entries = SessionRenewals.renewable(
                         Objects.requireNonNull(unit.lastLease()).usage(), identity.bng(), identity.line());
-                if (!entries.isEmpty()) {
+                // A client renews long after its login. An earlier request may come from a second line with the same
+                // static address.
+                if (any(
+                        entries,
+                        entry -> !entry.isPending()
+                                || request.nowMillis() - entry.seenAtMillis() >= LineMatcher.START_MILLIS_MAX)) {
                     return new RenewedSession(
                             unit,
                             Collections.max(entries, SessionRenewals.RECENCY),
