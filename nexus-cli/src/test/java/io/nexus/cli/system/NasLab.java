@@ -35,14 +35,31 @@ import java.util.TreeMap;
 final class NasLab implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-    private final String virtualAddress = Lab.addressOnLink(100);
+    private final int nodeCount;
+    private final String virtualAddress;
     private final Deque<Runnable> cleanups = new ArrayDeque<>();
+    private final Map<String, String> operatorEnvironment = new HashMap<>();
+    private Path detailFile;
     private Lab lab;
     private AaaServer aaa;
     private NexusClient nexus;
     private Keepalived keepalived;
     private PppoeNas nas;
     private ImpatientBng bng;
+
+    NasLab() {
+        this(3, Lab.addressOnLink(100));
+    }
+
+    private NasLab(int nodeCount, String virtualAddress) {
+        this.nodeCount = nodeCount;
+        this.virtualAddress = virtualAddress;
+    }
+
+    /** Returns a lab whose only node gets RADIUS at its own address. Without keepalived's probes, it needs much less CPU time. */
+    static NasLab withOneNode() {
+        return new NasLab(1, Lab.addressOnLink(1));
+    }
 
     /** Starts everything, or skips the calling test if it lacks root or a program. */
     void start(Path dir, PppoeNas.Server server, boolean tls) throws IOException {
@@ -66,12 +83,20 @@ final class NasLab implements AutoCloseable {
                 virtualAddress,
                 "NEXUS_RADIUS_CLIENTS_FILE",
                 dir.resolve("radius.yaml").toString());
-        lab = new Lab(dir, new Lab.Setup(3, 1, Path.of(System.getProperty("nexus.launcher")), 1, environment, tls));
+        lab = new Lab(
+                dir, new Lab.Setup(nodeCount, 1, Path.of(System.getProperty("nexus.launcher")), 1, environment, tls));
         cleanups.push(lab::close);
         assumeTrue(lab.machine().can(Ability.NAMESPACES), "needs root for network namespaces");
+        operatorEnvironment.put("NEXUS_SERVER", lab.nodes().get(0).grpcAddress());
+        if (tls) {
+            operatorEnvironment.put(
+                    "NEXUS_PROFILE", dir.resolve("pki/admin/profile.yaml").toString());
+        }
         startAaaServer(dir);
-        keepalived = new Keepalived(lab, virtualAddress);
-        cleanups.push(keepalived::close);
+        if (nodeCount > 1) {
+            keepalived = new Keepalived(lab, virtualAddress);
+            cleanups.push(keepalived::close);
+        }
         bng = new ImpatientBng(virtualAddress);
         cleanups.push(bng::close);
         return lab;
@@ -118,11 +143,12 @@ final class NasLab implements AutoCloseable {
                 \tService-Type = Framed-User,
                 \tFramed-Protocol = PPP
                 """;
+        detailFile = dir.resolve("aaa/detail");
         aaa = new AaaServer(
                 dir.resolve("aaa"),
                 SelfSignedCertificate.create(dir),
                 users,
-                new AaaServer.Extension(listeners, "", "", ""));
+                new AaaServer.Extension(listeners, "detail {\nfilename = " + detailFile + "\n}", "", "detail"));
         cleanups.push(aaa::close);
         Files.setPosixFilePermissions(
                 Files.writeString(dir.resolve("secret"), AaaServer.SECRET + "\n"),
@@ -145,7 +171,9 @@ final class NasLab implements AutoCloseable {
         nodes.forEach(node -> node.process().start());
         for (LabNode node : nodes) {
             lab.cluster().awaitReady(node.process(), TIMEOUT);
-            keepalived.start(node);
+            if (keepalived != null) {
+                keepalived.start(node);
+            }
         }
     }
 
@@ -165,24 +193,27 @@ final class NasLab implements AutoCloseable {
         return node;
     }
 
-    /** Runs a {@code nexus} command, which must succeed, against a cluster without TLS. */
-    void run(String... words) {
-        Operator.inThisJvm(Map.of("NEXUS_SERVER", lab.nodes().get(0).grpcAddress()))
-                .succeed(words);
+    /** Runs a {@code nexus} command, which must succeed, and returns its output. */
+    String run(String... words) {
+        return Operator.inThisJvm(operatorEnvironment).succeed(words);
     }
 
     /** Destroys all nodes with their data, and restores a backup into new ones before they get the virtual address. */
     void loseClusterAndRestore(Path backup) throws IOException {
         for (LabNode node : lab.nodes()) {
-            keepalived.kill(node);
+            if (keepalived != null) {
+                keepalived.kill(node);
+            }
             node.process().kill();
             Trees.delete(node.data());
         }
         lab.nodes().forEach(node -> node.process().start());
         lab.nodes().forEach(node -> lab.cluster().awaitReady(node.process(), TIMEOUT));
         run("restore", backup.toString());
-        for (LabNode node : lab.nodes()) {
-            keepalived.start(node);
+        if (keepalived != null) {
+            for (LabNode node : lab.nodes()) {
+                keepalived.start(node);
+            }
         }
     }
 
@@ -205,6 +236,14 @@ final class NasLab implements AutoCloseable {
                 "awk",
                 online,
                 nas.sessionLog().toString());
+    }
+
+    Lab hosts() {
+        return lab;
+    }
+
+    FalseAccounting falseAccounting() {
+        return new FalseAccounting(nas, detailFile);
     }
 
     Keepalived keepalived() {

@@ -214,6 +214,29 @@ final class PppoeNas implements AutoCloseable {
         return addresses;
     }
 
+    /** Returns how many logins since the boot got an address that an earlier one had. Nobody may have hung up. */
+    long duplicateCount() throws IOException {
+        List<String> events = Files.readAllLines(sessionLog());
+        assertThat(events).allMatch(event -> event.startsWith("up "));
+        return events.size()
+                - events.stream()
+                        .map(event -> event.substring(event.lastIndexOf(' ')))
+                        .distinct()
+                        .count();
+    }
+
+    /** Sends an Accounting-Request from the address of {@link Server#PPPD}, and waits for the response. */
+    void sendAccounting(String attributes) throws IOException {
+        Path request = Files.writeString(Files.createTempFile(dir(), "request", ""), attributes + "\n");
+        guest().writeLine("account " + request.getFileName() + " " + secret + " " + radiusHost);
+        guest().awaitLog(request.getFileName() + " is answered");
+    }
+
+    /** Makes the router drop the NAS's Accounting-Requests, or forward them again. Logins are not affected. */
+    void blockAccounting(boolean isBlocked) {
+        runOnRouter("ip rule " + (isBlocked ? "add" : "delete") + " ipproto udp dport 1813 blackhole");
+    }
+
     /** Returns the log lines of the requests for which {@link Server#PPPD} has given up retransmitting. */
     List<String> unansweredRequests() throws IOException {
         return Files.readAllLines(dir().resolve("syslog"), StandardCharsets.ISO_8859_1).stream()

@@ -32,8 +32,12 @@ final class SystemdSandbox implements AutoCloseable {
         this.init = init;
     }
 
-    /** Boots the sandbox, or skips the test if this machine cannot. */
-    static SystemdSandbox boot(Path emptyDirectory, Path repository) throws IOException {
+    /**
+     * Boots the sandbox, or skips the test if this machine cannot.
+     *
+     * @param mounts pairs of a directory of this machine and the path at which the sandbox can read it
+     */
+    static SystemdSandbox boot(Path emptyDirectory, Path repository, String... mounts) throws IOException {
         assumeTrue("root".equals(System.getProperty("user.name")), "needs root");
         assumeTrue(
                 execute(new ProcessBuilder("sh", "-c", "unshare --mount true && findmnt --types cgroup2"), "")
@@ -49,12 +53,18 @@ final class SystemdSandbox implements AutoCloseable {
         command.addAll(List.of(repository.resolve("nexus-cli/target/nexus/lib").toString(), "/opt/nexus/lib"));
         command.addAll(List.of(repository.resolve("conf").toString(), "/opt/nexus/conf"));
         command.addAll(List.of(System.getProperty("java.home"), "/opt/java"));
+        command.addAll(List.of(mounts));
         Process keeper = new ProcessBuilder(command).start();
         String pid = keeper.inputReader(UTF_8).readLine();
         if (pid == null) {
             throw new IOException(new String(keeper.getErrorStream().readAllBytes(), UTF_8));
         }
         return new SystemdSandbox(keeper, ProcessHandle.of(Long.parseLong(pid)).orElseThrow());
+    }
+
+    /** Returns the id that systemd's process has on this machine. */
+    long pid() {
+        return init.pid();
     }
 
     /** Runs a shell script in the sandbox and returns its output. Fails if any of its commands fails. */
