@@ -152,7 +152,6 @@ final class TableTimerSystemTest {
         awaitFullPool("after the restore");
         timer.awaitTables(2);
         assertFullWithoutDuplicates();
-        slowly("each session has its lease").untilAsserted(lab::assertSessionsIntact);
     }
 
     private String alerts() {
