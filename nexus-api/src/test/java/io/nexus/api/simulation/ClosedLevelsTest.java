@@ -7,6 +7,7 @@ import io.nexus.statemachine.model.FeatureLevel;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Runs the {@link RadiusSimulation} at the released feature levels, where a cluster stays until its upgrade is finalized. The seeds
  * are fixed, because the rules of these levels cannot change. Their known faults also show that the checkers work.
  */
+@Tag("release")
 class ClosedLevelsTest {
     /** Level 0 fails without a lost packet or a lagging node. */
     @ParameterizedTest

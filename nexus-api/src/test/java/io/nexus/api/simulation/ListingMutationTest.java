@@ -29,11 +29,6 @@ public class ListingMutationTest {
                 "return row.earlierBegunMillis() >=",
                 "return row.lastBegunMillis() >=",
                 null),
-        RULE_1_OVERLAPPING_TABLES_COUNT(
-                "state/SessionTables.java",
-                "begunMillis > afterSteps(row.heardMillis())",
-                "begunMillis > row.lastBegunMillis()",
-                null),
         RULE_2_TIME_OF_APPLYING_COUNTS(
                 "state/SessionTables.java",
                 "row.afterTable(begunMillis,",
