@@ -94,7 +94,7 @@ final class BngSyncAllCommandTest {
 
         assertThat(lines)
                 .containsExactlyInAnyOrder(
-                        "bng-2: failed: The command did not end within 1 s. Turn the BNG's pager off, or raise command_timeout or the period. Nothing was changed.",
+                        "bng-2: failed: The command did not end within 1 s. Check that the BNG is reachable, turn its pager off, or raise command_timeout or the period. Nothing was changed.",
                         "bng-3: failed: The command failed: its exit code is 255 (Host key changed). Nothing was changed.",
                         "bng-4: ok: 1 agreed.");
         long hanging = Long.parseLong(Files.readString(pid).strip());
