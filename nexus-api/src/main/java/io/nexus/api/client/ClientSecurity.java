@@ -203,7 +203,8 @@ public final class ClientSecurity {
             credentials = CompositeChannelCredentials.create(credentials, new BearerCredentials(apiKey));
         }
         ManagedChannelBuilder<?> builder = Grpc.newChannelBuilderForAddress(address.host(), address.port(), credentials)
-                .intercept(new HandshakeErrorInterceptor(name.toString(), !isPlaintext()));
+                .intercept(new HandshakeErrorInterceptor(
+                        name.toString(), !isPlaintext(), keyManager != null || channelCredentials != null));
         return isPlaintext() || name.equals(address) ? builder : builder.overrideAuthority(name.toString());
     }
 

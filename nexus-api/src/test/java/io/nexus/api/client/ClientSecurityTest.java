@@ -191,6 +191,7 @@ final class ClientSecurityTest extends ClientFixture {
         assertThat(failure(mutual, ClientSecurity.plaintext())).contains("If the node requires TLS");
         assertThat(failure(mutual, tls.withCertificate(certificateFile, keyFile)))
                 .contains("client certificate");
+        assertThat(failure(mutual, tls)).contains("gRPC address").doesNotContain("rejected");
     }
 
     @Test

@@ -41,9 +41,13 @@ public final class HandshakeDiagnosis {
                 : null;
     }
 
-    /** Returns the explanation for a client with TLS, or null if no handshake began. */
+    /**
+     * Returns the explanation for a client with TLS, or null if no handshake began.
+     *
+     * @param mayHaveCertificate false if the client is known to have no certificate
+     */
     @Nullable
-    String forTls(String node) {
+    String forTls(String node, boolean mayHaveCertificate) {
         if (has(RevokedCertificateException.class)) {
             return "The certificate of " + node + " is revoked (" + rootMessage() + "). "
                     + HandshakeException.REVOKED_ADVICE;
@@ -75,8 +79,13 @@ public final class HandshakeDiagnosis {
                         "unsupported_certificate",
                         "alert_internal_error",
                         "alert: internal_error")) {
-            return node + " rejected the client certificate. Use one that has not expired or been revoked, from a CA"
-                    + " that the node trusts for clients. The node's log has the exact cause.";
+            return mayHaveCertificate
+                    ? node
+                            + " rejected the client certificate. Check that this is the node's gRPC port, not its peer or Raft port."
+                            + " Use a certificate that has not expired or been revoked, from a CA"
+                            + " that the node trusts for clients. The node's log has the exact cause."
+                    : node + " requires a client certificate, and this client has none. "
+                            + HandshakeException.PEER_PORT_ADVICE;
         }
         if (isHttpResponse() || mentions("failed alpn negotiation", "no_application_protocol")) {
             return node + " speaks TLS but not gRPC, as an HTTPS port does. " + HandshakeException.WRONG_PORT_ADVICE;

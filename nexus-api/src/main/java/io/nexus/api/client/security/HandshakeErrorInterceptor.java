@@ -19,15 +19,18 @@ import io.grpc.Status;
 public final class HandshakeErrorInterceptor implements ClientInterceptor {
     private final String node;
     private final boolean tls;
+    private final boolean mayHaveCertificate;
 
     /**
      * Creates the interceptor for one channel.
      *
      * @param node the address to name in messages
+     * @param mayHaveCertificate false if the client is known to have no certificate
      */
-    public HandshakeErrorInterceptor(String node, boolean tls) {
+    public HandshakeErrorInterceptor(String node, boolean tls, boolean mayHaveCertificate) {
         this.node = node;
         this.tls = tls;
+        this.mayHaveCertificate = mayHaveCertificate;
     }
 
     @Override
@@ -54,7 +57,7 @@ public final class HandshakeErrorInterceptor implements ClientInterceptor {
             return status;
         }
         HandshakeDiagnosis diagnosis = new HandshakeDiagnosis(status);
-        String message = tls ? diagnosis.forTls(node) : diagnosis.forPlaintext(node);
+        String message = tls ? diagnosis.forTls(node, mayHaveCertificate) : diagnosis.forPlaintext(node);
         return message == null
                 ? status
                 : Status.UNAVAILABLE

@@ -8,6 +8,10 @@ public final class HandshakeException extends IOException {
     /** Ends the message if the address is an HTTP port, which no TLS setting can correct. */
     public static final String WRONG_PORT_ADVICE = "Use the node's gRPC address, whose port is 9000 by default.";
 
+    /** Ends the message if the server required a certificate from a client that has none, as only a node's peer port does. */
+    public static final String PEER_PORT_ADVICE =
+            "This is probably the node's peer or Raft port. Use its gRPC address, whose port is 9000 by default.";
+
     /** Ends the message if the node's certificate is revoked, which no setting of the client should override. */
     public static final String REVOKED_ADVICE = "Use another node, or give this node a new certificate.";
 

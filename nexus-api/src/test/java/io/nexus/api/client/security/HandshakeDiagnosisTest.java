@@ -15,10 +15,13 @@ final class HandshakeDiagnosisTest {
                 "Received fatal alert: internal_error",
                 "Received fatal alert: certificate_unknown"
             })
-    void alertOfANode_isReportedAsARejectedCertificate(String alert) {
+    void alertOfANode_isReportedAsARejectedCertificateOnlyIfTheClientHasOne(String alert) {
         Status status = Status.UNAVAILABLE.withCause(new SSLException(alert));
 
-        assertThat(new HandshakeDiagnosis(status).forTls("n1:9000"))
+        assertThat(new HandshakeDiagnosis(status).forTls("n1:9000", true))
                 .startsWith("n1:9000 rejected the client certificate");
+        assertThat(new HandshakeDiagnosis(status).forTls("n1:9002", false))
+                .startsWith("n1:9002 requires a client certificate, and this client has none.")
+                .endsWith(HandshakeException.PEER_PORT_ADVICE);
     }
 }
