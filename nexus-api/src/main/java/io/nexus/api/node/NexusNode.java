@@ -280,7 +280,9 @@ public final class NexusNode implements AutoCloseable {
             return;
         }
         if (failure instanceof JoinRefusedException) {
-            fatal.fatal("The cluster refused to admit this node: " + failure.getMessage() + '.', failure);
+            String reason = String.valueOf(failure.getMessage());
+            fatal.fatal(
+                    "The cluster refused to admit this node: " + reason + (reason.endsWith(".") ? "" : "."), failure);
             return;
         }
         if (topology == null) {

@@ -168,7 +168,7 @@ class PeerTlsIntegrationTest {
                 .hasMessageContaining("is for node node-1, not for node node-3");
 
         install(NEWCOMER, ca, ca);
-        assertJoinFails("wrong", "The join token is unknown");
+        assertJoinFails("wrong", "it is wrong, or it expired and was deleted. Run `nexus join` again");
         install(NEWCOMER, otherCa, otherCa);
         assertJoinFails(token, "has no valid path to a trusted CA");
         install(NEWCOMER, otherCa, ca, otherCa);
@@ -292,7 +292,9 @@ class PeerTlsIntegrationTest {
         nodes.join(NEWCOMER, token, 0);
         await().until(() -> nodes.fatalities().size() > before);
         nodes.stop(NEWCOMER);
-        assertThat(nodes.fatalities().get(before)).contains("JoinRefusedException", cause);
+        assertThat(nodes.fatalities().get(before))
+                .contains("JoinRefusedException", cause)
+                .doesNotContain("..");
     }
 
     private void assertEveryNodeAllocates() {

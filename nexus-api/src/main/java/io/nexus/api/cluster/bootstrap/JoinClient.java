@@ -130,8 +130,16 @@ final class JoinClient {
                     + " requires TLS, and this node has no certificate. Create its" + " files with `nexus init`");
         }
         return PERMANENT_FAILURES.contains(Status.fromThrowable(cause).getCode())
-                ? Optional.of(RpcFailureText.text(failure))
+                ? Optional.of(withTokenAdvice(RpcFailureText.text(failure)))
                 : Optional.empty();
+    }
+
+    /** The cluster's advice is a stored rejection text, which cannot change. It omits that this node keeps the refused token. */
+    private static String withTokenAdvice(String refusal) {
+        return refusal.replace(
+                "Create a new one.",
+                "Run `nexus join` again with a valid token, because this node keeps the refused one until then."
+                        + " `nexus token create` prints a new token.");
     }
 
     /** A member that asks for a retry sends its reason as UNAVAILABLE, which otherwise means that it is not reachable. */

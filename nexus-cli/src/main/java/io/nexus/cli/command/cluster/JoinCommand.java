@@ -2,17 +2,23 @@ package io.nexus.cli.command.cluster;
 
 import io.nexus.api.cluster.identity.JoinInstruction;
 import io.nexus.api.cluster.identity.JoinInstructionFile;
+import io.nexus.api.common.Remedy;
 import io.nexus.api.config.NodeConfig;
 import io.nexus.cli.command.option.NodeAddressConverter;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.common.TerminalText;
 import io.nexus.cli.profile.ServerAddress;
+import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** Implements {@code nexus join}, which stores a join instruction in the data directory and then runs the node. */
 @Command(
@@ -52,9 +58,14 @@ public final class JoinCommand implements Callable<Integer> {
             description = "Only store the join request in the data directory, for `nexus serve` to carry out.")
     boolean prepareOnly;
 
+    @Spec
+    @Nullable
+    CommandSpec spec;
+
     @Override
     public Integer call() throws InterruptedException {
-        NodeConfig config = ServeCommand.configuration(file);
+        NodeConfig config =
+                prepareOnly ? ServeCommand.configuration(file, values -> {}) : ServeCommand.configuration(file);
         if (address.requiresTls() && config.security().tls() == null) {
             throw new CommandException(
                     ExitCode.USAGE,
@@ -63,6 +74,19 @@ public final class JoinCommand implements Callable<Integer> {
         }
         Path directory = config.node().dataDir().toAbsolutePath();
         new JoinInstructionFile(directory).write(new JoinInstruction(address.hostAndPort(), token.strip()));
-        return prepareOnly ? ExitCode.OK.code() : ServeCommand.serve(config);
+        if (!prepareOnly) {
+            return ServeCommand.serve(config);
+        }
+        Remedy serve = Remedy.nexus("serve");
+        if (file != null) {
+            serve.option("--config", file);
+        }
+        PrintWriter out =
+                TerminalText.escaping(Objects.requireNonNull(spec).commandLine().getOut());
+        out.println(
+                "Stored the join request in " + directory + ". The token is not checked until you start the node, with"
+                        + " `systemctl enable --now nexus` or `" + serve.text() + "`.");
+        out.flush();
+        return ExitCode.OK.code();
     }
 }

@@ -197,7 +197,7 @@ public final class ServeCommand implements Callable<Integer> {
      *
      * @param output receives the effective configuration as text
      */
-    private static NodeConfig configuration(@Nullable Path file, Consumer<String> output) {
+    static NodeConfig configuration(@Nullable Path file, Consumer<String> output) {
         ConfigLoader.Loaded loaded = ConfigLoader.load(file, System.getenv(), hostName());
         loaded.warnings().forEach(warning -> LOG.atWarn().log(warning));
         if (loaded.config() == null) {
