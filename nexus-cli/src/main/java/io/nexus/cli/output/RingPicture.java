@@ -6,6 +6,9 @@ import java.util.List;
 
 /** Draws the hash ring in plain text: one label per segment on a circle, clockwise from the top. */
 public final class RingPicture {
+    /** Fewer labels than this do not look like a circle. */
+    public static final int LABELS_MIN = 8;
+
     private static final int RADIUS_MIN = 6;
     /** The approximate ratio of a character's height to its width. */
     private static final double ASPECT = 2.6;

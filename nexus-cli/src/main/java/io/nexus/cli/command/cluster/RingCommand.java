@@ -10,6 +10,7 @@ import io.nexus.cli.common.Plurals;
 import io.nexus.cli.output.RingPicture;
 import io.nexus.cli.output.Table;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.ToIntFunction;
@@ -17,7 +18,7 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Implements {@code nexus ring}, which draws the hash ring and lists the placement of each segment. */
+/** Implements {@code nexus ring}, which lists the placement of each segment, and draws the hash ring if it has enough segments. */
 @Command(
         name = "ring",
         description = "Show the hash ring: segments, replicas, leaders and pools.",
@@ -38,18 +39,22 @@ public final class RingCommand implements Callable<Integer> {
         NodeNames names = NodeNames.of(status);
         server.print("Ring version " + ring.getVersion() + ": " + Plurals.count(ring.getSegmentCount(), "segment")
                 + ", " + Plurals.count(ring.getVirtualNodes(), "virtual node")
-                + " per node. Segments run clockwise from the top, each with its leader's letter.");
+                + " per node.");
         Map<String, String> letters = letters(status);
-        RingPicture.draw(ring.getSegmentsList().stream()
-                        .filter(segment -> !isSingleReplica(ring, segment))
-                        .map(segment -> segment.getSegment() + letters.getOrDefault(segment.getOwner(), "?"))
-                        .toList())
-                .forEach(server::print);
-        Table nodes = new Table("", "NODE", "LEADS", "REPLICAS", "POOLS");
+        List<String> labels = ring.getSegmentsList().stream()
+                .filter(segment -> !isSingleReplica(ring, segment))
+                .map(segment -> segment.getSegment() + letters.getOrDefault(segment.getOwner(), "?"))
+                .toList();
+        boolean drawsPicture = labels.size() >= RingPicture.LABELS_MIN;
+        if (drawsPicture) {
+            server.print("Segments run clockwise from the top, each with its leader's letter.");
+            RingPicture.draw(labels).forEach(server::print);
+        }
+        server.print("");
+        Table nodes = new Table("NODE", "LEADS", "REPLICAS", "POOLS");
         for (NodeStatus node : status.getNodesList()) {
             nodes.row(
-                    letters.getOrDefault(node.getNodeId(), "?"),
-                    node.getName(),
+                    node.getName() + (drawsPicture ? " (" + letters.get(node.getNodeId()) + ")" : ""),
                     count(ring, segment -> segment.getOwner().equals(node.getNodeId()) ? 1 : 0),
                     count(ring, segment -> segment.getMembersList().contains(node.getNodeId()) ? 1 : 0),
                     count(ring, segment -> segment.getOwner().equals(node.getNodeId()) ? segment.getPoolsCount() : 0));
