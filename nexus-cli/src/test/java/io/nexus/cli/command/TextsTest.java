@@ -13,16 +13,14 @@ final class TextsTest {
     private static final NodeNames NAMES = new NodeNames(Map.of("3f2a", "n1"));
 
     @Test
-    void freshness_saysWhoAnsweredHowOldAndAsOfWhat() {
+    void freshness_saysWhoAnsweredAndHowOldTheDataIs() {
         LookupResponse response = LookupResponse.newBuilder()
                 .setAnsweredBy("3f2a")
                 .setStalenessMs(12)
                 .addAsOf(part(3, 42, 12, "member"))
                 .addAsOf(part(4, 7, 1, "owner"))
                 .build();
-        assertThat(Texts.freshness(response, NAMES))
-                .isEqualTo(
-                        "answered by n1, at most 12 ms old; read segment.incarnation.seq 3.1.42 4.1.7 (member, owner)");
+        assertThat(Texts.freshness(response, NAMES)).isEqualTo("answered by n1, at most 12 ms old");
     }
 
     @Test

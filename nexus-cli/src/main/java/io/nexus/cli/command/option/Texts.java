@@ -9,7 +9,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Formats times, allocations and staleness for table output. */
@@ -61,18 +60,9 @@ public final class Texts {
         return allocation.getExpiresAt() == 0 ? "never" : time(allocation.getExpiresAt());
     }
 
-    /** Returns a line such as "answered by n1, at most 12 ms old; read segment.incarnation.seq 3.1.42 (member)". */
+    /** Returns a line such as "answered by n1, at most 12 ms old". */
     public static String freshness(LookupResponse response, NodeNames names) {
-        String read = response.getAsOfList().stream()
-                .map(part -> part.getSegment() + "." + part.getIncarnation() + "." + part.getSeq())
-                .collect(Collectors.joining(" "));
-        String roles = response.getAsOfList().stream()
-                .map(AsOf::getRole)
-                .distinct()
-                .sorted()
-                .collect(Collectors.joining(", "));
-        return age(names.of(response.getAnsweredBy()), response.getStalenessMs()) + "; read segment.incarnation.seq "
-                + read + " (" + roles + ")";
+        return age(names.of(response.getAnsweredBy()), response.getStalenessMs());
     }
 
     /** Returns a line such as "answered by n1, at most 12 ms old", for a result from any number of segments. */
