@@ -84,7 +84,9 @@ public final class PoolPlan {
                     toDrain.add(pool);
                 }
             } else if (!matches(withoutDraining(pool), current)) {
-                conflicts.add("Pool " + pool.getId() + " exists with different settings and is left unchanged.");
+                conflicts.add("Pool " + pool.getId() + " exists with different settings ("
+                        + String.join(", ", differingFields(withoutDraining(pool), current))
+                        + ") and is left unchanged. Use `nexus pool update` to change it.");
             } else if (pool.getDraining() && !current.getDraining() && drain) {
                 toDrain.add(pool);
             } else if (pool.getDraining() && !current.getDraining()) {
@@ -268,13 +270,18 @@ public final class PoolPlan {
 
     /** Returns whether every field that the file sets has the same value in the existing pool. */
     static boolean matches(PoolSpec requested, PoolSpec existing) {
+        return differingFields(requested, existing).isEmpty();
+    }
+
+    private static List<String> differingFields(PoolSpec requested, PoolSpec existing) {
+        List<String> fields = new ArrayList<>();
         for (Map.Entry<FieldDescriptor, Object> field : requested.getAllFields().entrySet()) {
             boolean isIpv4PrefixLength = field.getKey().getName().equals("prefix_length")
                     && !existing.getCidr().contains(":");
             if (!isIpv4PrefixLength && !field.getValue().equals(existing.getField(field.getKey()))) {
-                return false;
+                fields.add(field.getKey().getName());
             }
         }
-        return true;
+        return fields;
     }
 }

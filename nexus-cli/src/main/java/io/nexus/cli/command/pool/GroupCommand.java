@@ -1,5 +1,6 @@
 package io.nexus.cli.command.pool;
 
+import io.nexus.api.client.NexusClientException;
 import io.nexus.api.v1.CreateGroupRequest;
 import io.nexus.api.v1.DeleteGroupRequest;
 import io.nexus.api.v1.GetGroupRequest;
@@ -59,13 +60,13 @@ public final class GroupCommand {
 
         @Override
         public Integer call() {
-            show(
-                    server,
-                    server.call(client -> client.catalogue()
-                            .createGroup(requestId.applyTo(CreateGroupRequest.newBuilder()
-                                    .setId(id)
-                                    .addAllPools(pools)
-                                    .build()))));
+            CreateGroupRequest request =
+                    CreateGroupRequest.newBuilder().setId(id).addAllPools(pools).build();
+            try {
+                show(server, server.call(client -> client.catalogue().createGroup(requestId.applyTo(request))));
+            } catch (NexusClientException refusal) {
+                throw CreateRefusals.explainGroup(refusal, server, request);
+            }
             return 0;
         }
     }
