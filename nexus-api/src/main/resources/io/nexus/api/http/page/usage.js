@@ -88,7 +88,7 @@ function verdict({ available, allocated, held, size: total, forecast, trend }) {
   if (trend.days >= TREND_DAYS_MIN) {
     return ["", "Not within ten years at the present trend."];
   }
-  return ["", forecast.net_per_hour_1h === undefined ? "There is room. It is too early for a forecast." : "There is room, and it is not running out at the recent rate."];
+  return ["", forecast.net_per_hour_1h === undefined ? "There is room. It is too early for a forecast." : "No sustained growth."];
 }
 
 /** @param {Usage} usage */

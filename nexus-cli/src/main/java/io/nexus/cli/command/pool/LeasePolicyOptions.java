@@ -1,5 +1,6 @@
 package io.nexus.cli.command.pool;
 
+import io.nexus.api.common.DurationText;
 import io.nexus.api.v1.AllocPolicy;
 import io.nexus.api.v1.HoldPolicy;
 import io.nexus.api.v1.PoolSpec;
@@ -189,12 +190,12 @@ final class LeasePolicyOptions {
     static void show(PoolSpec spec, Table table) {
         String hold = spec.getHoldPolicy().name().replace("HOLD_POLICY_", "").toLowerCase(Locale.ROOT);
         table.row("policy", spec.getPolicy().name().replace("ALLOC_POLICY_", "").toLowerCase(Locale.ROOT))
-                .row("hold", spec.getHoldSeconds() + " s, " + hold)
-                .row("quarantine", spec.getQuarantineSeconds() + " s")
-                .row("decline", spec.getDeclineSeconds() + " s")
-                .row("offer", spec.getOfferSeconds() + " s")
+                .row("hold", DurationText.describe(spec.getHoldSeconds()) + ", " + hold)
+                .row("quarantine", DurationText.describe(spec.getQuarantineSeconds()))
+                .row("decline", DurationText.describe(spec.getDeclineSeconds()))
+                .row("offer", DurationText.describe(spec.getOfferSeconds()))
                 .row("limit", spec.getSubscriberLimit() == 0 ? "none" : spec.getSubscriberLimit() + " per subscriber")
-                .row("history", spec.getHistorySeconds() + " s")
+                .row("history", DurationText.describe(spec.getHistorySeconds()))
                 .row("thresholds", thresholds(spec));
     }
 }

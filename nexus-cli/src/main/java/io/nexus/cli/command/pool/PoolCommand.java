@@ -1,5 +1,7 @@
 package io.nexus.cli.command.pool;
 
+import io.nexus.api.client.NexusClientException;
+import io.nexus.api.common.DurationText;
 import io.nexus.api.common.Remedy;
 import io.nexus.api.service.bng.TableWaitStatus;
 import io.nexus.api.v1.AwaitedBng;
@@ -31,10 +33,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /**
  * Implements {@code nexus pool} with its {@code create}, {@code list} and {@code show} subcommands, and prints pools.
@@ -137,6 +142,10 @@ public final class PoolCommand {
         @Mixin
         LeasePolicyOptions leasePolicy = new LeasePolicyOptions();
 
+        @Spec
+        @Nullable
+        CommandSpec command;
+
         @Override
         public Integer call() {
             if (cidr.isEmpty() && addresses.range == null) {
@@ -157,7 +166,16 @@ public final class PoolCommand {
                     .build();
             CreatePoolRequest request =
                     CreatePoolRequest.newBuilder().setSpec(spec).setNode(node).build();
-            Pool pool = server.call(client -> client.createPool(requestId.applyTo(request)));
+            Pool pool;
+            try {
+                pool = server.call(client -> client.createPool(requestId.applyTo(request)));
+            } catch (NexusClientException refusal) {
+                throw CreateRefusals.explainPool(
+                        refusal,
+                        server,
+                        spec,
+                        Objects.requireNonNull(command).commandLine().getParseResult());
+            }
             PoolAddressOptions.requireApplied(spec, pool.getSpec());
             show(server, pool);
             return 0;
@@ -252,7 +270,11 @@ public final class PoolCommand {
                 .row("gateway", PoolAddressOptions.gateway(spec))
                 .row("excluded", spec.getExclusionsCount() == 0 ? "-" : String.join(", ", spec.getExclusionsList()))
                 .row("dns", spec.getDnsCount() == 0 ? "-" : String.join(", ", spec.getDnsList()))
-                .row("lease", spec.getDefaultTtlSeconds() == 0 ? "permanent" : spec.getDefaultTtlSeconds() + " s")
+                .row(
+                        "lease",
+                        spec.getDefaultTtlSeconds() == 0
+                                ? "permanent"
+                                : DurationText.describe(spec.getDefaultTtlSeconds()))
                 .row("unavailable", pool.getResting() + ": on hold, quarantined or declined")
                 .row("state", pool.getState().toLowerCase(Locale.ROOT))
                 .row("segment", "segment " + pool.getSegment() + ", instance " + pool.getInstance())
@@ -386,7 +408,8 @@ public final class PoolCommand {
 
     static String rate(Forecast forecast) {
         return !forecast.hasNetPerHour1H()
-                ? "not known yet: the node has observed the pool for " + forecast.getObservedSeconds() + " s"
+                ? "not known yet: the node has observed the pool for "
+                        + DurationText.describe(forecast.getObservedSeconds())
                 : String.format(
                         Locale.ROOT,
                         "%+.1f per hour (last hour), %+.1f per hour (last day)",
@@ -398,10 +421,10 @@ public final class PoolCommand {
         return forecast.hasNetPerHour1H() ? fullIn(forecast.getFullInSeconds()) : "not known yet";
     }
 
-    /** @param seconds negative if the pool is not filling */
+    /** @param seconds negative if usage does not keep reaching new peaks, even if it is rising at the moment */
     static String fullIn(long seconds) {
         if (seconds < 0) {
-            return "not filling";
+            return "no sustained growth";
         }
         Duration left = Duration.ofSeconds(seconds);
         if (left.toDays() > 0) {

@@ -93,6 +93,8 @@ final class PoolUsageCommand implements Callable<Integer> {
                         "%+.1f per day over %d days; %s",
                         trend.getPerDay(),
                         trend.getDays(),
-                        PoolCommand.fullIn(trend.getFullInSeconds()));
+                        trend.getFullInSeconds() < 0
+                                ? "not full within ten years"
+                                : PoolCommand.fullIn(trend.getFullInSeconds()));
     }
 }

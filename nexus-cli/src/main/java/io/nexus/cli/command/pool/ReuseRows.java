@@ -1,5 +1,6 @@
 package io.nexus.cli.command.pool;
 
+import io.nexus.api.common.DurationText;
 import io.nexus.api.v1.AddressReuse;
 import io.nexus.api.v1.OptedInBng;
 import io.nexus.cli.output.Table;
@@ -20,7 +21,7 @@ final class ReuseRows {
 
     private static String describe(OptedInBng bng) {
         return (bng.getName().isEmpty() ? "a BNG" : bng.getName())
-                + ": a table every " + bng.getPeriodSeconds() + " s, "
+                + ": a table every " + DurationText.describe(bng.getPeriodSeconds()) + ", "
                 + (bng.getLastTableMs() == 0
                         ? "none so far"
                         : "the last at " + Instant.ofEpochSecond(bng.getLastTableMs() / 1_000))
