@@ -1,5 +1,6 @@
 package io.nexus.cli;
 
+import io.grpc.Status;
 import io.nexus.api.client.NexusClientException;
 import io.nexus.api.client.call.Failure;
 import io.nexus.api.client.security.HandshakeException;
@@ -67,13 +68,14 @@ public final class NexusCommand {
         commandLine.setExecutionExceptionHandler((failure, command, parsed) -> report(failure, command));
         commandLine.setParameterExceptionHandler((failure, arguments) -> {
             CommandLine command = failure.getCommandLine();
-            String message = ApiKeys.redact(String.valueOf(failure.getMessage()));
+            String message = ApiKeys.redact(UsageErrors.message(failure));
             if (logsJson(command)) {
                 LogFormat.JSON.apply();
                 LoggerFactory.getLogger(NexusCommand.class).error(message);
                 return ExitCode.USAGE.code();
             }
             printError(command, message);
+            UsageErrors.forgottenOption(failure).ifPresent(command.getErr()::println);
             CommandLine.UnmatchedArgumentException.printSuggestions(failure, command.getErr());
             command.getErr().println("Run `" + command.getCommandSpec().qualifiedName() + " --help` for usage.");
             command.getErr().flush();
@@ -188,7 +190,8 @@ public final class NexusCommand {
         if (code != ExitCode.DENIED && !(code == ExitCode.UNAVAILABLE && HandshakeException.isCauseOf(failure))) {
             return Optional.empty();
         }
-        if (String.valueOf(failure.getMessage()).contains(HandshakeException.WRONG_PORT_ADVICE)) {
+        if (String.valueOf(failure.getMessage()).contains(HandshakeException.WRONG_PORT_ADVICE)
+                || String.valueOf(failure.getMessage()).contains(HandshakeException.PEER_PORT_ADVICE)) {
             return Optional.of("Pass that address with --server HOST:PORT.");
         }
         if (String.valueOf(failure.getMessage()).contains(HandshakeException.REVOKED_ADVICE)) {
@@ -205,6 +208,10 @@ public final class NexusCommand {
     }
 
     private static String nextStep(ExitCode code, NexusClientException clientError) {
+        if (clientError.code() == Status.Code.UNIMPLEMENTED) {
+            return "Check that --server names the node's gRPC port (9000 by default), not its peer or Raft port."
+                    + " If it does, the node runs an older version that lacks this command.";
+        }
         return switch (code) {
             case UNAVAILABLE ->
                 clientError.reason().equals(Failure.RATE_LIMITED)
