@@ -122,7 +122,7 @@ export function alertsSuite(shared) {
         await route.fulfill({ json: { ...list, bngs: list.bngs.map((bng) => ({ ...bng, state: "SILENT" })) } });
       });
       assert.match(await tab.follow("BNGs", "#tabs"), /bng-wells\s+silent/);
-      assert.match(await tab.follow("bng-wells", "#view"), /This BNG is silent[^]*nexus release --all-of-gateway=bng-wells[^]*wells-ann/);
+      assert.match(await tab.follow("bng-wells", "#view"), /This BNG is silent[^]*nexus release --all-of-bng=bng-wells[^]*wells-ann/);
       await tab.assertIntact();
       await tab.page.close();
       await account("wells-ann", "bng-wells", "Stop", "10.74.0.6");

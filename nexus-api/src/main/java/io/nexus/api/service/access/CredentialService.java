@@ -142,7 +142,7 @@ public final class CredentialService {
         if (hasJoined && level < command.requiredFeatureLevel()) {
             String feature = switch (command.requiredFeatureLevel()) {
                 case FeatureLevel.LEVEL_1 -> "Storing a credential";
-                case FeatureLevel.LEVEL_4 -> "A credential with --gateway";
+                case FeatureLevel.LEVEL_4 -> "A credential with --bng";
                 case FeatureLevel.LEVEL_5 -> "A credential with the role listing";
                 default -> "A credential with --range, --allow-attribute or --allow-single-replica";
             };

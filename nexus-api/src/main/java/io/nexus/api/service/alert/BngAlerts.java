@@ -101,7 +101,7 @@ final class BngAlerts {
         if (isLabelUnique) {
             return alert.setAdvice(advice + caution)
                     .addCommands(Remedy.nexus("release")
-                            .option("--all-of-gateway", label)
+                            .option("--all-of-bng", label)
                             .option("--if-silent")
                             .text())
                     .build();
@@ -141,7 +141,7 @@ final class BngAlerts {
 
     static String releaseIfSilent(String label, String poolId) {
         return Remedy.nexus("release")
-                .option("--gateway", label)
+                .option("--bng", label)
                 .option("--pool", poolId)
                 .option("--if-silent")
                 .text();

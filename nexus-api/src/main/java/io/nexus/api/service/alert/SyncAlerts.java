@@ -71,7 +71,7 @@ final class SyncAlerts {
                         + " instead. Release the addresses only if those sessions have ended: the release also frees"
                         + " addresses that are in use.")
                 .addCommands(Remedy.nexus("release")
-                        .option("--gateway", label)
+                        .option("--bng", label)
                         .option("--pool", pool)
                         .text())
                 .build();

@@ -66,7 +66,7 @@ final class WithheldAddresses {
                     causes.add("BNG " + name + " keeps " + holdings + " in pool " + id + ", which its calls do not"
                             + " reach. Check that the scope of its key has this pool.");
                     commands.add(Remedy.nexus("release")
-                            .option("--gateway", name)
+                            .option("--bng", name)
                             .option("--pool", id)
                             .text());
                 }

@@ -28,7 +28,7 @@ record SilentLeases(ToLongFunction<String> byPool) {
                             problem.reason(),
                             problem.message() + " Silent BNGs hold " + leases + (leases == 1 ? " lease" : " leases")
                                     + "; see `nexus bng list`. If a BNG's sessions have ended, run `nexus release"
-                                    + " --gateway BNG --pool " + id
+                                    + " --bng BNG --pool " + id
                                     + " --if-silent`, which also frees addresses that are in use.",
                             problem.field(),
                             problem.retryAfter())

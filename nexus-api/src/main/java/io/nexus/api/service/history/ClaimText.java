@@ -103,7 +103,7 @@ record ClaimText(PoolEntry pool, PoolDirectory directory, Scope reader, long now
                 ? " has not called for this pool yet"
                 : " last called for this pool at " + Instant.ofEpochSecond(row.reportedAtMillis() / 1_000);
         String release = Remedy.nexus("release")
-                .option("--gateway", gateway)
+                .option("--bng", gateway)
                 .option("--pool", pool.spec().id())
                 .option("--if-silent")
                 .text();

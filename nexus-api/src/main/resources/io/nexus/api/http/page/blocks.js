@@ -42,7 +42,7 @@ export function bngBlocksSection(gateway) {
       el("h3", {}, "Blocks"),
       table(page.blocks, blockColumns(["Pool", (block) => poolLink(block.pool_id)])),
       page.next_page_token && note(`These are the first ${BNG_ROWS} blocks. The command lists all.`),
-      el("p", {}, command(["nexus", "block", "list", `--gateway=${gateway}`])),
+      el("p", {}, command(["nexus", "block", "list", `--bng=${gateway}`])),
     ];
   });
 }

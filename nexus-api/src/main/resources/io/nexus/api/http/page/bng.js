@@ -74,7 +74,7 @@ function statuses(id, bngs, showsAllPools) {
     return [
       note("No BNG with this name or address has a session. Allocations may still have it as their gateway id."),
       el("p", {}, "If that gateway has lost its sessions, release all its allocations. This also frees addresses that are in use: ",
-        command(["nexus", "release", `--all-of-gateway=${id}`])),
+        command(["nexus", "release", `--all-of-bng=${id}`])),
     ];
   }
   return [
@@ -88,7 +88,7 @@ function statuses(id, bngs, showsAllPools) {
 const fault = (text) => el("p", { class: "warn" }, `${text} The `, link({ view: "alerts" }, "alerts"), " have the remedy.");
 
 /** @param {string} gateway */
-const release = (gateway) => command(["nexus", "release", `--all-of-gateway=${gateway}`, "--if-silent"]);
+const release = (gateway) => command(["nexus", "release", `--all-of-bng=${gateway}`, "--if-silent"]);
 
 /**
  * @param {string} id
@@ -196,6 +196,6 @@ async function allocations(gateway, bngs, { params }) {
       ["Expires", (row) => row.expires_at && time(row.expires_at)],
     ], token ? "The part that was scanned has none." : "None."),
     token && el("p", {}, link({ view: "bng", id, pool, page: token }, "Next page")),
-    el("p", {}, command(["nexus", "allocations", `--gateway=${gateway}`, ...(pool ? [`--pool=${pool}`] : [])])),
+    el("p", {}, command(["nexus", "allocations", `--bng=${gateway}`, ...(pool ? [`--pool=${pool}`] : [])])),
   ];
 }

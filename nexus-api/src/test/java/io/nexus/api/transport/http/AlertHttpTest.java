@@ -253,7 +253,7 @@ final class AlertHttpTest {
 
         assertThat(headlines(alerts())).containsExactly("WARNING BNG_SILENT -x $y");
         assertThat(commands(alerts()))
-                .containsExactly("nexus bng show -- '-x $y'", "nexus release '--all-of-gateway=-x $y' --if-silent");
+                .containsExactly("nexus bng show -- '-x $y'", "nexus release '--all-of-bng=-x $y' --if-silent");
         assertThat(headlines(alertsOf(Role.READER, "homes"))).hasSize(1);
         assertThat(headlines(alertsOf(Role.READER, "shops"))).isEmpty();
         assertThat(headlines(alertsOf(Role.MONITOR, "homes"))).isEmpty();

@@ -56,7 +56,7 @@ final class BngHttpTest {
 
         assertThat(http.get("/api/v1/bngs").json().findValuesAsText("state")).containsExactly("SILENT", "REPORTING");
         assertThat(http.allocate("eve", "a").body())
-                .contains("Pool a is exhausted", "Silent BNGs hold 2 leases;", "nexus release --gateway BNG --pool a");
+                .contains("Pool a is exhausted", "Silent BNGs hold 2 leases;", "nexus release --bng BNG --pool a");
         assertThat(http.allocate("eve", "both").body()).contains("Silent BNGs hold 3 leases;", "--pool both");
         assertThat(login("eve", "b", "core").body()).contains("Silent BNGs hold 1 lease;");
         assertThat(login("eve", "both", "core").body()).contains("Silent BNGs hold 3 leases;");

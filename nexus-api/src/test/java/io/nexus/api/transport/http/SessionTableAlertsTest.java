@@ -68,7 +68,7 @@ final class SessionTableAlertsTest {
 
         nexus.pass(70, own);
         assertThat(nexus.alertKinds()).containsExactly("BNG_SILENT", "BNG_DUPLICATE_ID");
-        assertThat(nexus.alert("BNG_SILENT")).contains("keeps 1 lease", "--gateway=bng-1 --pool=homes --if-silent");
+        assertThat(nexus.alert("BNG_SILENT")).contains("keeps 1 lease", "--bng=bng-1 --pool=homes --if-silent");
         assertThat(nexus.http.get("/metrics").body()).containsOnlyOnce("nexus_bng_silent{");
         assertThat(nexus.post("gateways/bng-1/release", "{}")).contains("also names a BNG that is reporting");
         nexus.post("gateways/bng-1/release", "{'pool_id':'homes'}");
@@ -171,7 +171,7 @@ final class SessionTableAlertsTest {
         });
         assertThat(lines).singleElement().asString().contains("lacks most of the BNG's sessions");
         assertThat(nexus.get("explain?ip=10.0.0.2"))
-                .contains("a second one has to confirm", "nexus release --gateway=bng-1 --pool=homes --if-silent");
+                .contains("a second one has to confirm", "nexus release --bng=bng-1 --pool=homes --if-silent");
     }
 
     @Test
@@ -220,13 +220,13 @@ final class SessionTableAlertsTest {
         assertThat(nexus.alert("BNG_SILENT")).contains("keeps 5 addresses without a lease");
         assertThat(nexus.alert("POOL_FULL"))
                 .containsSubsequence("bng-1 is silent, and keeps 5 addresses without a lease", "Grow the pool")
-                .contains("nexus release --gateway=bng-1 --pool=homes --if-silent");
+                .contains("nexus release --bng=bng-1 --pool=homes --if-silent");
         assertThat(nexus.get("bngs")).contains("\"kept\":5");
         assertThat(nexus.get("pools/homes")).contains("\"kept\":[{\"bng\":\"bng-1\",\"addresses\":5}]");
         assertThat(nexus.getAsTenant("homes", "pools/homes"))
                 .contains("\"addresses\":5")
                 .doesNotContain("bng-1");
-        assertThat(nexus.get("explain?ip=10.0.0.2")).contains("SUSPECT", "--gateway=bng-1 --pool=homes");
+        assertThat(nexus.get("explain?ip=10.0.0.2")).contains("SUSPECT", "--bng=bng-1 --pool=homes");
         assertThat(nexus.post("gateways/bng-1/release", "{}")).contains("\"released\":0", "\"kept_released\":5");
         assertThat(nexus.http.allocate("new", "homes").body()).contains("\"ip\"");
     }
@@ -257,7 +257,7 @@ final class SessionTableAlertsTest {
 
         assertThat(nexus.alert("POOL_FULL"))
                 .contains("only kept addresses left", "bng-1 keeps 5 addresses", "which its calls do not reach")
-                .contains("nexus release --gateway=bng-1 --pool=homes")
+                .contains("nexus release --bng=bng-1 --pool=homes")
                 .doesNotContain("reserved", "have answered", "--if-silent");
         assertThat(nexus.get("explain?ip=10.0.0.2")).contains("; kept until the BNG");
     }
@@ -270,7 +270,7 @@ final class SessionTableAlertsTest {
                 .doesNotContain("nexus release");
 
         nexus.pass(70);
-        assertThat(nexus.get("explain?ip=10.0.0.2")).contains("--gateway=bng-1 --pool=homes --if-silent");
+        assertThat(nexus.get("explain?ip=10.0.0.2")).contains("--bng=bng-1 --pool=homes --if-silent");
     }
 
     private static Allocation[] sessions(int count) {

@@ -32,8 +32,7 @@ import picocli.CommandLine.Option;
                     + " appears exactly once."
         },
         footerHeading = "%nExamples:%n",
-        footer = {"  nexus allocations --pool homes --expiring 12h", "  nexus allocations --gateway bng-1 --output csv"
-        })
+        footer = {"  nexus allocations --pool homes --expiring 12h", "  nexus allocations --bng bng-1 --output csv"})
 public final class AllocationsCommand implements Callable<Integer> {
     /** The output format. */
     enum Format {
@@ -57,7 +56,10 @@ public final class AllocationsCommand implements Callable<Integer> {
     @Mixin
     PrefixOption prefix = new PrefixOption();
 
-    @Option(names = "--gateway", paramLabel = "GATEWAY", description = "List only allocations of this BNG.")
+    @Option(
+            names = {"--bng", "--gateway"},
+            paramLabel = "BNG",
+            description = "List only allocations of this BNG.")
     String gateway = "";
 
     @Option(names = "--circuit", paramLabel = "CIRCUIT", description = "List only allocations on this circuit.")

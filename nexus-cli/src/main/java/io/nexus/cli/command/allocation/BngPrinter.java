@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 /** Prints BNGs for people. A BNG gets only the columns and the advice of its kind: RADIUS, renewing on the API, or synchronizing. */
 record BngPrinter(ServerOptions server) {
     private static final String RELEASE_ADVICE = " If its sessions have ended, free them with `nexus release"
-            + " --all-of-gateway NAME --if-silent`, which also frees addresses that are in use.";
+            + " --all-of-bng NAME --if-silent`, which also frees addresses that are in use.";
 
     /** A node of an older release sets only {@code sync}. */
     private static boolean synchronizes(BngStatus bng) {
@@ -163,7 +163,7 @@ record BngPrinter(ServerOptions server) {
         return (synchronizes(bng)
                         ? "This BNG keeps its addresses while it is silent."
                         : "Unless this BNG synchronizes, its leases expire, and their addresses become suspect.")
-                + RELEASE_ADVICE + " If other BNGs have the same id, use `--gateway NAME --pool POOL` instead.";
+                + RELEASE_ADVICE + " If other BNGs have the same id, use `--bng NAME --pool POOL` instead.";
     }
 
     private static Table summary(BngStatus bng) {

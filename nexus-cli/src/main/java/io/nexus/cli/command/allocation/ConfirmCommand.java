@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
         name = "confirm",
         description = {
             "Turn an offer into an allocation.",
-            "If --gateway or --circuit is omitted, it keeps its stored value."
+            "If --bng or --circuit is omitted, it keeps its stored value."
         },
         footerHeading = "%nExamples:%n",
         footer = {"  nexus confirm jane --pool homes --ttl 3600"})

@@ -23,7 +23,10 @@ final class LeaseOptions {
             description = "DHCPv6 identity association id.")
     int iaid;
 
-    @Option(names = "--gateway", paramLabel = "ID", description = "BNG id, stored with the allocation.")
+    @Option(
+            names = {"--bng", "--gateway"},
+            paramLabel = "BNG",
+            description = "BNG id, stored with the allocation.")
     String gateway = "";
 
     @Option(names = "--circuit", paramLabel = "ID", description = "Circuit id, stored with the allocation.")

@@ -40,7 +40,7 @@ import picocli.CommandLine.Parameters;
         name = "release",
         description = {
             "Release the addresses of a subscriber or a BNG.",
-            "Name a subscriber with --pool or --all, or a BNG with --gateway or --all-of-gateway. A"
+            "Name a subscriber with --pool or --all, or a BNG with --bng or --all-of-bng. A"
                     + " BNG's allocations are released with one log entry per pool. A release ends no session, and also frees"
                     + " addresses that are in use."
         },
@@ -48,7 +48,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "  nexus release jane --pool homes",
             "  nexus release jane --all",
-            "  nexus release --all-of-gateway bng-1"
+            "  nexus release --all-of-bng bng-1"
         })
 public final class ReleaseCommand implements Callable<Integer> {
     @Mixin
@@ -75,15 +75,15 @@ public final class ReleaseCommand implements Callable<Integer> {
     boolean all;
 
     @Option(
-            names = "--gateway",
-            paramLabel = "GATEWAY",
+            names = {"--bng", "--gateway"},
+            paramLabel = "BNG",
             converter = NonEmptyConverter.class,
             description = "Release all allocations of this BNG in --pool.")
     String gateway = "";
 
     @Option(
-            names = "--all-of-gateway",
-            paramLabel = "GATEWAY",
+            names = {"--all-of-bng", "--all-of-gateway"},
+            paramLabel = "BNG",
             converter = NonEmptyConverter.class,
             description = "Release all allocations of this BNG in all pools.")
     String allOfGateway = "";
@@ -133,8 +133,7 @@ public final class ReleaseCommand implements Callable<Integer> {
         String bngId = gateway.isEmpty() ? allOfGateway : gateway;
         boolean selectsBng = !bngId.isEmpty();
         if (selectsBng == !subscriber.isEmpty() || (!gateway.isEmpty() && !allOfGateway.isEmpty())) {
-            throw new CommandException(
-                    ExitCode.USAGE, "Name exactly one of a subscriber, --gateway and --all-of-gateway.");
+            throw new CommandException(ExitCode.USAGE, "Name exactly one of a subscriber, --bng and --all-of-bng.");
         }
         boolean selectsOneAllocation = decline || !(ip + duid).isEmpty() || iaid != null || generation != 0;
         if (all && (selectsBng || selectsOneAllocation)) {
@@ -149,7 +148,7 @@ public final class ReleaseCommand implements Callable<Integer> {
         }
         if (!all && pool.isEmpty() != !allOfGateway.isEmpty()) {
             throw new CommandException(
-                    ExitCode.USAGE, "Name a pool with --pool, or select all pools with --all or --all-of-gateway.");
+                    ExitCode.USAGE, "Name a pool with --pool, or select all pools with --all or --all-of-bng.");
         }
         if (ifSilent && !selectsBng) {
             throw new CommandException(ExitCode.USAGE, "--if-silent applies only to a BNG.");
@@ -197,7 +196,7 @@ public final class ReleaseCommand implements Callable<Integer> {
                     ExitCode.REFUSED,
                     "One BNG " + bngId + " is silent, but another BNG with the same id is not silent, and the release"
                             + " would free its addresses too. Nothing was released. `nexus bng show` lists the pools of"
-                            + " each. Release the silent one with --gateway and --pool in each pool that only it"
+                            + " each. Release the silent one with --bng and --pool in each pool that only it"
                             + " uses.");
         }
     }

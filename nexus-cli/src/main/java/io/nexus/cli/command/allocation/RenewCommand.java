@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
         name = "renew",
         description = {
             "Extend a subscriber's lease.",
-            "A renewal never shortens a lease. If --gateway or --circuit is omitted, it keeps its" + " stored value."
+            "A renewal never shortens a lease. If --bng or --circuit is omitted, it keeps its" + " stored value."
         },
         footerHeading = "%nExamples:%n",
         footer = {"  nexus renew jane --pool homes --ttl 7200", "  nexus renew jane --all"})

@@ -14,5 +14,5 @@ import picocli.CommandLine.Command;
             KeyGenerateCommand.class
         },
         footerHeading = "%nExamples:%n",
-        footer = {"  nexus key create bng-1 --role bng --gateway bng-1 --pool homes"})
+        footer = {"  nexus key create bng-1 --role bng --bng bng-1 --pool homes"})
 public final class KeyCommand {}

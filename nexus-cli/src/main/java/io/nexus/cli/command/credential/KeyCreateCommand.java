@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
         },
         footerHeading = "%nExamples:%n",
         footer = {
-            "  nexus key create bng-1 --role bng --gateway bng-1 --pool homes --expires 90d",
+            "  nexus key create bng-1 --role bng --bng bng-1 --pool homes --expires 90d",
             "  nexus key create red --role provisioner --isp red --range 100.64.0.0/16",
             "  nexus key create portal --role reader --certificate",
             "  nexus key create old-bngs --role bng --network 192.0.2.0/28"
@@ -65,7 +65,7 @@ final class KeyCreateCommand implements Callable<Integer> {
     List<String> isps = new ArrayList<>();
 
     @Option(
-            names = "--gateway",
+            names = {"--bng", "--gateway"},
             paramLabel = "BNG",
             converter = NonEmptyConverter.class,
             description = "Let a credential with the role bng change leases only under this gateway id.")
@@ -142,7 +142,7 @@ final class KeyCreateCommand implements Callable<Integer> {
         if (!change.getCredential().getGatewayId().equals(gateway)) {
             throw new CommandException(
                     ExitCode.FAILED,
-                    "The node runs an earlier release and ignored --gateway. Run `nexus key revoke " + name
+                    "The node runs an earlier release and ignored --bng. Run `nexus key revoke " + name
                             + "`, and create the credential again after the upgrade.");
         }
         print(change, key);

@@ -43,7 +43,7 @@ public final class BlockCommand {
                 "OTHER counts the leases of other BNGs in a block, which need host routes."
             },
             footerHeading = "%nExamples:%n",
-            footer = {"  nexus block list --pool homes", "  nexus block list --gateway bng-1"})
+            footer = {"  nexus block list --pool homes", "  nexus block list --bng bng-1"})
     static final class ListAll implements Callable<Integer> {
         @Mixin
         ServerOptions server = new ServerOptions();
@@ -56,8 +56,8 @@ public final class BlockCommand {
         String pool = "";
 
         @Option(
-                names = "--gateway",
-                paramLabel = "ID",
+                names = {"--bng", "--gateway"},
+                paramLabel = "BNG",
                 converter = NonEmptyConverter.class,
                 description = "List only the blocks of this BNG.")
         String gateway = "";
@@ -110,7 +110,7 @@ public final class BlockCommand {
                 "No subscriber loses its address. Repeating the command changes nothing."
             },
             footerHeading = "%nExamples:%n",
-            footer = {"  nexus block bind 100.64.8.0/24 --pool homes --gateway bng-2"})
+            footer = {"  nexus block bind 100.64.8.0/24 --pool homes --bng bng-2"})
     static final class Bind implements Callable<Integer> {
         @Mixin
         ServerOptions server = new ServerOptions();
@@ -124,7 +124,11 @@ public final class BlockCommand {
         @Option(names = "--pool", paramLabel = "POOL", required = true, description = "Pool id.")
         String pool = "";
 
-        @Option(names = "--gateway", paramLabel = "ID", required = true, description = "Gateway id of the BNG.")
+        @Option(
+                names = {"--bng", "--gateway"},
+                paramLabel = "BNG",
+                required = true,
+                description = "Gateway id of the BNG.")
         String gateway = "";
 
         @Override
@@ -155,7 +159,7 @@ public final class BlockCommand {
             footerHeading = "%nExamples:%n",
             footer = {
                 "  nexus block release 100.64.8.0/24 --pool homes",
-                "  nexus block release --pool homes --gateway bng-1"
+                "  nexus block release --pool homes --bng bng-1"
             })
     static final class Release implements Callable<Integer> {
         @Mixin
@@ -175,8 +179,8 @@ public final class BlockCommand {
         String pool = "";
 
         @Option(
-                names = "--gateway",
-                paramLabel = "ID",
+                names = {"--bng", "--gateway"},
+                paramLabel = "BNG",
                 converter = NonEmptyConverter.class,
                 description = "Release only blocks of this BNG.")
         String gateway = "";
@@ -189,7 +193,7 @@ public final class BlockCommand {
         @Override
         public Integer call() {
             if (all != (prefix.isEmpty() && gateway.isEmpty())) {
-                throw new CommandException(ExitCode.USAGE, "Name a PREFIX or a --gateway, or else use --all alone.");
+                throw new CommandException(ExitCode.USAGE, "Name a PREFIX or a --bng, or else use --all alone.");
             }
             ReleaseBlocksResponse response = release(requestId.id);
             int released = response.getReleased();
