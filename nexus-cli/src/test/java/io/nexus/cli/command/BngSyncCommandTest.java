@@ -91,7 +91,7 @@ final class BngSyncCommandTest {
         nexus.ok("release user3 --pool homes");
 
         assertThat(nexus.ok("pool show homes"))
-                .containsPattern("opted in +bng-1: a table every 300 s, the last at 2")
+                .containsPattern("opted in +bng-1: a table every 5 min, the last at 2")
                 .containsPattern("waiting +1 address waits until two session tables of BNG bng-1")
                 .containsPattern("free +1019");
     }
