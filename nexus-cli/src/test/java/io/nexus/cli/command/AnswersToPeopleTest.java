@@ -59,7 +59,13 @@ final class AnswersToPeopleTest {
         assertThat(run(ExitCode.OK, "lookup", "anna")).contains("answered by n1,");
         assertThat(run(ExitCode.OK, "allocations")).contains("answered by n1,");
         assertThat(run(ExitCode.OK, "get", "/nexus/pools/homes/config")).contains("answered by n1,");
-        assertThat(run(ExitCode.OK, "pool", "show", "homes")).containsPattern("owner +n1\\s");
+        assertThat(run(ExitCode.OK, "pool", "show", "homes")).containsPattern("leader +n1\\s");
+    }
+
+    @Test
+    void status_callsTheLeaderALeader_andKeepsTheReleasedValueInJson() {
+        assertThat(run(ExitCode.OK, "status")).containsPattern("n1 +n1 +leader ").doesNotContain("owner");
+        assertThat(run(ExitCode.OK, "status", "-o", "json")).containsPattern("\"role\" ?: ?\"owner\"");
     }
 
     @Test

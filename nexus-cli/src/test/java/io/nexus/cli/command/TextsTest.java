@@ -33,6 +33,12 @@ final class TextsTest {
         assertThat(Texts.freshness(response, NAMES)).contains("age unknown");
     }
 
+    @Test
+    void role_distinguishesVotersFromReadReplicas() {
+        assertThat(Texts.role("member")).isEqualTo("voter");
+        assertThat(Texts.role("follower")).isEqualTo("read replica");
+    }
+
     private static AsOf part(int segment, long seq, long age, String role) {
         return AsOf.newBuilder()
                 .setSegment(segment)

@@ -27,7 +27,7 @@ function update(row, node) {
   const standing = node.standing === "ACTIVE" || node.standing === "" ? "" : `, ${node.standing.toLowerCase()}`;
   say(state, `${STATES[node.state] ?? node.state.toLowerCase()}${since}${standing}${node.self ? ", this node" : ""}`);
   mark(row, "class", node.state === "UP" ? (standing ? "aside" : "up") : node.state === "DOWN" ? "bad" : "warn");
-  say(row.querySelector(".work"), node.segments_hosted === 0 ? "no voting replicas"
+  say(row.querySelector(".work"), node.segments_hosted === 0 ? "read replica of every segment"
     : `leads ${node.segments_led} of ${plural(node.segments_hosted, "Raft group")}`);
 }
 

@@ -130,7 +130,7 @@ function arc(inner, outer, from, to) {
 function describe(place, segment, filter) {
   if (!segment) {
     keep(place, ["hint"], (key) => key, () => el("p", { class: "note" },
-      "Thick arcs show leaders, thin arcs show followers. Select a segment to see its pools."));
+      "Thick arcs show leaders, thin arcs show the other voters. Select a segment to see its pools."));
     return;
   }
   const number = segment.segment;
@@ -138,7 +138,7 @@ function describe(place, segment, filter) {
   const age = segment.staleness_ms < 0 ? "of unknown age" : segment.staleness_ms < 1000 ? "less than a second old"
     : `${span(segment.staleness_ms / 1000)} old`;
   const text = `${segment.owner ? `${segment.owner.name} is the leader` : "The segment has no leader"}`
-    + `${others.length > 0 ? `; ${names(others, 4)} ${others.length === 1 ? "is a follower" : "are followers"}` : ""}. `
+    + `${others.length > 0 ? `; ${names(others, 4)} ${others.length === 1 ? "is the other voter" : "are the other voters"}` : ""}. `
     + `The local replica is ${segment.condition}, and its data is ${age}.`;
   const pools = [...segment.poolList].sort((a, b) => b.utilization - a.utilization);
   keep(place, [`about ${number}`, `pools ${number}`], (key) => key, (key) => el(key.startsWith("about") ? "p" : "ul"));

@@ -3,6 +3,7 @@ package io.nexus.cli.bench.report;
 import io.nexus.cli.bench.load.LoadModel;
 import io.nexus.cli.bench.load.LoadResult;
 import io.nexus.cli.output.Colors;
+import io.nexus.cli.command.option.Texts;
 import io.nexus.cli.output.Table;
 import java.io.PrintWriter;
 import java.util.Locale;
@@ -101,7 +102,7 @@ public final class ReportText {
         for (BenchReport.Visibility row : report.visibility()) {
             table.row(
                     row.node(),
-                    row.role(),
+                    Texts.role(row.role()),
                     row.samples(),
                     row.missing(),
                     number(row.p50Millis()),

@@ -7,6 +7,7 @@ import io.nexus.api.v1.StatusResponse;
 import io.nexus.cli.command.option.DurationConverter;
 import io.nexus.cli.command.option.NodeNames;
 import io.nexus.cli.command.option.ServerOptions;
+import io.nexus.cli.command.option.Texts;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.output.Colors;
 import io.nexus.cli.output.Table;
@@ -148,7 +149,7 @@ public final class StatusCommand implements Callable<Integer> {
                     segment.getSegment() == 0 ? "meta" : segment.getSegment(),
                     segment.getOwner().isEmpty() ? "none" : names.of(segment.getOwner()),
                     segment.getMembersList().stream().map(names::of).collect(Collectors.joining(" ")),
-                    segment.getRole(),
+                    Texts.role(segment.getRole()),
                     segment.getUpstream().isEmpty() ? "-" : names.of(segment.getUpstream()),
                     segment.getSeq(),
                     segment.getLag(),

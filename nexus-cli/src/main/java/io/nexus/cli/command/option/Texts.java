@@ -86,6 +86,16 @@ public final class Texts {
                 : "at most " + millis + " ms old";
     }
 
+    /** Returns the name of a replica's role for people. The API keeps its released values, which differ from these. */
+    public static String role(String apiValue) {
+        return switch (apiValue) {
+            case "owner" -> "leader";
+            case "member" -> "voter";
+            case "follower" -> "read replica";
+            default -> apiValue;
+        };
+    }
+
     /** Returns the text for a table's cell, in which a dash stands for no value. */
     public static String orDash(String text) {
         return text.isEmpty() ? "-" : text;

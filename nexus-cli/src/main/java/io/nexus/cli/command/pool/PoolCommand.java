@@ -279,7 +279,7 @@ public final class PoolCommand {
                 .row("state", pool.getState().toLowerCase(Locale.ROOT))
                 .row("segment", "segment " + pool.getSegment() + ", instance " + pool.getInstance())
                 .row(
-                        "owner",
+                        "leader",
                         pool.getOwner().isEmpty() ? "unknown" : server.names().of(pool.getOwner()))
                 .row("replicas", replicas(pool))
                 .row("use", utilization(pool))
