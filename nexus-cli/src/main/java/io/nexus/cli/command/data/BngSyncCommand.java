@@ -67,7 +67,7 @@ public final class BngSyncCommand implements Callable<Integer> {
 
     @Option(
             names = "--force",
-            description = "Accept a listing that looks cut short, or a BNG that Nexus does not know.")
+            description = "Accept a listing that looks cut short, or a BNG that Nexus does not know as a RADIUS BNG.")
     boolean isForced;
 
     @Option(

@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.client.NexusClientException;
 import io.nexus.api.client.ReadAt;
+import io.nexus.api.common.Remedy;
 import io.nexus.api.mapping.BngMapper;
 import io.nexus.api.v1.BngStatus;
 import io.nexus.api.v1.ListBngsRequest;
@@ -69,8 +70,12 @@ public final class BngSyncRun {
             ListingComparison comparison = new ListingComparison(client, options, pools, selected, ageSeconds);
             comparison.compare(reader.read());
             boolean isIdle = options.periodSeconds() != 0 && comparison.rows().isEmpty();
-            if (!comparison.isOptedIn() && !isIdle) {
-                requireKnownBng(comparison.rows());
+            if (!comparison.isOptedIn() && !options.isForced()) {
+                List<BngStatus> found = matchingBngs();
+                refuseBngOnApi(found);
+                if (found.isEmpty() && !isIdle) {
+                    requireTraceOfBng(comparison.rows());
+                }
             }
             List<String> doubts = comparison.doubts(learning(visible, selected));
             boolean isRefused = options.isComplete() && !options.isForced() && !doubts.isEmpty();
@@ -137,19 +142,36 @@ public final class BngSyncRun {
         return pools.stream().filter(pool -> spaces.contains(pool.space())).toList();
     }
 
-    /** No report would settle the addresses that a misspelt name has protected. */
-    private void requireKnownBng(List<ListingRow> rows) {
-        List<BngStatus> found = Responses.await(client.listBngs(ListBngsRequest.newBuilder()
+    private List<BngStatus> matchingBngs() {
+        return Responses.await(client.listBngs(ListBngsRequest.newBuilder()
                         .setNameOrAddress(options.bng())
                         .build()))
                 .getBngsList();
-        boolean isKnown = found.stream().anyMatch(each -> !BngMapper.isOnApi(each))
-                || (found.isEmpty()
-                        && rows.stream()
-                                .anyMatch(row -> row.result() == Result.PROTECTED
-                                        || row.result() == Result.ONLY_NEXUS
-                                        || row.finding().getGatewayId().equals(options.bng())));
-        if (isKnown || options.isForced()) {
+    }
+
+    /** A listing is compared only with RADIUS sessions, so its result would say nothing about the leases of a BNG on the API. */
+    private void refuseBngOnApi(List<BngStatus> found) {
+        if (found.isEmpty() || !found.stream().allMatch(BngMapper::isOnApi)) {
+            return;
+        }
+        String requestTable =
+                Remedy.nexus("bng request-table").operand(options.bng()).text();
+        String advice = found.stream().anyMatch(BngMapper::synchronizes)
+                ? "The BNG sends its session table itself. To ask for it now, run `" + requestTable + "`."
+                : "The BNG does not call SyncGateway either, so `nexus bng request-table` cannot ask for its session table.";
+        throw new CommandException(
+                ExitCode.REFUSED,
+                "BNG " + TerminalText.quote(options.bng())
+                        + " uses the API, but this command compares only RADIUS sessions. " + advice
+                        + " If a RADIUS BNG has the same name, run `nexus bng sync` with --force.");
+    }
+
+    /** No report would settle the addresses that a misspelt name has protected. */
+    private void requireTraceOfBng(List<ListingRow> rows) {
+        if (rows.stream()
+                .anyMatch(row -> row.result() == Result.PROTECTED
+                        || row.result() == Result.ONLY_NEXUS
+                        || row.finding().getGatewayId().equals(options.bng()))) {
             return;
         }
         String problem = "No RADIUS BNG with the name or address " + TerminalText.quote(options.bng())
