@@ -74,6 +74,18 @@ final class MonitoringFilesTest {
         assertThat(dashboard.get("panels").findValuesAsText("id")).doesNotHaveDuplicates();
     }
 
+    /** Every node exports every BNG, so a sum or a bare series would count a BNG once for each node. */
+    @Test
+    void dashboard_showsEveryBngMetric_andMergesTheSeriesOfTheNodes() throws IOException {
+        List<String> declared = matches("^\\| `(nexus_bng\\w+)` \\|", read("docs/reference/metrics.md"));
+        String dashboard = read(DASHBOARD);
+
+        assertThat(matches("max by \\((?:state|bng, address, source)\\) \\((nexus_bng\\w+)", dashboard))
+                .isNotEmpty()
+                .containsAll(declared)
+                .isEqualTo(matches("(nexus_bng\\w+)", dashboard));
+    }
+
     private static List<String> matches(String regex, String text) {
         return Pattern.compile(regex, Pattern.MULTILINE)
                 .matcher(text)

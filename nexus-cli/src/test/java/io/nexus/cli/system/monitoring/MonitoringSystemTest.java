@@ -212,7 +212,11 @@ final class MonitoringSystemTest {
     private void sendLoad() throws IOException, InterruptedException {
         for (NodeProcess node : cluster.nodes()) {
             String subscriber = "user" + subscribers++;
-            post(node, "/api/v1/allocations", "{'subscriber_id':'" + subscriber + "','pool_id':'homes'}", 201);
+            post(
+                    node,
+                    "/api/v1/allocations",
+                    "{'subscriber_id':'" + subscriber + "','pool_id':'homes','gateway_id':'edge'}",
+                    201);
             assertThat(send(request(node, "/api/v1/allocations/" + subscriber, security.adminKey()))
                             .statusCode())
                     .isEqualTo(200);
@@ -232,10 +236,11 @@ final class MonitoringSystemTest {
         }
         assertThat(queries).isNotEmpty();
         for (String query : queries) {
-            // Without its fallback, a query that matches nothing would still return a value.
+            // Without its fallback, a query that matches nothing would still return a value. With its filter, a
+            // query for the faults of BNGs would return nothing, because all BNGs are healthy here.
             String strict = query.contains("ALERTS") || query.contains("nexus_stream_calls_total")
                     ? query
-                    : query.replace(" or vector(0)", "");
+                    : query.replace(" or vector(0)", "").replaceFirst(" > 0$", "");
             assertThat(prometheus.query(strict.replace("$job", "nexus")
                             .replace("$instance", ".*")
                             .replace("$__rate_interval", "1m")))
