@@ -101,7 +101,9 @@ export function alertsSuite(shared) {
         assert.match(await tab.visit({ view: "shadow" }), /not safe to cut over[^]*lasting[^]*10\.72\.0\.9[^]*nexus pool create/);
         await tab.assertIntact();
         await tab.screenshot("shadow");
-        assert.match(await tab.visit({ view: "bng", id: "hull-api" }), /reporting[^]*hull-api from API[^]*10\.71\.0\.5\s+hull-server/);
+        const onApi = await tab.visit({ view: "bng", id: "hull-api" });
+        assert.match(onApi, /API, does not synchronize[^]*reporting[^]*10\.71\.0\.5\s+hull-server/);
+        assert.doesNotMatch(onApi, /about \d|dropped packets|Known as/);
       } finally {
         await account("hull-bob", bng, "Stop", "10.71.0.5");
         await account("hull-ann", bng, "Stop", "10.71.0.6");
@@ -121,7 +123,7 @@ export function alertsSuite(shared) {
         const list = await (await route.fetch()).json();
         await route.fulfill({ json: { ...list, bngs: list.bngs.map((bng) => ({ ...bng, state: "SILENT" })) } });
       });
-      assert.match(await tab.follow("BNGs", "#tabs"), /bng-wells\s+silent/);
+      assert.match(await tab.follow("BNGs", "#tabs"), /bng-wells\s+silent\s+RADIUS/);
       assert.match(await tab.follow("bng-wells", "#view"), /This BNG is silent[^]*nexus release --all-of-bng=bng-wells[^]*wells-ann/);
       await tab.assertIntact();
       await tab.page.close();

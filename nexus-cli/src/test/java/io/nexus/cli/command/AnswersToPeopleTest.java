@@ -64,7 +64,9 @@ final class AnswersToPeopleTest {
 
     @Test
     void status_callsTheLeaderALeader_andKeepsTheReleasedValueInJson() {
-        assertThat(run(ExitCode.OK, "status")).containsPattern("n1 +n1 +leader ").doesNotContain("owner");
+        assertThat(run(ExitCode.OK, "status"))
+                .containsPattern("n1 +n1 +leader ")
+                .doesNotContain("owner");
         assertThat(run(ExitCode.OK, "status", "-o", "json")).containsPattern("\"role\" ?: ?\"owner\"");
     }
 

@@ -49,7 +49,9 @@ final class ApiBngCommandsTest {
         String release = "release --if-silent --all-of-gateway";
 
         assertThat(nexus.ok("bng list")).containsPattern("working +reporting").doesNotContain("INTERVAL");
-        assertThat(nexus.ok("bng show working")).contains("renewals due").doesNotContain("table", "unmeasured");
+        assertThat(nexus.ok("bng show working"))
+                .contains("API, does not synchronize", "renewals due")
+                .doesNotContain("table", "unmeasured", "about");
         assertThat(nexus.run(ExitCode.REFUSED, release, "working")).contains("at least 3600 s");
         assertThat(nexus.run(ExitCode.REFUSED, release, "idle")).contains("no lease to renew");
         assertThat(nexus.run(ExitCode.REFUSED, release, "unknown")).contains("cannot tell");
@@ -60,7 +62,10 @@ final class ApiBngCommandsTest {
         nexus.ok("pool create brief --cidr 10.2.0.0/24 --ttl 2");
         nexus.ok("allocate sam --pool brief --gateway gone --ip 10.2.0.200");
         awaitOutput("explain 10.2.0.200", "while the BNG was silent");
-        awaitOutput("alerts", "BNG gone is silent");
+        awaitOutput("alerts", "BNG gone is silent", "It does not synchronize");
+        assertThat(nexus.ok("bng show gone"))
+                .contains("expire at their deadlines")
+                .doesNotContain("Unless");
         awaitOutput("events", "its addresses become suspect");
 
         assertThat(nexus.run(ExitCode.REFUSED, "pool delete brief")).contains("release-suspects");
@@ -129,7 +134,9 @@ final class ApiBngCommandsTest {
         assertThat(nexus.run(ExitCode.NOT_FOUND, "bng request-table edge")).contains("No BNG");
         sync("edge");
         assertThat(nexus.ok("bng list")).containsPattern("edge +reporting .* never +0 +0 +0 +0 +0");
-        assertThat(nexus.ok("bng show edge")).contains("last table").doesNotContain("interval", "unmeasured");
+        assertThat(nexus.ok("bng show edge"))
+                .contains("API, synchronizes", "last table")
+                .doesNotContain("interval", "unmeasured", "about");
         assertThat(nexus.ok("bng request-table edge")).contains("at its next call");
         SyncGatewayRequest.Builder emptyTable = call("edge");
         emptyTable.getTableBuilder().setToken(sync("edge").getTableToken()).setLast(true);
@@ -143,6 +150,19 @@ final class ApiBngCommandsTest {
         assertThat(nexus.ok("pool show homes"))
                 .contains("not at all while a BNG keeps them", "1 without a lease, by BNG edge");
         assertThat(sync("edge").getEndList()).map(SessionEnd::getSubscriberId).containsExactlyInAnyOrder("kim", "lee");
+    }
+
+    @Test
+    void bngSync_refusesABngOnTheApi() {
+        sync("north");
+        nexus.ok("allocate una --pool homes --gateway north");
+        nexus.ok("allocate vic --pool homes --gateway south");
+
+        assertThat(nexus.run(ExitCode.REFUSED, bngSync("north"))).contains("nexus bng request-table north");
+        assertThat(nexus.run(ExitCode.REFUSED, bngSync("north --apply --complete --every 5m")))
+                .contains("uses the API");
+        assertThat(nexus.run(ExitCode.REFUSED, bngSync("south"))).contains("does not call SyncGateway");
+        nexus.ok(bngSync("south --force"));
     }
 
     @Test
@@ -215,6 +235,11 @@ final class ApiBngCommandsTest {
 
         assertThat(nexus.ok("allocations --pool moved --expiring 6d")).doesNotContain("10.6.0.");
         assertThat(nexus.ok("allocations --pool moved --expiring 8d")).contains("10.6.0.2", "10.6.0.3");
+    }
+
+    /** Returns a command line whose listing is empty. It names the node itself, because all words after "--" form the listing's command. */
+    private static String bngSync(String arguments) {
+        return "bng sync " + arguments + " --server " + node.grpc() + " -- true";
     }
 
     private static SyncGatewayResponse sync(String bng) {

@@ -122,7 +122,11 @@ final class BngAlerts {
 
     private static String effectOfSilence(BngStatus bng) {
         if (bng.isOnApi() && !bng.synchronizes()) {
-            return ". Unless it synchronizes, its leases expire, and a full pool may reuse their addresses."
+            return (bng.mayHaveSynchronizedLeases()
+                            ? ". Nexus has no record of a SyncGateway call from it. Leases that it requested with"
+                                    + " `synchronizes` stay, but any others expire"
+                            : ". It does not synchronize, so its leases expire")
+                    + ", and a full pool may reuse their addresses."
                     + " If it is running, repair its connection to the API.";
         }
         return ", and keeps " + holdings(bng.leases(), bng.kept()) + "."

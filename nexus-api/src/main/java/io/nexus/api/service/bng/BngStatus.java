@@ -1,5 +1,6 @@
 package io.nexus.api.service.bng;
 
+import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.RadiusAttribute;
@@ -57,6 +58,15 @@ public record BngStatus(
 
     public boolean synchronizes() {
         return api.synchronizes();
+    }
+
+    /**
+     * True if the BNG may have leases without a deadline although no {@code SyncGateway} call is recorded, because its
+     * requests set {@code synchronizes}, or a restore has lost the record. Such leases show only by their interval, which
+     * a lease of one minute has too.
+     */
+    public boolean mayHaveSynchronizedLeases() {
+        return pools.stream().anyMatch(part -> part.requestedMillis == SyncCommand.OUTAGE_MILLIS);
     }
 
     /** True if another process or another scope has the BNG's gateway id, so that a table frees nothing in some pools. */

@@ -1,7 +1,7 @@
 // The view of one BNG, which RADIUS packets name, or of one gateway id that an API client has used.
 
 import { bngBlocksSection } from "./blocks.js";
-import { addressOf, interval, isOnApi, labelOf, lastReport, REFRESH_SECONDS, staleness, stateChip, syncSection } from "./bngs.js";
+import { addressOf, interval, isOnApi, kindOf, labelOf, lastReport, REFRESH_SECONDS, staleness, stateChip, syncSection } from "./bngs.js";
 import { el } from "./dom.js";
 import { whole } from "./format.js";
 import { href } from "./navigation.js";
@@ -33,16 +33,18 @@ export function bngView(context) {
     const { bngs } = first;
     // Leases and refusals name a BNG by its NAS-Identifier, even if the URL has its address.
     const gateway = bngs.length === 1 ? labelOf(bngs[0].identities[0]) : id;
+    // The RADIUS report has nothing on a BNG that uses only the API, and a limited credential may not read it.
+    const showsTraffic = !bngs.every(isOnApi) && !context.identity.scope;
     return [
       section(null, async () => {
         const list = first ?? await matches(id);
         first = null;
         return [staleness(list.as_of), statuses(id, list.bngs, context.params.get("all") === "pools")];
       }, { seconds: REFRESH_SECONDS, signal: context.signal }),
-      bngs.length > 0 && !context.identity.scope
+      showsTraffic
         && section("Conflicts and dropped packets of the last day", () => traffic(bngs), { seconds: REFRESH_SECONDS, signal: context.signal }),
-      context.identity.scope && bngs.some((bng) => bng.conflicts > 0)
-        && note(["The ", link({ view: "alerts" }, "alerts"), " list the current conflicts in this credential's pools."]),
+      !showsTraffic && bngs.some((bng) => bng.conflicts > 0)
+        && note(["The ", link({ view: "alerts" }, "alerts"), " list the current conflicts."]),
       refusalsSection({ bng: gateway }, context),
       bngBlocksSection(gateway),
       section("Allocations", () => allocations(gateway, bngs, context)),
@@ -111,19 +113,20 @@ function status(id, bng, isShared, showsAllPools) {
       : [["Renewals due", (pool) => interval(pool.requested_interval_seconds), "number"]];
   return [
     facts([
+      ["Kind", kindOf(bng)],
       ["State", stateChip(bng)],
       [usesRadius ? "Last report" : "Last call", lastReport(bng)],
-      ["Sessions", `about ${whole(bng.sessions)}`],
+      ["Sessions", usesRadius && `about ${whole(bng.sessions)}`],
       ["Leases", whole(bng.leases)],
-      ["Reports with a conflict", whole(bng.conflicts)],
+      [usesRadius ? "Reports with a conflict" : "Conflicts", whole(bng.conflicts)],
       ["Expected interval", usesRadius && interval(bng.requested_interval_seconds)],
       ["Observed interval", usesRadius && interval(bng.observed_interval_seconds)],
-      ["Unmeasured sessions", bng.unmeasured_sessions > 0 && `${whole(bng.unmeasured_sessions)}, which silence does not end`],
+      ["Unmeasured sessions", usesRadius && bng.unmeasured_sessions > 0 && `${whole(bng.unmeasured_sessions)}, which silence does not end`],
       ["Inference disproved", bng.disproved_ms > 0 && time(bng.disproved_ms)],
-      ["Known as", bng.identities.map((identity) => el("div", {}, describe(identity), identity.source && ` from ${identity.source}`))],
+      ["Known as", usesRadius && bng.identities.map((identity) => el("div", {}, describe(identity), identity.source && ` from ${identity.source}`))],
     ]),
-    bng.state === "SILENT" && el("p", { class: "warn" }, first.source === "API"
-      ? `This BNG is silent, so ${bng.synchronizes ? "it keeps its addresses" : "its addresses become suspect unless it synchronizes"}. If it is running, repair its connection to the API. `
+    bng.state === "SILENT" && el("p", { class: "warn" }, !usesRadius
+      ? `This BNG is silent, so ${bng.synchronizes ? "it keeps its addresses" : "its leases expire at their deadlines, and their addresses then become suspect"}. If it is running, repair its connection to the API. `
       : "This BNG is silent, so it keeps its leases. If it is running, repair its accounting. ",
       releasedBy && ["Release its leases only if its sessions have ended, because this also frees addresses that are in use: ", release(releasedBy)]),
     bng.state === "NO_INTERIM_UPDATES" && el("p", { class: "warn" }, "This BNG's leases cannot expire. Enable its interim accounting at the expected interval."),

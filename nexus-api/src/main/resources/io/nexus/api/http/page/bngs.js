@@ -55,8 +55,10 @@ function bngTable({ bngs, total, expiry_suspended: isSuspended, as_of: asOf }) {
   const hasRadius = !bngs.every(isOnApi);
   /** @type {[string, (bng: Bng) => import("./ui.js").Content, string?][]} */
   const radiusColumns = [
-    ["Interval", (bng) => interval(bng.observed_interval_seconds), "number"],
+    ["Sessions", (bng) => !isOnApi(bng) && whole(bng.sessions), "number"],
+    ["Interval", (bng) => !isOnApi(bng) && interval(bng.observed_interval_seconds), "number"],
     ["NAS address", (bng) => addressOf(bng.identities[0])],
+    ["Source", (bng) => !isOnApi(bng) && bng.identities[0].source],
   ];
   return [
     staleness(asOf),
@@ -64,14 +66,14 @@ function bngTable({ bngs, total, expiry_suspended: isSuspended, as_of: asOf }) {
     table(bngs, [
       ["BNG", (bng) => nameLink(bng.identities[0])],
       ["State", stateChip],
-      ["Last report", lastReport],
-      ["Sessions", (bng) => whole(bng.sessions), "number"],
+      ["Kind", kindOf],
+      [hasRadius ? "Last report" : "Last call", lastReport],
+      ["Leases", (bng) => whole(bng.leases), "number"],
       ["Conflicts", (bng) => bng.conflicts > 0 && whole(bng.conflicts), "number"],
       ...(hasRadius ? radiusColumns : []),
-      ["Source", (bng) => bng.identities[0].source],
     ], "No BNG has a session."),
     total > bngs.length && note(`These are the first ${whole(bngs.length)} of ${plural(total, "BNG")}, silent ones first.`),
-    total > 0 && note("Sessions are an estimate. Conflicts counts the reports that showed two sessions on one address, including past ones."),
+    total > 0 && note([hasRadius && "Sessions are an estimate. ", "Conflicts counts how often two sessions claimed one address, including past cases."]),
     syncSection(bngs),
   ];
 }
@@ -98,6 +100,14 @@ export function syncSection(bngs) {
 
 /** @param {Bng} bng */
 export const isOnApi = (bng) => bng.identities[0].source === "API";
+
+/** @param {Bng} bng */
+export function kindOf(bng) {
+  if (isOnApi(bng)) {
+    return bng.synchronizes ? "API, synchronizes" : "API, does not synchronize";
+  }
+  return bng.synchronizes ? "RADIUS, and synchronizes over the API" : "RADIUS";
+}
 
 /** @param {BngIdentity} identity */
 export const addressOf = (identity) => identity.ipv4 || identity.ipv6;

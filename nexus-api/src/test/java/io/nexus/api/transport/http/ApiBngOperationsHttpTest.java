@@ -37,7 +37,9 @@ final class ApiBngOperationsHttpTest {
 
         pass(240);
         assertThat(alertKinds()).containsExactly("BNG_SILENT");
-        assertThat(get("alerts")).contains("connection to the API").doesNotContain("accounting");
+        assertThat(get("alerts"))
+                .contains("It does not synchronize", "connection to the API")
+                .doesNotContain("accounting");
         assertThat(explain("10.0.0.2")).contains("SILENT_BNG");
         assertThat(whoHas("10.0.0.2")).contains("SUSPECT");
         assertThat(get("radius/report")).doesNotContain("bng-1");
@@ -45,6 +47,16 @@ final class ApiBngOperationsHttpTest {
         ok(post("/api/v1/gateways/bng-1/release", "{}"));
         assertThat(alertKinds()).isEmpty();
         assertThat(bngs()).isEmpty();
+    }
+
+    @Test
+    void silenceBeforeTheFirstSyncCall_doesNotClaimThatTheLeasesExpire() {
+        ok(post("/allocate", "{'subscriber_id':'ann','pool_id':'homes','gateway_id':'bng-1','synchronizes':true}"));
+
+        pass(130);
+        assertThat(alertKinds()).containsExactly("BNG_SILENT");
+        assertThat(get("alerts")).contains("no record of a SyncGateway call").doesNotContain("does not synchronize");
+        assertThat(bngs().get(0).get("leases").asInt()).isEqualTo(1);
     }
 
     @Test

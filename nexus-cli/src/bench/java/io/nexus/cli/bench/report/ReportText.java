@@ -2,8 +2,8 @@ package io.nexus.cli.bench.report;
 
 import io.nexus.cli.bench.load.LoadModel;
 import io.nexus.cli.bench.load.LoadResult;
-import io.nexus.cli.output.Colors;
 import io.nexus.cli.command.option.Texts;
+import io.nexus.cli.output.Colors;
 import io.nexus.cli.output.Table;
 import java.io.PrintWriter;
 import java.util.Locale;

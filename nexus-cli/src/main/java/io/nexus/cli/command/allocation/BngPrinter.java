@@ -1,6 +1,7 @@
 package io.nexus.cli.command.allocation;
 
 import static io.nexus.api.mapping.BngMapper.isOnApi;
+import static io.nexus.api.mapping.BngMapper.synchronizes;
 import static io.nexus.cli.command.option.Texts.orDash;
 
 import io.nexus.api.mapping.BngMapper;
@@ -27,17 +28,12 @@ record BngPrinter(ServerOptions server) {
     private static final String RELEASE_ADVICE = " If its sessions have ended, free them with `nexus release"
             + " --all-of-bng NAME --if-silent`, which also frees addresses that are in use.";
 
-    /** A node of an older release sets only {@code sync}. */
-    private static boolean synchronizes(BngStatus bng) {
-        return bng.getSynchronizes() || bng.hasSync();
-    }
-
     /** A BNG that uses RADIUS and also synchronizes is in two tables. */
     void printList(List<BngStatus> bngs) {
         List<Table> tables = new ArrayList<>();
         addTable(tables, bngs, bng -> !isOnApi(bng), BngPrinter::radiusTable);
         addTable(tables, bngs, bng -> isOnApi(bng) && !synchronizes(bng), BngPrinter::renewingTable);
-        addTable(tables, bngs, BngPrinter::synchronizes, BngPrinter::synchronizingTable);
+        addTable(tables, bngs, BngMapper::synchronizes, BngPrinter::synchronizingTable);
         for (int i = 0; i < tables.size(); i++) {
             if (i > 0) {
                 server.print("");
@@ -162,29 +158,30 @@ record BngPrinter(ServerOptions server) {
         }
         return (synchronizes(bng)
                         ? "This BNG keeps its addresses while it is silent."
-                        : "Unless this BNG synchronizes, its leases expire, and their addresses become suspect.")
+                        : "This BNG's leases expire at their deadlines, and their addresses then become suspect.")
                 + RELEASE_ADVICE + " If other BNGs have the same id, use `--bng NAME --pool POOL` instead.";
     }
 
     private static Table summary(BngStatus bng) {
-        Table table = new Table("BNG", describe(bng.getIdentities(0)));
+        Table table = new Table("BNG", isOnApi(bng) ? name(bng) : describe(bng.getIdentities(0)));
         bng.getIdentitiesList().stream().skip(1).forEach(identity -> table.row("also known as", describe(identity)));
-        table.row("state", state(bng));
+        table.row("kind", kind(bng)).row("state", state(bng));
         if (isOnApi(bng)) {
             table.row("last call", lastCall(bng.getLastReportMs()));
+            if (!synchronizes(bng) && bng.getRequestedIntervalSeconds() > 0) {
+                table.row(
+                        "renewals due",
+                        "every " + interval(bng.getRequestedIntervalSeconds()) + " (half the lease time)");
+            }
         } else {
-            table.row("last report", time(bng.getLastReportMs()));
+            table.row("last report", time(bng.getLastReportMs()))
+                    .row(
+                            "expected interval",
+                            interval(bng.getRequestedIntervalSeconds()) + " (a third of the lease time)")
+                    .row("observed interval", interval(bng.getObservedIntervalSeconds()))
+                    .row("sessions", "about " + bng.getSessions());
         }
-        if (!isOnApi(bng)) {
-            table.row("expected interval", interval(bng.getRequestedIntervalSeconds()) + " (a third of the lease time)")
-                    .row("observed interval", interval(bng.getObservedIntervalSeconds()));
-        } else if (!synchronizes(bng) && bng.getRequestedIntervalSeconds() > 0) {
-            table.row(
-                    "renewals due", "every " + interval(bng.getRequestedIntervalSeconds()) + " (half the lease time)");
-        }
-        table.row("sessions", "about " + bng.getSessions())
-                .row("leases", bng.getLeases() + " in all pools")
-                .row("conflicts", bng.getConflicts());
+        table.row("leases", bng.getLeases() + " in all pools").row("conflicts", bng.getConflicts());
         if (!isOnApi(bng)) {
             table.row("unmeasured sessions", bng.getUnmeasuredSessions())
                     .row("inference disproved", time(bng.getDisprovedMs()));
@@ -202,6 +199,13 @@ record BngPrinter(ServerOptions server) {
             addLastTable(table, bng.getSync());
         }
         return table;
+    }
+
+    private static String kind(BngStatus bng) {
+        if (isOnApi(bng)) {
+            return synchronizes(bng) ? "API, synchronizes" : "API, does not synchronize";
+        }
+        return synchronizes(bng) ? "RADIUS, and synchronizes over the API" : "RADIUS";
     }
 
     private static void addLastTable(Table table, BngSync sync) {
