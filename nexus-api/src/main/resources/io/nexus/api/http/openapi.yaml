@@ -2476,7 +2476,7 @@ components:
         request_id: {type: string, description: Idempotency key of up to 64 bytes.}
         gateway_id: {type: string, description: BNG id.}
         circuit_id: {type: string, description: Circuit id.}
-        synchronizes: {type: boolean, description: 'The BNG calls `POST /sync`, so the lease gets no deadline.'}
+        synchronizes: {type: boolean, description: 'The BNG calls `POST /sync`, so the lease gets no deadline. Ignored if the lease has no `gateway_id`.'}
         mac: {type: string, description: MAC address in any common notation.}
         prefix_length: {type: integer, description: 'In a pool group, prefer pools with this prefix length.'}
         running_session:
@@ -2512,7 +2512,7 @@ components:
         request_id: {type: string, description: Idempotency key of up to 64 bytes.}
         gateway_id: {type: string, description: BNG id.}
         circuit_id: {type: string, description: Circuit id.}
-        synchronizes: {type: boolean, description: 'The BNG calls `POST /sync`, so the lease gets no deadline.'}
+        synchronizes: {type: boolean, description: 'The BNG calls `POST /sync`, so the lease gets no deadline. Ignored if the lease has no `gateway_id`.'}
         mac: {type: string, description: MAC address in any common notation.}
         prefix: {type: integer, description: 'In a pool group, prefer pools with this prefix length.'}
 
@@ -2759,7 +2759,7 @@ components:
         request_id: {type: string, description: Idempotency key of up to 64 bytes.}
         gateway_id: {type: string, description: BNG id.}
         circuit_id: {type: string, description: Circuit id.}
-        synchronizes: {type: boolean, description: 'The BNG calls `POST /sync`, so the lease gets no deadline.'}
+        synchronizes: {type: boolean, description: 'The BNG calls `POST /sync`, so the lease gets no deadline. Ignored if the lease has no `gateway_id`.'}
         retry_age_ms: {type: integer, description: 'Ignored. Send the header `X-Nexus-Retry-Age-Ms` instead.'}
 
     ConfirmBodyV1:
@@ -2780,7 +2780,7 @@ components:
         request_id: {type: string, description: Idempotency key of up to 64 bytes.}
         gateway_id: {type: string, description: BNG id.}
         circuit_id: {type: string, description: Circuit id.}
-        synchronizes: {type: boolean, description: 'The BNG calls `POST /sync`, so the lease gets no deadline.'}
+        synchronizes: {type: boolean, description: 'The BNG calls `POST /sync`, so the lease gets no deadline. Ignored if the lease has no `gateway_id`.'}
 
     ConflictList:
       type: object
