@@ -162,8 +162,9 @@ public enum ConfigKey {
             "leases.silent_bng_max",
             ValueKind.duration("0s", "8760h"),
             "168h",
-            "How long RADIUS leases outlast their expiry time while their BNG sends no Interim-Updates, and how"
-                    + " long an address stays suspect afterwards."),
+            "How long a silent BNG keeps its leases. For RADIUS, this time starts when a lease expires without an"
+                    + " Interim-Update. For a BNG that synchronizes, it starts at the last call. Leases that an API client"
+                    + " renews expire on time. It is also how long an address stays suspect afterwards."),
     OUTAGE_GRACE(
             "leases.outage_grace",
             ValueKind.duration("0s", "24h"),
