@@ -112,8 +112,10 @@ limits:
   watch_window: 32MiB
 
 leases:
-  # How long RADIUS leases outlast their expiry time while their BNG sends no Interim-Updates, and
-  # how long an address stays suspect afterwards. (duration from 0s to 8760h; NEXUS_SILENT_BNG_MAX)
+  # How long a silent BNG keeps its leases. For RADIUS, this time starts when a lease expires
+  # without an Interim-Update. For a BNG that synchronizes, it starts at the last call. Leases that
+  # an API client renews expire on time. It is also how long an address stays suspect afterwards.
+  # (duration from 0s to 8760h; NEXUS_SILENT_BNG_MAX)
   silent_bng_max: 168h
   # How long after an outage of the cluster an API lease that ran out meanwhile can still be
   # renewed. (duration from 0s to 24h; NEXUS_OUTAGE_GRACE)

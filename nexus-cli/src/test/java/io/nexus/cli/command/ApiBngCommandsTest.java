@@ -155,8 +155,8 @@ final class ApiBngCommandsTest {
     @Test
     void bngSync_refusesABngOnTheApi() {
         sync("north");
-        nexus.ok("allocate una --pool homes --gateway north");
-        nexus.ok("allocate vic --pool homes --gateway south");
+        nexus.ok("allocate una --pool homes --bng north");
+        nexus.ok("allocate vic --pool homes --bng south");
 
         assertThat(nexus.run(ExitCode.REFUSED, bngSync("north"))).contains("nexus bng request-table north");
         assertThat(nexus.run(ExitCode.REFUSED, bngSync("north --apply --complete --every 5m")))
