@@ -1,7 +1,7 @@
 package io.nexus.statemachine.catalogue;
 
+import io.nexus.statemachine.storage.RowReader;
 import io.nexus.statemachine.storage.RowUpdate;
-import io.nexus.statemachine.storage.Rows;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Buffers the row changes of one batch. It keeps the last value of each key, in the order of first modification. */
 final class PendingRows {
-    private final Rows rows;
+    private final RowReader rows;
     private final Map<ByteBuffer, RowUpdate> updates = new LinkedHashMap<>();
 
-    PendingRows(Rows rows) {
+    PendingRows(RowReader rows) {
         this.rows = rows;
     }
 
