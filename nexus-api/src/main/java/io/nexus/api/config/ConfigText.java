@@ -20,7 +20,7 @@ public final class ConfigText {
         return read(file, BYTES_MAX);
     }
 
-    static Parsed<String> read(Path file, int bytesMax) throws IOException {
+    public static Parsed<String> read(Path file, int bytesMax) throws IOException {
         byte[] bytes;
         try (InputStream in = Files.newInputStream(file)) {
             bytes = in.readNBytes(bytesMax + 1);

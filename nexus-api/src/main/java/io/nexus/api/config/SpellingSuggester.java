@@ -1,6 +1,9 @@
 package io.nexus.api.config;
 
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * two.
  */
 final class SpellingSuggester {
+    private static final int STEM_LENGTH = 5;
+
     private SpellingSuggester() {}
 
     static @Nullable String suggest(String word, Collection<String> known) {
@@ -20,7 +25,22 @@ final class SpellingSuggester {
                 bestEdits = edits;
             }
         }
-        return best;
+        return best != null ? best : withSameStem(word, known);
+    }
+
+    /** Finds the nearest name that begins like the word or has it as a part, such as {@code default_ttl_seconds} for {@code ttl}. */
+    private static @Nullable String withSameStem(String word, Collection<String> known) {
+        String letters = letters(word);
+        return known.stream()
+                .filter(name -> List.of(name.split("_", -1)).contains(letters)
+                        || letters(name).regionMatches(0, letters, 0, STEM_LENGTH)
+                        || letters(name).equals(letters))
+                .min(Comparator.comparingInt(name -> editDistance(letters, letters(name))))
+                .orElse(null);
+    }
+
+    private static String letters(String name) {
+        return name.toLowerCase(Locale.ROOT).replaceAll("[-_ ]", "");
     }
 
     /** Returns the Levenshtein distance. */

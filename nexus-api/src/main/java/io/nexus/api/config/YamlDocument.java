@@ -1,8 +1,14 @@
 package io.nexus.api.config;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.snakeyaml.engine.v2.api.LoadSettings;
@@ -38,6 +44,7 @@ public final class YamlDocument {
     public Optional<Node> compose() {
         LoadSettings settings = LoadSettings.builder()
                 .setLabel(file)
+                .setCodePointLimit(Integer.MAX_VALUE) // whoever reads the file has limited its size
                 .setUseMarks(true)
                 .setAllowNonScalarKeys(true)
                 .setMaxAliasesForCollections(ALIASES_MAX)
@@ -88,6 +95,31 @@ public final class YamlDocument {
         return entries;
     }
 
+    /**
+     * Like {@link #entries}, but also returns the entries of the mappings that the merge key {@code <<} names, unless an earlier one has the
+     * same key. The parser's own merging is not used, because it never ends for a mapping that merges itself.
+     */
+    public List<NodeTuple> mergedEntries(Node node, String path, String expected) {
+        Map<String, NodeTuple> entries = new LinkedHashMap<>();
+        Set<Node> visited = Collections.newSetFromMap(new IdentityHashMap<>());
+        Deque<Node> mappings = new ArrayDeque<>(List.of(node));
+        while (!mappings.isEmpty()) {
+            Node mapping = mappings.pop();
+            for (NodeTuple entry : visited.add(mapping) ? entries(mapping, path, expected) : List.<NodeTuple>of()) {
+                if (!(entry.getKeyNode() instanceof ScalarNode key
+                        && key.isPlain()
+                        && key.getValue().equals("<<"))) {
+                    entries.putIfAbsent(scalar(entry.getKeyNode()), entry);
+                } else if (entry.getValueNode() instanceof SequenceNode list) {
+                    new ArrayDeque<>(list.getValue()).descendingIterator().forEachRemaining(mappings::push);
+                } else {
+                    mappings.push(entry.getValueNode());
+                }
+            }
+        }
+        return List.copyOf(entries.values());
+    }
+
     public void reportUnknown(Node node, String kind, String path, Set<String> known) {
         String suggestion = SpellingSuggester.suggest(path.substring(path.lastIndexOf('.') + 1), known);
         String hint = suggestion == null
@@ -102,6 +134,11 @@ public final class YamlDocument {
         } else if (errors.size() == ERRORS_MAX) {
             errors.add(file + ": further errors are not shown");
         }
+    }
+
+    /** Returns the file, line and column at which a node begins. */
+    public String position(Node node) {
+        return position(node.getStartMark());
     }
 
     private String position(Optional<Mark> mark) {
