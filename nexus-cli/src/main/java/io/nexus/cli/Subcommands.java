@@ -45,6 +45,7 @@ import io.nexus.cli.command.data.ExportCommand;
 import io.nexus.cli.command.data.ImportCommand;
 import io.nexus.cli.command.data.RestoreBackupCommand;
 import io.nexus.cli.command.option.DurationConverter;
+import io.nexus.cli.command.pool.ApplyCommand;
 import io.nexus.cli.command.pool.BlockCommand;
 import io.nexus.cli.command.pool.GroupCommand;
 import io.nexus.cli.command.pool.IspCommand;
@@ -122,7 +123,8 @@ public final class Subcommands {
                         ReservationCommand.class,
                         BlockCommand.class,
                         GroupCommand.class,
-                        IspCommand.class),
+                        IspCommand.class,
+                        ApplyCommand.class),
                 group(
                         "Manage records",
                         SubscriberCommand.class,

@@ -9,12 +9,13 @@ public enum ExitCode {
     FAILED(1, "unexpected error; bench: an incorrect response, or a phase without responses"),
     USAGE(2, "invalid command line or configuration"),
     NOT_FOUND(3, "no such pool, allocation, address or record"),
-    REFUSED(4, "rejected by the cluster; import, restore: conflicts; serve: port in use"),
+    REFUSED(4, "rejected by the cluster; import, restore: conflicts; apply: a change needs care; serve: port in use"),
     UNAVAILABLE(5, "no node could serve the request; retry later"),
     UNKNOWN(6, "outcome unknown; retry with the printed --request-id"),
     STORAGE(7, "serve: the node stopped after a storage failure"),
     VIOLATED(8, "verify: an invariant is violated; doctor: a check failed; bng sync: differences remain"),
-    DENIED(9, "credentials are missing or invalid, or do not permit the request");
+    DENIED(9, "credentials are missing or invalid, or do not permit the request"),
+    DIFFERENT(10, "apply --dry-run: the file differs from the cluster");
 
     private final int code;
     private final String meaning;

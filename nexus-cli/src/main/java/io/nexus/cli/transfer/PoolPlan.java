@@ -86,7 +86,7 @@ public final class PoolPlan {
             } else if (!matches(withoutDraining(pool), current)) {
                 conflicts.add("Pool " + pool.getId() + " exists with different settings ("
                         + String.join(", ", differingFields(withoutDraining(pool), current))
-                        + ") and is left unchanged. Use `nexus pool update` to change it.");
+                        + ") and is left unchanged. Use `nexus pool update` or `nexus apply` to change it.");
             } else if (pool.getDraining() && !current.getDraining() && drain) {
                 toDrain.add(pool);
             } else if (pool.getDraining() && !current.getDraining()) {

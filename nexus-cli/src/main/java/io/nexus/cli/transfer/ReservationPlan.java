@@ -11,13 +11,10 @@ import io.nexus.cli.common.Plurals;
 import io.nexus.cli.common.Responses;
 import io.nexus.cli.transfer.TargetPool.Refusal;
 import io.nexus.statemachine.model.Claimant;
-import io.nexus.statemachine.model.Identity;
-import io.nexus.statemachine.model.Macs;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.StaticOrigin;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -129,15 +126,8 @@ public final class ReservationPlan {
         ReservedRow row = accepted.isEmpty()
                 ? null
                 : accepted.get(new ImportRow.Unit(held.getPoolId(), ImportPlan.prefixOf(held)));
-        if (row != null) {
-            Identity holder =
-                    new Identity(held.getSubscriberId(), HexFormat.of().parseHex(held.getDuid()), held.getIaid());
-            byte[] mac = held.getMac().isEmpty()
-                    ? new byte[0]
-                    : Macs.parse(held.getMac()).get();
-            if (!row.claimant().is(holder, mac) && !row.isStaticOf(holder.subscriber())) {
-                withdraw(row, "the address is held by " + held.getSubscriberId());
-            }
+        if (row != null && !row.isFor(held)) {
+            withdraw(row, "the address is held by " + held.getSubscriberId());
         }
     }
 

@@ -1,11 +1,14 @@
 package io.nexus.cli.transfer;
 
+import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.Reservation;
 import io.nexus.api.v1.ReserveRequest;
 import io.nexus.cli.transfer.source.RowPosition;
 import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Claimant;
+import io.nexus.statemachine.model.Identity;
+import io.nexus.statemachine.model.Macs;
 import java.util.HexFormat;
 
 /**
@@ -17,10 +20,10 @@ public record ReservedRow(RowPosition position, ImportRow.Unit unit, Claimant cl
     private static final HexFormat OCTETS = HexFormat.ofDelimiter(":");
 
     /** Identifies a claimant within a pool. */
-    record Claim(String poolId, Claimant claimant) {}
+    public record Claim(String poolId, Claimant claimant) {}
 
     /** Converts a reservation of the cluster. Its line number is 0. */
-    static ReservedRow of(String poolId, Reservation reservation) {
+    public static ReservedRow of(String poolId, Reservation reservation) {
         Claimant.Kind kind = Claimant.Kind.valueOf(reservation.getKind());
         String name = reservation.getName();
         return new ReservedRow(
@@ -33,7 +36,7 @@ public record ReservedRow(RowPosition position, ImportRow.Unit unit, Claimant cl
                 reservation.getStaticOrigin());
     }
 
-    ReserveRequest request() {
+    public ReserveRequest request() {
         ReserveRequest.Builder request = ReserveRequest.newBuilder()
                 .setPoolId(unit.poolId())
                 .setIp(address())
@@ -52,7 +55,7 @@ public record ReservedRow(RowPosition position, ImportRow.Unit unit, Claimant cl
     }
 
     /** Returns the claim. A claimant can have only one reservation in a pool, apart from static addresses. */
-    Claim claim() {
+    public Claim claim() {
         return new Claim(unit.poolId(), claimant);
     }
 
@@ -60,12 +63,21 @@ public record ReservedRow(RowPosition position, ImportRow.Unit unit, Claimant cl
         return unit.prefix().toString();
     }
 
-    boolean isStatic() {
+    public boolean isStatic() {
         return !staticOrigin.isEmpty();
     }
 
     /** True if this is a static address of the user name, or of a variant with another case or without its realm. */
     boolean isStaticOf(String subscriber) {
         return isStatic() && ReportMatcher.areRelated(claimant.name(), subscriber);
+    }
+
+    /** Returns whether the claimant is the holder of the allocation. The address of anybody else cannot be reserved. */
+    public boolean isFor(Allocation held) {
+        Identity holder = new Identity(held.getSubscriberId(), HexFormat.of().parseHex(held.getDuid()), held.getIaid());
+        byte[] mac = held.getMac().isEmpty()
+                ? new byte[0]
+                : Macs.parse(held.getMac()).get();
+        return claimant.is(holder, mac) || isStaticOf(holder.subscriber());
     }
 }

@@ -17,7 +17,7 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** A pool that receives rows. It predicts the refusals that follow from the pool's settings and state alone. */
-final class TargetPool {
+public final class TargetPool {
     /** A predicted refusal. The detail reads as a clause about the row. */
     record Refusal(Reason reason, String detail) {}
 
@@ -30,7 +30,7 @@ final class TargetPool {
 
     /** Wraps a pool of the cluster, or one with only a valid spec that the import is going to create. */
     TargetPool(Pool pool) {
-        this.spec = withShrink(validate(pool.getSpec()), pool);
+        this.spec = specOf(pool);
         this.addresses = AddressPlan.of(spec);
         this.state = pool.getState();
         this.lossMillis = pool.getLearning().getLossEndedMs();
@@ -46,7 +46,9 @@ final class TargetPool {
         return PoolRequestValidator.spec(PoolMapper.request(spec));
     }
 
-    private static PoolSpec withShrink(PoolSpec spec, Pool pool) {
+    /** Returns the settings of a pool of the cluster, including a shrink in progress. */
+    public static PoolSpec specOf(Pool pool) {
+        PoolSpec spec = validate(pool.getSpec());
         if (!pool.hasShrinking()) {
             return spec;
         }

@@ -268,7 +268,8 @@ public final class IspService {
         return isp;
     }
 
-    private static IspSpec spec(Request request) {
+    /** Validates a request by itself, without the catalogue. Throws a {@code ProblemException} that names the field. */
+    public static IspSpec spec(Request request) {
         List<Prefix> dns = new ArrayList<>();
         for (String server : request.dns) {
             Parsed<Prefix> parsed = TypedAddresses.address(server);

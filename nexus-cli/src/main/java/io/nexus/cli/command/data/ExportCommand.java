@@ -10,6 +10,7 @@ import io.nexus.api.v1.ListBlocksResponse;
 import io.nexus.api.v1.ListPoolsResponse;
 import io.nexus.api.v1.Pool;
 import io.nexus.api.v1.Reservation;
+import io.nexus.cli.apply.ConfigExport;
 import io.nexus.cli.command.option.ClusterOptions;
 import io.nexus.cli.command.option.DurationConverter;
 import io.nexus.cli.common.CommandException;
@@ -53,6 +54,7 @@ import picocli.CommandLine.Option;
             "Export pools, reservations and allocations.",
             "The output is JSON lines or CSV, for `nexus import` or other tools. A CSV file holds one"
                     + " kind of row, allocations by default. Any node answers from its own replicas.",
+            "The format config writes pools, pool groups, ISPs and reservations as YAML for `nexus apply`.",
             "The formats kea4, kea6 and radippool write leases that Kea or FreeRADIUS can load. Standard error"
                     + " then says what to configure there."
         },
@@ -60,6 +62,7 @@ import picocli.CommandLine.Option;
         footer = {
             "  nexus export --to nexus.jsonl",
             "  nexus export --pool homes --format csv",
+            "  nexus export --format config --to pools.yaml",
             "  nexus export --format kea4 --subnet-id homes=7 --to kea-leases4.csv",
             "  nexus export --format radippool --zone Europe/Berlin --pool-key port"
         })
@@ -72,7 +75,8 @@ public final class ExportCommand implements Callable<Integer> {
         jsonl,
         kea4,
         kea6,
-        radippool
+        radippool,
+        config
     }
 
     @Mixin
@@ -88,7 +92,7 @@ public final class ExportCommand implements Callable<Integer> {
             names = {"-f", "--format"},
             paramLabel = "FORMAT",
             defaultValue = "jsonl",
-            description = "Output format: jsonl, csv, kea4, kea6 or radippool. Default: ${DEFAULT-VALUE}.")
+            description = "Output format: jsonl, csv, config, kea4, kea6 or radippool. Default: ${DEFAULT-VALUE}.")
     Format format = Format.jsonl;
 
     @Mixin
@@ -142,12 +146,18 @@ public final class ExportCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         LeaseFormat leaseFormat = leaseOptions.leaseFormat(format);
-        if (leaseFormat != null && (filter.pools || filter.reservations)) {
+        if ((leaseFormat != null || format == Format.config) && (filter.pools || filter.reservations)) {
             throw new CommandException(
                     ExitCode.USAGE, "--pools-only and --reservations-only need --format jsonl or csv.");
         }
         try (NexusClient client = cluster.client()) {
             List<Pool> selected = selectPools(client);
+            if (format == Format.config) {
+                Set<String> ids =
+                        selected.stream().map(pool -> pool.getSpec().getId()).collect(Collectors.toSet());
+                writeOutput(new ConfigExport(client, pools.isEmpty() ? null : ids, this::requireFresh)::write);
+                return 0;
+            }
             ClusterSource source = new ClusterSource(client);
             if (leaseFormat != null) {
                 if (leaseFormat instanceof RadippoolFormat table) {
@@ -267,16 +277,18 @@ public final class ExportCommand implements Callable<Integer> {
     }
 
     private void writeLeases(LeaseExport export, ClusterSource source) throws IOException {
-        Consumer<PrintWriter> content =
-                out -> export.write(source, line -> out.append(line).append('\n'));
+        writeOutput(out -> export.write(source, line -> out.append(line).append('\n')));
+        export.notes().forEach(cluster.err()::println);
+        cluster.err().flush();
+    }
+
+    private void writeOutput(Consumer<PrintWriter> content) throws IOException {
         if (to == null) {
             content.accept(cluster.out());
             cluster.flush();
         } else {
             AtomicFile.write(to, content);
         }
-        export.notes().forEach(cluster.err()::println);
-        cluster.err().flush();
     }
 
     private void write(ClusterSource source, List<Pool> selected, PrintWriter out, @Nullable ProgressBar bar) {

@@ -63,7 +63,7 @@ final class LeaseFormatOptions {
                     ExitCode.USAGE, "--zone, --pool-key, --nas and --mac-format need --format radippool.");
         }
         return switch (format) {
-            case csv, jsonl -> null;
+            case csv, jsonl, config -> null;
             case kea4 -> new KeaFormat(Family.IPV4, subnetIds, Instant.now().getEpochSecond());
             case kea6 -> new KeaFormat(Family.IPV6, subnetIds, Instant.now().getEpochSecond());
             case radippool ->

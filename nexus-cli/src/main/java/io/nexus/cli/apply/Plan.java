@@ -1,0 +1,136 @@
+package io.nexus.cli.apply;
+
+import com.google.protobuf.Message;
+import io.nexus.api.client.NexusClient;
+import io.nexus.api.client.NexusClientException;
+import io.nexus.api.client.ReadAt;
+import io.nexus.api.common.Remedy;
+import io.nexus.cli.apply.Change.Difference;
+import io.nexus.cli.apply.Change.Subject;
+import io.nexus.cli.common.CommandException;
+import io.nexus.cli.common.ExitCode;
+import io.nexus.statemachine.model.Reason;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** What it takes to make the cluster match the files. The planners fill it, and {@link #apply} makes the changes. */
+public final class Plan {
+    /** A change that needs care, with the commands that make it. One of these keeps the whole plan from being applied. */
+    record Obstacle(Subject subject, String position, String reason, List<String> commands) {}
+
+    final List<Change> changes = new ArrayList<>();
+    final List<Obstacle> obstacles = new ArrayList<>();
+    final List<Subject> notInFile = new ArrayList<>();
+    final List<String> warnings = new ArrayList<>();
+    final Set<Subject> applied = ConcurrentHashMap.newKeySet();
+    int unchanged;
+
+    private Plan() {}
+
+    /**
+     * Compares the files with the current state of the leaders. Blocks, and changes nothing.
+     *
+     * @param poolsAreNew the user has confirmed that no session has an address of a pool that the cluster lacks
+     * @throws CommandException with one line for each error in the files
+     */
+    public static Plan of(DesiredConfig desired, NexusClient client, boolean poolsAreNew) {
+        RunningConfig running = new RunningConfig(client, ReadAt.OWNER.consistency(), positions -> {});
+        desired.checkAgainst(running);
+        Plan plan = new Plan();
+        new PoolPlanner(plan, running, poolsAreNew).plan(desired.pools);
+        new ReservationPlanner(plan, desired, running).plan();
+        new GroupAndIspPlanner(plan, desired, running).plan();
+        desired.files.requireNoErrors();
+        return plan;
+    }
+
+    void add(Change change) {
+        if (change.differences().isEmpty()) {
+            unchanged++;
+        } else {
+            changes.add(change);
+        }
+    }
+
+    void stopAt(Subject subject, String position, String reason, Remedy... commands) {
+        obstacles.add(new Obstacle(
+                subject, position, reason, Stream.of(commands).map(Remedy::text).toList()));
+    }
+
+    void listMissing(ObjectKind kind, Set<String> runningIds, Set<String> fileIds) {
+        runningIds.stream().filter(id -> !fileIds.contains(id)).forEach(id -> notInFile.add(Subject.of(kind, id)));
+    }
+
+    public boolean hasChanges() {
+        return !changes.isEmpty();
+    }
+
+    public boolean hasObstacles() {
+        return !obstacles.isEmpty();
+    }
+
+    /**
+     * Makes the changes kind by kind. Reservations precede groups and ISPs, so that no login reaches a new pool before its addresses are
+     * reserved. Each update names the revision that the plan has read, so it cannot undo what somebody has changed since. Blocks.
+     *
+     * @throws CommandException at the first failure; the changes made until then stay
+     */
+    public void apply(NexusClient client) {
+        for (ObjectKind kind : ObjectKind.values()) {
+            ParallelCalls.all(
+                    changes.stream()
+                            .filter(change -> change.subject().kind() == kind)
+                            .toList(),
+                    change -> change.write().apply(client).handle((stored, thrown) -> {
+                        if (thrown != null) {
+                            throw failure(change, thrown instanceof CompletionException ? thrown.getCause() : thrown);
+                        }
+                        requireStored(change, stored);
+                        return applied.add(change.subject());
+                    }));
+        }
+    }
+
+    /** The cluster keeps a RADIUS attribute that a limited credential may not remove, and an older node ignores a new field. */
+    private static void requireStored(Change change, Message stored) {
+        Map<String, Object> values = change.subject().kind().values(stored);
+        for (Difference difference : change.differences()) {
+            Object value = values.get(difference.field());
+            if (value != null
+                    && !Objects.equals(
+                            value instanceof Map<?, ?> entries ? entries.get(difference.key()) : value,
+                            difference.after())) {
+                throw new CommandException(
+                        ExitCode.REFUSED,
+                        prefix(change, difference.field()) + "The cluster did not change " + difference.name()
+                                + ", because this credential may not or the node runs an older version."
+                                + " Put the value of `nexus export --format config` into the file.");
+            }
+        }
+    }
+
+    private static RuntimeException failure(Change change, @Nullable Throwable cause) {
+        if (!(cause instanceof NexusClientException refusal)) {
+            return new CompletionException(cause);
+        }
+        String problem = refusal.reason().equals(Reason.VERSION_MISMATCH.name())
+                ? "Somebody else has just changed it."
+                : refusal.getMessage() + (refusal.reason().isEmpty() ? "" : " [" + refusal.reason() + "]");
+        return new CommandException(
+                ExitCode.of(refusal),
+                prefix(change, refusal.field()) + problem
+                        + "\nIt is safe to run the command again. It continues with the differences that remain.",
+                refusal);
+    }
+
+    private static String prefix(Change change, String field) {
+        return change.source().position(field) + " " + change.subject().text() + ": ";
+    }
+}

@@ -1,0 +1,128 @@
+package io.nexus.cli.apply;
+
+import io.nexus.cli.apply.Change.Difference;
+import io.nexus.cli.apply.Change.Subject;
+import io.nexus.cli.common.Plurals;
+import io.nexus.cli.common.TerminalText;
+import io.nexus.cli.output.JsonOutput;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Prints a plan as text for a reviewer, or as JSON for a pipeline. */
+public final class PlanReport {
+    /** The fields that the heading of a change already shows. */
+    private static final Set<String> NAMING_FIELDS = Set.of("id", "pool_id", "ip");
+
+    private static final int LISTED_MAX = 100;
+
+    private final Plan plan;
+    private final boolean isDryRun;
+
+    public PlanReport(Plan plan, boolean isDryRun) {
+        this.plan = plan;
+        this.isDryRun = isDryRun;
+    }
+
+    /** Returns the lines that describe the plan, which the command prints before it applies it. */
+    public List<String> description() {
+        List<String> lines = new ArrayList<>();
+        for (Change change : plan.changes) {
+            lines.add((change.creates() ? "+ " : "~ ") + change.subject().text());
+            shown(change)
+                    .forEach(difference -> lines.add("    " + difference.name() + ": "
+                            + (change.creates() ? "" : text(difference.before()) + " -> ") + text(difference.after())));
+        }
+        if (!plan.notInFile.isEmpty()) {
+            lines.add("The file lacks these objects, which stay as they are:");
+            plan.notInFile.stream().limit(LISTED_MAX).forEach(subject -> lines.add("    " + subject.text()));
+            if (plan.notInFile.size() > LISTED_MAX) {
+                lines.add("    and " + (plan.notInFile.size() - LISTED_MAX) + " more; -o json lists all");
+            }
+        }
+        plan.warnings.forEach(warning -> lines.add("warning: " + warning));
+        for (Plan.Obstacle obstacle : plan.obstacles) {
+            lines.add("! " + obstacle.subject().text() + " (" + obstacle.position() + ")");
+            lines.add("    " + obstacle.reason());
+            obstacle.commands().forEach(command -> lines.add("      " + command));
+        }
+        return lines.stream().map(TerminalText::escape).toList();
+    }
+
+    private static Stream<Difference> shown(Change change) {
+        return change.differences().stream().filter(difference -> !NAMING_FIELDS.contains(difference.field()));
+    }
+
+    private static String text(@Nullable Object value) {
+        return value == null || value.equals("") ? "(none)" : value.toString();
+    }
+
+    /** Returns the last line, which says what has happened. */
+    public String summary() {
+        long creations = plan.changes.stream().filter(Change::creates).count();
+        long updates = plan.changes.size() - creations;
+        if (plan.hasObstacles()) {
+            return "Nothing was changed, because of the " + Plurals.count(plan.obstacles.size(), "problem")
+                    + " marked with \"!\".";
+        }
+        if (!plan.hasChanges()) {
+            return "No differences: the cluster has the file's " + Plurals.count(plan.unchanged, "object") + ".";
+        }
+        if (isDryRun) {
+            return "Dry run: " + creations + " to create, " + updates + " to change, " + plan.unchanged + " unchanged.";
+        }
+        return plan.applied.size() < plan.changes.size()
+                ? "Stopped after " + plan.applied.size() + " of " + Plurals.count(plan.changes.size(), "change") + "."
+                : "Applied: " + creations + " created, " + updates + " changed, " + plan.unchanged + " unchanged.";
+    }
+
+    public String json() {
+        Map<String, Object> report = new LinkedHashMap<>();
+        report.put("dry_run", isDryRun);
+        report.put("changes", plan.changes.stream().map(this::json).toList());
+        report.put("needs_care", plan.obstacles.stream().map(PlanReport::json).toList());
+        report.put("not_in_file", plan.notInFile.stream().map(PlanReport::json).toList());
+        report.put("warnings", plan.warnings);
+        report.put("unchanged", plan.unchanged);
+        return JsonOutput.write(report);
+    }
+
+    private Map<String, @Nullable Object> json(Change change) {
+        Map<String, @Nullable Object> object = json(change.subject());
+        object.put("action", change.creates() ? "create" : "update");
+        object.put("applied", plan.applied.contains(change.subject()));
+        object.put("fields", shown(change).map(PlanReport::json).toList());
+        return object;
+    }
+
+    private static Map<String, @Nullable Object> json(Difference difference) {
+        Map<String, @Nullable Object> object = new LinkedHashMap<>();
+        object.put("field", difference.name());
+        object.put("old", difference.before());
+        object.put("new", difference.after());
+        return object;
+    }
+
+    private static Map<String, @Nullable Object> json(Plan.Obstacle obstacle) {
+        Map<String, @Nullable Object> object = json(obstacle.subject());
+        object.put("position", obstacle.position());
+        object.put("reason", obstacle.reason());
+        object.put("commands", obstacle.commands());
+        return object;
+    }
+
+    private static Map<String, @Nullable Object> json(Subject subject) {
+        Map<String, @Nullable Object> object = new LinkedHashMap<>();
+        object.put("kind", subject.kind().noun.toLowerCase(Locale.ROOT));
+        object.put("id", subject.id());
+        if (!subject.poolId().isEmpty()) {
+            object.put("pool_id", subject.poolId());
+        }
+        return object;
+    }
+}
