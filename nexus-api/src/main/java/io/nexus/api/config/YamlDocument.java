@@ -66,6 +66,9 @@ public final class YamlDocument {
 
     /** Removes the text that the parser repeats, which may be a secret, and adds the remedy for common mistakes. */
     private String explain(String problem) {
+        if (problem.equals("but found another document")) {
+            return "a file can have only one document; remove this \"---\" or split the file";
+        }
         if (text.contains(":\u00A0") && problem.startsWith("mapping values")) {
             return problem + "; the file has a no-break space after a colon, which must be a plain space";
         }

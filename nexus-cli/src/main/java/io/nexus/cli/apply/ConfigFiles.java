@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,10 +47,13 @@ public final class ConfigFiles {
      */
     public static ConfigFiles read(List<Path> paths) {
         ConfigFiles config = new ConfigFiles();
+        Set<Path> seen = new HashSet<>();
         for (Path path : paths) {
             try {
                 for (Path file : Files.isDirectory(path) ? yamlFilesBelow(path) : List.of(path)) {
-                    config.readFile(file);
+                    if (seen.add(file.toAbsolutePath().normalize())) {
+                        config.readFile(file);
+                    }
                 }
             } catch (NoSuchFileException e) {
                 config.errors.add(e.getFile() + ": does not exist");

@@ -37,6 +37,13 @@ public final class DesiredConfig {
             source.validated(() -> PoolRequestValidator.spec(PoolMapper.request(pool)))
                     .filter(spec -> isFirst(spec.id(), source, poolAndGroupIds))
                     .ifPresent(spec -> pools.put(spec.id(), new Defined<>(spec, source)));
+            Defined<PoolSpec> valid = pools.get(pool.getId());
+            if (valid != null
+                    && valid.source == source
+                    && source.states("prefix_length")
+                    && pool.getPrefixLength() != valid.value.unitLength()) {
+                source.error("prefix_length", "this pool gives out single addresses; remove the field");
+            }
             if (source.states(Definition.NODE) && pool.getReplicas() != 1) {
                 source.error(Definition.NODE, "only a pool with \"replicas: 1\" has a node");
             }

@@ -2,6 +2,7 @@ package io.nexus.cli.apply;
 
 import io.nexus.api.common.Remedy;
 import io.nexus.api.mapping.CatalogueMapper;
+import io.nexus.api.transport.radius.codec.AttributeDictionary;
 import io.nexus.api.v1.Group;
 import io.nexus.api.v1.Isp;
 import io.nexus.api.v1.PutIspRequest;
@@ -84,6 +85,9 @@ final class GroupAndIspPlanner {
         List<Difference> differences = current == null
                 ? Difference.between(Map.of(), ConfigExport.statedValues(isp))
                 : Difference.between(ObjectKind.ISP.values(current), ObjectKind.ISP.values(isp));
+        differences.stream()
+                .filter(difference -> difference.field().equals("radius_attributes") && difference.after() != null)
+                .forEach(attribute -> checkAttribute(attribute.key(), String.valueOf(attribute.after()), source));
         PutIspRequest request = PutIspRequest.newBuilder()
                 .setIsp(isp)
                 .setIfRevision(current == null ? 0 : current.getRevision())
@@ -125,6 +129,16 @@ final class GroupAndIspPlanner {
                 existing.isEmpty() && isp.getPoolsCount() > 0
                         ? null
                         : Remedy.nexus("isp set").operand(isp.getId()).option("--pool", existing));
+    }
+
+    /** This is no error, because FreeRADIUS has a larger dictionary than the proxy. */
+    private void checkAttribute(String name, String value, Definition source) {
+        try {
+            AttributeDictionary.encode(name, value);
+        } catch (IllegalArgumentException e) {
+            plan.warnings.add(source.position("radius_attributes") + " the RADIUS proxy will leave " + name + " = "
+                    + value + " out of its replies. " + e.getMessage());
+        }
     }
 
     private List<String> presentMembers(String poolOrGroupId) {

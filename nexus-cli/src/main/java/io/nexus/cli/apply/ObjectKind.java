@@ -27,7 +27,7 @@ enum ObjectKind {
             ReserveRequest.getDefaultInstance(),
             Map.of(
                     "static_origin",
-                    "marks an address that follows the AAA server, which no file can fix; remove the field")),
+                    "is for addresses that the AAA server moves, and a file would undo those moves; remove the field")),
     GROUP("group", "groups", CreateGroupRequest.getDefaultInstance(), Map.of()),
     ISP("ISP", "isps", Isp.getDefaultInstance(), Map.of("revision", "is counted by Nexus; remove the field"));
 

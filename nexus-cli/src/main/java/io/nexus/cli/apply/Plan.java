@@ -37,14 +37,14 @@ public final class Plan {
     /**
      * Compares the files with the current state of the leaders. Blocks, and changes nothing.
      *
-     * @param poolsAreNew the user has confirmed that no session has an address of a pool that the cluster lacks
+     * @param acceptsRisk true to add pools and addresses even though a restore may have lost their leases
      * @throws CommandException with one line for each error in the files
      */
-    public static Plan of(DesiredConfig desired, NexusClient client, boolean poolsAreNew) {
+    public static Plan of(DesiredConfig desired, NexusClient client, boolean acceptsRisk) {
         RunningConfig running = new RunningConfig(client, ReadAt.OWNER.consistency(), positions -> {});
         desired.checkAgainst(running);
         Plan plan = new Plan();
-        new PoolPlanner(plan, running, poolsAreNew).plan(desired.pools);
+        new PoolPlanner(plan, desired, running, acceptsRisk).plan();
         new ReservationPlanner(plan, desired, running).plan();
         new GroupAndIspPlanner(plan, desired, running).plan();
         desired.files.requireNoErrors();
@@ -120,13 +120,18 @@ public final class Plan {
         if (!(cause instanceof NexusClientException refusal)) {
             return new CompletionException(cause);
         }
-        String problem = refusal.reason().equals(Reason.VERSION_MISMATCH.name())
+        boolean isOutdated = refusal.reason().equals(Reason.VERSION_MISMATCH.name());
+        String problem = isOutdated
                 ? "Somebody else has just changed it."
                 : refusal.getMessage() + (refusal.reason().isEmpty() ? "" : " [" + refusal.reason() + "]");
+        ExitCode code = ExitCode.of(refusal);
+        String advice = isOutdated || code == ExitCode.UNAVAILABLE || code == ExitCode.UNKNOWN
+                ? "Run the command again."
+                : "Remove the cause, and run the command again.";
         return new CommandException(
-                ExitCode.of(refusal),
-                prefix(change, refusal.field()) + problem
-                        + "\nIt is safe to run the command again. It continues with the differences that remain.",
+                code,
+                prefix(change, refusal.field()) + problem + "\n" + advice
+                        + " It continues with the differences that remain.",
                 refusal);
     }
 

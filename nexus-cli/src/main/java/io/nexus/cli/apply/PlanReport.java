@@ -36,7 +36,8 @@ public final class PlanReport {
             lines.add((change.creates() ? "+ " : "~ ") + change.subject().text());
             shown(change)
                     .forEach(difference -> lines.add("    " + difference.name() + ": "
-                            + (change.creates() ? "" : text(difference.before()) + " -> ") + text(difference.after())));
+                            + (change.creates() ? "" : text(difference, difference.before()) + " -> ")
+                            + text(difference, difference.after())));
         }
         if (!plan.notInFile.isEmpty()) {
             lines.add("The file lacks these objects, which stay as they are:");
@@ -58,8 +59,16 @@ public final class PlanReport {
         return change.differences().stream().filter(difference -> !NAMING_FIELDS.contains(difference.field()));
     }
 
-    private static String text(@Nullable Object value) {
-        return value == null || value.equals("") ? "(none)" : value.toString();
+    private static String text(Difference difference, @Nullable Object value) {
+        if (value == null) {
+            return "(none)";
+        }
+        if (value.equals("")) {
+            return difference.key().isEmpty() ? "(none)" : "\"\"";
+        }
+        return difference.field().equals("default_ttl_seconds") && value.equals(0L)
+                ? "0 (permanent)"
+                : value.toString();
     }
 
     /** Returns the last line, which says what has happened. */

@@ -68,6 +68,7 @@ final class ReservationPlanner {
         wanted.forEach((address, reservation) -> {
             if (isUnchanged(address)) {
                 plan.unchanged++;
+                checkStillInEffect(address, reservation.source());
             } else {
                 checkPool(address, reservation.source());
                 planChange(reservation.value(), reservation.source(), holders.get(address));
@@ -124,8 +125,21 @@ final class ReservationPlanner {
                 && row.equals(Objects.requireNonNull(wanted.get(address)).value());
     }
 
+    private AddressPlan addresses(String poolId) {
+        return addressPlans.computeIfAbsent(poolId, id -> AddressPlan.of(pool(id)));
+    }
+
+    /** This is no error, because the cluster permits such a state and its export must apply. */
+    private void checkStillInEffect(Unit address, Definition source) {
+        AddressPlan addresses = addresses(address.poolId());
+        if (addresses.unit(address.prefix()).stream().anyMatch(addresses::isWithheld)) {
+            plan.warnings.add(source.position("ip") + " this reservation has no effect while pool " + address.poolId()
+                    + " excludes its address. To keep a range for reservations, list it under on_request.");
+        }
+    }
+
     private void checkPool(Unit address, Definition source) {
-        AddressPlan addresses = addressPlans.computeIfAbsent(address.poolId(), id -> AddressPlan.of(pool(id)));
+        AddressPlan addresses = addresses(address.poolId());
         OptionalLong unit = addresses.unit(address.prefix());
         if (unit.isEmpty()) {
             source.error("ip", "the address is not in pool " + address.poolId());

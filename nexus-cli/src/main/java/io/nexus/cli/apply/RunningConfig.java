@@ -17,6 +17,7 @@ import io.nexus.api.v1.ListReservationsResponse;
 import io.nexus.api.v1.LookupByIPRequest;
 import io.nexus.api.v1.LookupResponse;
 import io.nexus.api.v1.Reservation;
+import io.nexus.cli.command.option.NodeNames;
 import io.nexus.cli.common.Responses;
 import io.nexus.cli.transfer.ImportRow;
 import io.nexus.cli.transfer.ReservedRow;
@@ -29,6 +30,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The pools, pool groups and ISPs of the cluster that the caller's credential may see, by id. All methods block. */
 final class RunningConfig {
@@ -39,6 +41,7 @@ final class RunningConfig {
     private final NexusClient client;
     private final Consistency consistency;
     private final Consumer<List<AsOf>> freshnessCheck;
+    private @Nullable Map<String, String> nodes;
 
     /** @param freshnessCheck receives the age of the data in each response, and may throw */
     RunningConfig(NexusClient client, Consistency consistency, Consumer<List<AsOf>> freshnessCheck) {
@@ -69,6 +72,14 @@ final class RunningConfig {
 
     RunningPool pool(String id) {
         return Objects.requireNonNull(pools.get(id), id);
+    }
+
+    /** Also true if the nodes are unknown; the cluster then checks the name itself. */
+    boolean hasNode(String nameOrId) {
+        if (nodes == null) {
+            nodes = NodeNames.fetch(client).byId();
+        }
+        return nodes.isEmpty() || nodes.containsKey(nameOrId) || nodes.containsValue(nameOrId);
     }
 
     /** Returns the reservations of these pools in the same order, including the static addresses that follow the AAA server. */

@@ -1,6 +1,7 @@
 package io.nexus.cli.apply;
 
 import io.nexus.api.v1.Pool;
+import io.nexus.cli.transfer.PoolPlan;
 import io.nexus.cli.transfer.TargetPool;
 import io.nexus.statemachine.model.PoolSpec;
 
@@ -11,16 +12,14 @@ import io.nexus.statemachine.model.PoolSpec;
  * @param settled its settings once a shrink in progress has ended; a file describes these
  */
 record RunningPool(Pool status, PoolSpec owned, PoolSpec settled) {
-    /** An import notes under such keys of the metadata what it has withheld, and which pool it is splitting. */
-    private static final String IMPORT_KEY_PREFIX = "import.";
-
     static RunningPool of(Pool status) {
         PoolSpec owned = TargetPool.specOf(status);
         return new RunningPool(status, owned, status.hasShrinking() ? owned.shrunk() : owned);
     }
 
+    /** An import notes in the metadata which pools it has created, what it has withheld, and which pool it is splitting. */
     static boolean isImportNote(String metadataKey) {
-        return metadataKey.startsWith(IMPORT_KEY_PREFIX);
+        return metadataKey.equals(PoolPlan.IMPORT_MARK_KEY) || metadataKey.startsWith(PoolPlan.IMPORT_MARK_KEY + ".");
     }
 
     /** Returns whether a session may have one of the pool's addresses. */

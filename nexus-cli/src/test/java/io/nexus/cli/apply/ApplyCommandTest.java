@@ -171,6 +171,7 @@ final class ApplyCommandTest {
                 .replace("all.example", "reset.example")
                 .replace("2001:", "2002:");
         apply(ExitCode.OK, full.replace("history_seconds: 0", "history_seconds: 15552000"));
+        admin.ok("pool update reset-1 --exclude= --on-request=");
         apply(ExitCode.OK, """
                 pools:
                 - {id: reset-1, space: reset, cidr: 10.1.0.0/16, exclusions: [], on_request: []}
@@ -224,6 +225,7 @@ final class ApplyCommandTest {
         Map<String, String> errors = Map.of(
                 "- {id: other, cidr: 10.3.0.128/25}",
                         "3:21 pools[1].cidr: 10.3.0.128/25 overlaps 10.3.0.0/24 of pool 'taken'",
+                "- {id: edge, cidr: 10.3.3.0/24, replicas: 1, node: n9}", "pools[1].node: the cluster has no node n9",
                 "groups: [{id: g, pools: [valid, absent]}]", "3:25 groups[0].pools: Pool 'absent' does not exist",
                 "groups: [{id: taken, pools: [valid]}]", "groups[0].id: the cluster has a pool with this id",
                 "isps: [{id: i, realm: TAKEN.example}]", "isps[0].realm: Realm 'taken.example' already belongs",
@@ -241,7 +243,7 @@ final class ApplyCommandTest {
 
     @Test
     void operationalState_isNeitherExportedNorUndone() throws IOException {
-        admin.ok("pool create busy --cidr 10.4.0.0/24 --meta import.withheld.1=10.4.9.0/24");
+        admin.ok("pool create busy --cidr 10.4.0.0/24 --meta import.withheld.1=10.4.9.0/24 --meta import=mark");
         admin.ok("pool share busy --old 50%");
         try (NexusClient client = client()) {
             await().ignoreExceptions()
@@ -283,26 +285,51 @@ final class ApplyCommandTest {
 
         assertThat(apply(ExitCode.OK, export("small"))).contains("No differences");
         assertThat(admin.ok("pool show small")).contains("shrinking");
+        assertThat(apply(ExitCode.REFUSED, "pools: [{id: small, cidr: 10.5.0.0/24}, {id: half, cidr: 10.5.1.0/24}]"))
+                .contains("until its shrink has ended", "Nothing was changed");
         followAdvice("pools: [{id: small, cidr: 10.5.0.0/23, exclusions: [10.5.1.4]}]", "To cancel the shrink");
     }
 
     @Test
-    void withheldAddresses_goToSubscribersOnlyIfTheFileSaysSo() throws IOException {
-        apply(ExitCode.OK, "pools: [{id: gate, cidr: 10.6.1.0/24, exclusions: [10.6.1.9], on_request: [10.6.1.8]}]");
+    void withheldAddresses_neverGoToSubscribersByTheFileAlone() throws IOException {
+        apply(
+                ExitCode.OK,
+                "pools: [{id: gate, cidr: 10.6.1.0/24, exclusions: [10.6.1.9, 10.6.1.20-30], on_request: [10.6.1.8]}]");
         admin.ok("allocate ann --pool gate");
-        String pool = "pools: [{id: gate, on_request: [], %s}]";
+        String pool = "pools: [{id: gate, %s}]";
 
-        assertThat(apply(ExitCode.REFUSED, "pools: [{id: gate, cidr: 10.6.1.0/24}]"))
-                .contains("omits exclusions", "omits on_request");
-        assertThat(apply(ExitCode.REFUSED, pool.formatted("cidr: 10.6.0.0/23, exclusions: []")))
-                .contains("could get 10.6.1.1");
+        assertThat(apply(ExitCode.REFUSED, pool.formatted("cidr: 10.6.1.0/24")))
+                .contains("(10.6.1.9, 10.6.1.20-10.6.1.30, 10.6.1.8)");
+        apply(
+                ExitCode.OK,
+                pool.formatted(
+                        "cidr: 10.6.1.0/24, exclusions: [10.6.1.8-9, 10.6.1.20-25], on_request: [10.6.1.26-30]"));
+        followAdvice(
+                pool.formatted("cidr: 10.6.1.0/24, exclusions: [10.6.1.8-9, 10.6.1.21-30]"),
+                "withhold (10.6.1.20-10.6.1.25)");
+        followAdvice(pool.formatted("cidr: 10.6.1.0/24"), "Any subscriber could get");
+        assertThat(apply(ExitCode.REFUSED, pool.formatted("cidr: 10.6.0.0/23"))).contains("could get 10.6.1.1");
         assertThat(apply(
                         ExitCode.REFUSED,
                         pool.formatted("cidr: 10.6.1.0/24, gateway: 10.6.1.2, exclusions: [10.6.1.1]")))
                 .contains("ann has the new default gateway");
         apply(ExitCode.OK, pool.formatted("cidr: 10.6.0.0/23, exclusions: [10.6.1.1]"));
-        apply(ExitCode.OK, pool.formatted("cidr: 10.6.0.0/23, exclusions: []"));
-        assertThat(export("gate")).doesNotContain("exclusions", "on_request");
+    }
+
+    @Test
+    void likelyMistakes_areAppliedWithAWarning() throws IOException {
+        String reservation = "reservations: [{pool_id: warn, ip: 10.13.0.9, subscriber_id: ann}]\n";
+        apply(ExitCode.OK, reservation + "pools: [{id: warn, cidr: 10.13.0.0/24}]");
+
+        assertThat(apply(ExitCode.OK, reservation + """
+                        pools: [{id: warn, cidr: 10.13.0.0/24, exclusions: [10.13.0.2-60]}]
+                        isps: [{id: warn, radius_attributes: {Session-Timeout: 1h, Idle-Timeot: 60, Filter-Id: a}}]
+                        """))
+                .contains(
+                        "this reservation has no effect",
+                        "leave Session-Timeout = 1h out",
+                        "leave Idle-Timeot = 60 out")
+                .doesNotContain("leave Filter-Id");
     }
 
     @Test
@@ -354,13 +381,17 @@ final class ApplyCommandTest {
     /** Runs last, because the learning pools stay. */
     @Test
     @Order(Integer.MAX_VALUE)
-    void newPool_afterALossOfWrites_mustLearnOrBeConfirmed() throws IOException {
-        admin.ok("pool create restored --cidr 10.8.0.0/24 --ttl 1h");
+    void newAddresses_afterALossOfWrites_mustBeLearntOrConfirmed() throws IOException {
+        admin.ok("pool create restored --cidr 10.8.0.0/25 --ttl 1h");
         await().untilAsserted(() -> admin.ok("pool learn restored --wait 1h"));
         followAdvice(
                 "pools: [{id: lost, range: 10.8.1.5-99, default_ttl_seconds: 1h, exclusions: [10.8.1.7]}]",
-                "nexus pool learn lost");
-        apply(ExitCode.OK, "pools: [{id: unused, cidr: 10.8.2.0/24}]", "--pools-are-new");
+                "nexus pool learn lost --wait=3600");
+        apply(ExitCode.OK, "pools: [{id: unused, cidr: 10.8.2.0/24}]", "--accept-risk");
+
+        String grown = "pools: [{id: restored, cidr: 10.8.0.0/24, default_ttl_seconds: 1h}]";
+        assertThat(apply(ExitCode.REFUSED, grown)).contains("nexus pool learn restored --wait=3600");
+        apply(ExitCode.OK, grown, "--accept-risk");
     }
 
     @Test

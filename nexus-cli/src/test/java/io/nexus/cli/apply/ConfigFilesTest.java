@@ -48,6 +48,7 @@ final class ConfigFilesTest {
             subscriber_limit: -1     | 4:21 pools[0].subscriber_limit: expected a whole number
             policy: first            | 4:11 pools[0].policy: expected one of rotate, lowest, lru, random
             all_addresses: maybe     | 4:18 pools[0].all_addresses: expected true or false
+            prefix_length: 29        | 4:18 pools[0].prefix_length: this pool gives out single addresses
             node: n1                 | 4:9 pools[0].node: only a pool with "replicas: 1" has a node
             """)
     void error_namesFileLineAndField(String line, String message) {

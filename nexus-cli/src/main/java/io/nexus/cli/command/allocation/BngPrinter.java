@@ -4,6 +4,7 @@ import static io.nexus.api.mapping.BngMapper.isOnApi;
 import static io.nexus.api.mapping.BngMapper.synchronizes;
 import static io.nexus.cli.command.option.Texts.orDash;
 
+import io.nexus.api.common.DurationText;
 import io.nexus.api.mapping.BngMapper;
 import io.nexus.api.v1.BngIdentity;
 import io.nexus.api.v1.BngPath;
@@ -327,6 +328,6 @@ record BngPrinter(ServerOptions server) {
     }
 
     private static String interval(long seconds) {
-        return seconds == 0 ? "-" : seconds + " s";
+        return seconds == 0 ? "-" : DurationText.describe(seconds);
     }
 }

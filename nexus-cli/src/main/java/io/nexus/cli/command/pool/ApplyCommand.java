@@ -54,9 +54,10 @@ public final class ApplyCommand implements Callable<Integer> {
     boolean isDryRun;
 
     @Option(
-            names = "--pools-are-new",
-            description = "After a restore: confirm that no session uses an address of the pools that will be created.")
-    boolean poolsAreNew;
+            names = "--accept-risk",
+            description =
+                    "After a restore: add the file's new pools and addresses, although sessions that Nexus has forgotten may use them.")
+    boolean acceptsRisk;
 
     @Option(
             names = {"-o", "--output"},
@@ -69,7 +70,7 @@ public final class ApplyCommand implements Callable<Integer> {
     public Integer call() {
         DesiredConfig desired = new DesiredConfig(ConfigFiles.read(files));
         try (NexusClient client = cluster.client()) {
-            Plan plan = Plan.of(desired, client, poolsAreNew);
+            Plan plan = Plan.of(desired, client, acceptsRisk);
             PlanReport report = new PlanReport(plan, isDryRun);
             if (output == Format.table) {
                 report.description().forEach(cluster.out()::println);
