@@ -287,7 +287,10 @@ final class RunningNode implements AutoCloseable {
                         waiters,
                         view,
                         raft.groups(),
-                        membership.leadershipCheck(),
+                        segment -> {
+                            raft.groups().readBarrierServed();
+                            return membership.leadershipCheck().confirm(segment);
+                        },
                         channels,
                         repairs,
                         raft.router()::outageTimeoutNanos),

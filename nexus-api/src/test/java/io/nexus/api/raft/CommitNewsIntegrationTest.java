@@ -40,6 +40,13 @@ class CommitNewsIntegrationTest {
                             .until(() -> member.seen(0).containsKey(last));
                 }
             }
+            for (long command = 4; command <= 40; command++) { // a busy group waits for a next entry, which never comes
+                owner.submit(0, command, Duration.ofSeconds(30)).get(30, TimeUnit.SECONDS);
+            }
+            await("all members to apply the last entry of a burst")
+                    .atMost(Duration.ofSeconds(8))
+                    .until(() -> cluster.nodes().stream()
+                            .allMatch(member -> member.seen(0).containsKey(40L)));
             assertThat(cluster.owner(0)).isSameAs(owner);
         }
     }

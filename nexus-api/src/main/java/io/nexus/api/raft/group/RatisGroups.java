@@ -397,6 +397,11 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
         return machine.ratis();
     }
 
+    /** Makes the groups that this node leads send their commit indexes promptly for a while, because readers wait for them. */
+    public void readBarrierServed() {
+        transport.commitIndexDelay().readBarrierServed(System.nanoTime());
+    }
+
     /** Returns the index of the last log entry on disk, or -1 if the Raft group is not running on this node. */
     private long lastSyncedIndex(RaftGroupId id) {
         HostedGroup group = hosted(id);

@@ -1,6 +1,5 @@
 package io.nexus.api.raft.transport;
 
-import io.nexus.api.raft.workaround.CommitIndexNotifier;
 import io.nexus.api.raft.workaround.ForcedElectionLimiter;
 import io.nexus.api.raft.workaround.PromptAppender;
 import io.nexus.api.raft.workaround.RaftTlsDialer;
@@ -32,13 +31,11 @@ public final class RaftRpcType implements RpcType {
     }
 
     private static final class Factory extends GrpcFactory {
-        private final CommitIndexNotifier commitNotifier;
         private final RaftTransport customizer;
         private final @Nullable RaftTlsDialer tlsDialer;
 
         Factory(Parameters parameters) {
             super(parameters);
-            this.commitNotifier = CommitIndexNotifier.of(parameters);
             this.customizer = (RaftTransport) GrpcConfigKeys.Server.servicesCustomizer(parameters);
             this.tlsDialer = RaftTlsDialer.of(parameters);
         }
@@ -57,7 +54,8 @@ public final class RaftRpcType implements RpcType {
 
         @Override
         public LogAppender newLogAppender(RaftServer.Division group, LeaderState leader, FollowerInfo follower) {
-            return new PromptAppender(group, leader, follower, commitNotifier, customizer.electionGuard());
+            return new PromptAppender(
+                    group, leader, follower, customizer.commitIndexDelay(), customizer.electionGuard());
         }
     }
 }

@@ -2,7 +2,7 @@ package io.nexus.api.raft.transport;
 
 import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.peer.tls.PeerTls;
-import io.nexus.api.raft.workaround.CommitIndexNotifier;
+import io.nexus.api.raft.workaround.CommitIndexDelay;
 import io.nexus.api.raft.workaround.DurableReplies;
 import io.nexus.api.raft.workaround.ElectionGuard;
 import io.nexus.api.raft.workaround.RaftSocketOptions;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Customizes the gRPC server of Ratis. It replaces the unbounded thread pool with two threads, and installs
- * {@link RecipientCheck}, {@link DurableReplies} and {@link RaftConnectionMonitor}, and with a certificate also TLS and
+ * {@link InlineAppends}, {@link RecipientCheck}, {@link DurableReplies} and {@link RaftConnectionMonitor}, and with a certificate also TLS and
  * {@link RaftSenderCheck}. It also blocks the client and admin
  * services of Ratis: Nexus calls those inside the JVM, so on the port they would only be an attack surface.
  */
@@ -38,7 +38,7 @@ public final class RaftTransport implements GrpcServices.Customizer, AutoCloseab
     private final DurableReplies replies;
     private final ElectionGuard electionGuard;
     private final @Nullable PeerTls tls;
-    private final CommitIndexNotifier commitNotifier;
+    private final CommitIndexDelay commitIndexDelay;
     private final RaftConnectionMonitor connections;
     private final ExecutorService executor = Threads.daemons("raft-grpc").fixedPool(THREADS);
 
@@ -58,7 +58,7 @@ public final class RaftTransport implements GrpcServices.Customizer, AutoCloseab
             DoubleSupplier cpuPressure,
             @Nullable PeerTls tls) {
         this.tls = tls;
-        this.commitNotifier = new CommitIndexNotifier(cpuPressure);
+        this.commitIndexDelay = new CommitIndexDelay(cpuPressure);
         this.recipientCheck = new RecipientCheck(nodeId, electionGuard);
         this.electionGuard = electionGuard;
         this.replies = new DurableReplies(lastSyncedIndex);
@@ -69,10 +69,13 @@ public final class RaftTransport implements GrpcServices.Customizer, AutoCloseab
         return electionGuard;
     }
 
+    public CommitIndexDelay commitIndexDelay() {
+        return commitIndexDelay;
+    }
+
     public void customize(Parameters parameters) {
         RaftSocketOptions.enable();
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, this);
-        commitNotifier.putInto(parameters);
     }
 
     @Override
@@ -93,7 +96,6 @@ public final class RaftTransport implements GrpcServices.Customizer, AutoCloseab
 
     @Override
     public void close() {
-        commitNotifier.close();
         replies.close();
         executor.shutdown();
     }

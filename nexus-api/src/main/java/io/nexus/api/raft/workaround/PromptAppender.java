@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Its thread is woken only if there is something to send. Ratis wakes it five times for each entry, which is a
  *       large part of an entry's cost with many Raft groups. {@code RaftBench} measures that cost.
  *   <li>Its thread never misses a wake-up; see {@link LatchedSignal}.
- *   <li>The follower learns promptly that an entry is committed; see {@link CommitIndexNotifier}. A voting replica
+ *   <li>The follower learns promptly that an entry is committed; see {@link CommitIndexDelay}. A voting replica
  *       would otherwise lag behind the read replicas. {@code CommitNewsIntegrationTest} covers this.
  *   <li>It resends entries that the follower has lost; see {@link LostEntryDetector}.
  *       {@code TruncatedFollowerLogIntegrationTest} covers this.
@@ -45,13 +45,19 @@ public final class PromptAppender extends GrpcLogAppender {
     private static final long STALL_POLL_MILLIS = 100;
     private static final long RESEND_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private final CommitIndexNotifier commitNotifier;
+    private final CommitIndexDelay commitDelay;
     private final ElectionGuard guard;
     private final long heartbeatMillis;
     private final LostEntryDetector lostEntries = new LostEntryDetector();
     private final LatchedSignal wakeUp = new LatchedSignal(getFollower().getName());
     /** The highest commit index that a request to the follower has carried so far. */
     private volatile long sentCommitIndex = RaftLog.INVALID_LOG_INDEX;
+    /** True while the appender's thread will wake by itself to check whether the commit index is due. */
+    private volatile boolean hasCommitTimeout;
+    /** When the last request of any kind was built. */
+    private volatile long requestSentNanos = System.nanoTime();
+    /** The moving average of the time between two requests with entries. Only the appender's thread writes it. */
+    private volatile long entryGapNanos = CommitIndexDelay.LONG_NANOS;
     /** When the last request with entries was built. Guarded by the lock under which Ratis builds requests. */
     private long entriesSentNanos = System.nanoTime();
 
@@ -59,10 +65,10 @@ public final class PromptAppender extends GrpcLogAppender {
             RaftServer.Division group,
             LeaderState leader,
             FollowerInfo follower,
-            CommitIndexNotifier commitNotifier,
+            CommitIndexDelay commitDelay,
             ElectionGuard guard) {
         super(group, leader, follower);
-        this.commitNotifier = commitNotifier;
+        this.commitDelay = commitDelay;
         this.guard = guard;
         this.heartbeatMillis = group.getRaftServer().getProperties().getLong(HEARTBEAT_MILLIS_KEY, HEARTBEAT_MILLIS);
     }
@@ -81,9 +87,25 @@ public final class PromptAppender extends GrpcLogAppender {
         return Math.min(super.getHeartbeatWaitTimeMs(), Math.max(afterReply, afterHeartbeat));
     }
 
+    /**
+     * Called by the appender's thread before it waits. While the follower lacks the commit index of an entry, the wait ends when that
+     * index is due. The next entry usually ends it sooner, so a busy group needs neither a timer nor a heartbeat.
+     */
     @Override
     public long getWaitTimeMs() {
-        return guard.mustNotLead() ? STALL_POLL_MILLIS : super.getWaitTimeMs();
+        if (guard.mustNotLead()) {
+            return STALL_POLL_MILLIS;
+        }
+        long now = System.nanoTime();
+        long nanosUntilDue = requestSentNanos + commitDelay.nanos(entryGapNanos, now) - now;
+        hasCommitTimeout = nanosUntilDue > 0 && getFollower().getNextIndex() - 1 > sentCommitIndex;
+        if (hasCommitTimeout) {
+            return Math.min(super.getWaitTimeMs(), TimeUnit.NANOSECONDS.toMillis(nanosUntilDue) + 1);
+        }
+        if (needsHeartbeatForCommitIndex() && !hasAppendEntries() && nanosUntilDue <= 0) {
+            triggerHeartbeat();
+        }
+        return super.getWaitTimeMs();
     }
 
     @Override
@@ -105,10 +127,10 @@ public final class PromptAppender extends GrpcLogAppender {
         if (!getRaftLog().isOpened()) {
             return; // a response arrived after the group was closed
         }
-        if (shouldSendAppendEntries() || getLeaderState().isFollowerBootstrapping(getFollower())) {
+        if (shouldSendAppendEntries()
+                || getLeaderState().isFollowerBootstrapping(getFollower())
+                || (!hasCommitTimeout && needsHeartbeatForCommitIndex())) {
             super.notifyLogAppender();
-        } else if (hasUnsentCommitIndex()) {
-            commitNotifier.scheduleNotification(this);
         }
     }
 
@@ -124,19 +146,13 @@ public final class PromptAppender extends GrpcLogAppender {
         return lost ? Math.min(next, replyNextIndex) : next;
     }
 
-    /** Returns whether the follower has all committed entries but has not been sent the current commit index. */
-    private boolean hasUnsentCommitIndex() {
+    /**
+     * Returns whether the follower has all committed entries but has not been sent the current commit index. While entries are in flight,
+     * a heartbeat cannot advance that index, and their response leads to another check.
+     */
+    private boolean needsHeartbeatForCommitIndex() {
         long committed = getRaftLog().getLastCommittedIndex();
-        return committed > sentCommitIndex && getFollower().getMatchIndex() >= committed;
-    }
-
-    /** Sends the commit index in a heartbeat, unless another request has carried it in the meantime. */
-    void sendCommitIndex() {
-        // While entries are in flight, a heartbeat cannot advance the commit index. Their response triggers another
-        // notification.
-        if (hasUnsentCommitIndex() && !hasPendingDataRequests()) {
-            triggerHeartbeat();
-        }
+        return committed > sentCommitIndex && getFollower().getMatchIndex() >= committed && !hasPendingDataRequests();
     }
 
     @Override
@@ -149,8 +165,13 @@ public final class PromptAppender extends GrpcLogAppender {
         if (request == null) {
             return null;
         }
+        long now = System.nanoTime();
+        requestSentNanos = now;
+        hasCommitTimeout = true; // the thread is about to compute its wait
         if (request.getEntriesCount() > 0) {
-            entriesSentNanos = System.nanoTime();
+            long average = entryGapNanos;
+            entryGapNanos = average + (Math.min(now - entriesSentNanos, 2 * CommitIndexDelay.LONG_NANOS) - average) / 8;
+            entriesSentNanos = now;
         } else {
             resendIfUnacknowledged();
         }
