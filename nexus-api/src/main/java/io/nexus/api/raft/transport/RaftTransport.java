@@ -40,6 +40,7 @@ public final class RaftTransport implements GrpcServices.Customizer, AutoCloseab
     private final @Nullable PeerTls tls;
     private final CommitIndexDelay commitIndexDelay;
     private final RaftConnectionMonitor connections;
+    private final InlineAppends inlineAppends;
     private final ExecutorService executor = Threads.daemons("raft-grpc").fixedPool(THREADS);
 
     /**
@@ -61,6 +62,7 @@ public final class RaftTransport implements GrpcServices.Customizer, AutoCloseab
         this.commitIndexDelay = new CommitIndexDelay(cpuPressure);
         this.recipientCheck = new RecipientCheck(nodeId, electionGuard);
         this.electionGuard = electionGuard;
+        this.inlineAppends = new InlineAppends(executor, lastSyncedIndex);
         this.replies = new DurableReplies(lastSyncedIndex);
         this.connections = new RaftConnectionMonitor(onConnectionClosed);
     }
@@ -75,6 +77,7 @@ public final class RaftTransport implements GrpcServices.Customizer, AutoCloseab
 
     public void customize(Parameters parameters) {
         RaftSocketOptions.enable();
+        InlineAppendReplies.install();
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, this);
     }
 
@@ -91,6 +94,7 @@ public final class RaftTransport implements GrpcServices.Customizer, AutoCloseab
             RaftTlsNegotiator.install(builder, tls);
             builder.addTransportFilter(senderCheck).intercept(senderCheck);
         }
+        builder.callExecutor(inlineAppends).intercept(inlineAppends);
         return builder.intercept(new RaftProtocolOnly());
     }
 
