@@ -29,23 +29,44 @@ public final class CoalescingTask {
 
     public void wake() {
         if (pendingWakeUps.getAndIncrement() == 0) {
-            try {
-                executor.execute(this::run);
-            } catch (RejectedExecutionException shutDown) {
-                pendingWakeUps.set(0);
-                onRejected.run();
+            submit();
+        }
+    }
+
+    /**
+     * Like {@link #wake}, but if the task is idle, it runs once on the calling thread, which saves waking another. The task must not
+     * block. A wake-up during that run goes to the executor, so that the caller never works for others for long.
+     */
+    public void runHereOrWake() {
+        if (pendingWakeUps.getAndIncrement() == 0) {
+            runOnce();
+            if (pendingWakeUps.decrementAndGet() != 0) {
+                submit();
             }
+        }
+    }
+
+    private void submit() {
+        try {
+            executor.execute(this::run);
+        } catch (RejectedExecutionException shutDown) {
+            pendingWakeUps.set(0);
+            onRejected.run();
+        }
+    }
+
+    private void runOnce() {
+        try {
+            task.run();
+        } catch (RuntimeException e) {
+            LOG.atError().setCause(e).log("A task failed; it will run again when it is next woken");
         }
     }
 
     private void run() {
         int handled = pendingWakeUps.get();
         do {
-            try {
-                task.run();
-            } catch (RuntimeException e) {
-                LOG.atError().setCause(e).log("A task failed; it will run again when it is next woken");
-            }
+            runOnce();
             handled = pendingWakeUps.addAndGet(-handled);
         } while (handled != 0);
     }

@@ -34,11 +34,15 @@ import java.util.concurrent.atomic.AtomicInteger;
  * cost.
  *
  * <p>Any thread may call {@link #offer}, which never blocks. Batches are built on the proposer executor, by one thread
- * at a time. Their results are delivered on the reply executor, never on a Ratis thread. {@link Limits} bounds the
+ * at a time. The applying thread delivers the results of a small batch itself. Other results go to the reply executor, and so do
+ * all refusals, which Ratis may report under a lock. {@link Limits} bounds the
  * queue, the batch size, the batches in flight and the batches that Ratis has not responded to.
  * {@link AttemptQueue} also limits the queue in bytes, and keeps small commands from waiting behind many large ones.
  */
 public final class SegmentBatcher {
+    /** Delivering this many results takes the applying thread less time than waking another thread would. */
+    private static final int INLINE_RESULTS_MAX = 4;
+
     private final int segment;
     private final RaftGroupLog log;
     private final Executor replies;
@@ -322,7 +326,8 @@ public final class SegmentBatcher {
         metrics.batch(proposed.attempts.size(), "applied");
         metrics.batchTime(nanos);
         metrics.stages(proposed.attempts.get(0).createdNanos(), proposed.proposedNanos, result, now);
-        replies.execute(() -> {
+        Executor delivery = proposed.attempts.size() <= INLINE_RESULTS_MAX ? Runnable::run : replies;
+        delivery.execute(() -> {
             for (int i = 0; i < proposed.attempts.size(); i++) {
                 proposed.attempts
                         .get(i)

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -24,7 +23,8 @@ import org.slf4j.LoggerFactory;
  * queued command is certain not to have been applied. When the stream breaks, sent commands get an unknown outcome and
  * queued commands are refused. The next command after a backoff opens a new stream.
  *
- * <p>Any thread may call {@link #send}, {@link #check} and {@link #close}. All other work runs on the worker.
+ * <p>Any thread may call {@link #send}, {@link #check} and {@link #close}. All other work runs in one task, which is
+ * on the worker unless a single command finds the link idle and connected. That command is sent by its own thread.
  */
 final class ForwardLink {
     private static final Logger LOG = LoggerFactory.getLogger(ForwardLink.class);
@@ -35,7 +35,6 @@ final class ForwardLink {
     private final String nodeId;
     private final Supplier<@Nullable Channel> channel;
     private final Sender sender;
-    private final Executor worker;
     private final ForwardLinks.Limits limits;
     private final ConsensusMetrics metrics;
 
@@ -46,8 +45,14 @@ final class ForwardLink {
     private final CoalescingTask sendTask;
     private volatile boolean closed;
 
-    // Used only on the worker.
-    private @Nullable ForwardStream stream;
+    /** The checks of the stream and its failures, which wait for the task. */
+    private final Queue<Runnable> events = new ConcurrentLinkedQueue<>();
+
+    /** Keeps an event from sending deferred attempts early. */
+    private volatile boolean isSendDue;
+
+    // Written only by the task.
+    private volatile @Nullable ForwardStream stream;
     private long reopenAtNanos = System.nanoTime();
     private int failures;
 
@@ -64,10 +69,9 @@ final class ForwardLink {
         this.nodeId = nodeId;
         this.channel = channel;
         this.sender = sender;
-        this.worker = worker;
         this.limits = limits;
         this.metrics = metrics;
-        this.sendTask = new CoalescingTask(worker, this::sendQueued, this::workerStopped);
+        this.sendTask = new CoalescingTask(worker, this::work, this::workerStopped);
     }
 
     int pending() {
@@ -75,23 +79,35 @@ final class ForwardLink {
     }
 
     void send(CommandAttempt attempt) {
-        if (pending.incrementAndGet() > limits.maxPending()) {
+        int pendingNow = pending.incrementAndGet();
+        if (pendingNow > limits.maxPending()) {
             pending.decrementAndGet();
             metrics.overloaded();
             attempt.refused(SubmitRefusal.overloaded(100));
             return;
         }
         queue.add(attempt);
-        if (!attempt.isDeferred()) {
-            sendTask.wake();
+        if (attempt.isDeferred()) {
+            return;
         }
+        if (pendingNow == 1 && stream != null) {
+            isSendDue = true;
+            sendTask.runHereOrWake();
+        } else {
+            wakeToSend(); // the worker puts the commands that arrive meanwhile into one frame
+        }
+    }
+
+    private void wakeToSend() {
+        isSendDue = true;
+        sendTask.wake();
     }
 
     /** Sends the queue if a deferred attempt is nearly due. Any thread may call this. */
     void sendIfDue(long nowNanos) {
         for (CommandAttempt attempt : queue) {
             if (attempt.nanosUntilDue(nowNanos) <= DEFERRAL_LEAD_NANOS) {
-                sendTask.wake();
+                wakeToSend();
                 return;
             }
         }
@@ -100,13 +116,13 @@ final class ForwardLink {
     /** Cancels the stream if it is stuck. Called periodically. */
     void check(long nowNanos) {
         if (pending.get() > 0) {
-            onWorker(() -> cancelIfStuck(nowNanos));
+            inTask(() -> cancelIfStuck(nowNanos));
         }
     }
 
     void close() {
         closed = true;
-        onWorker(() -> {
+        inTask(() -> {
             if (stream != null) {
                 stream.cancel("This node is shutting down");
             }
@@ -114,18 +130,26 @@ final class ForwardLink {
         });
     }
 
-    /* --------------- on the worker --------------- */
+    private void inTask(Runnable event) {
+        events.add(event);
+        sendTask.wake();
+    }
 
-    private void onWorker(Runnable task) {
-        try {
-            worker.execute(task);
-        } catch (RejectedExecutionException shutDown) {
-            workerStopped();
+    /* --------------- in the task --------------- */
+
+    private void work() {
+        for (Runnable event = events.poll(); event != null; event = events.poll()) {
+            event.run();
+        }
+        if (isSendDue) {
+            isSendDue = false;
+            sendQueued();
         }
     }
 
     private void workerStopped() {
         closed = true;
+        events.clear();
         refuseQueue();
     }
 
@@ -233,7 +257,7 @@ final class ForwardLink {
     private final class StreamListener implements ForwardStream.Listener {
         @Override
         public void ready() {
-            sendTask.wake();
+            wakeToSend();
         }
 
         @Override
@@ -243,7 +267,7 @@ final class ForwardLink {
 
         @Override
         public void failed(ForwardStream stream, String reason) {
-            onWorker(() -> {
+            inTask(() -> {
                 stream.failInFlight();
                 handleFailure(stream, reason);
             });

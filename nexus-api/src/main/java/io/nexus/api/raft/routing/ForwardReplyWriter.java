@@ -49,7 +49,11 @@ final class ForwardReplyWriter {
     void respond(ForwardedOutcome outcome) {
         if (!closed) {
             queue.add(outcome);
-            writeTask.wake();
+            if (inFlight.get() == 1) {
+                writeTask.runHereOrWake(); // no other response could share the message
+            } else {
+                writeTask.wake();
+            }
         }
     }
 

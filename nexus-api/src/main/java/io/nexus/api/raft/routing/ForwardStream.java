@@ -2,6 +2,7 @@ package io.nexus.api.raft.routing;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Channel;
+import io.grpc.Context;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.nexus.api.peer.v1.ForwardFrame;
@@ -64,7 +65,9 @@ final class ForwardStream implements ClientResponseObserver<ForwardFrame, Forwar
     static ForwardStream open(Channel channel, ForwardLink.Sender sender, Listener listener) {
         ForwardStream stream = new ForwardStream(sender, listener);
         // Responses are delivered directly on the event loop, because none of their callbacks blocks.
-        ForwardServiceGrpc.newStub(channel).withExecutor(Runnable::run).forward(stream);
+        // The root context keeps the stream from ending with the client's call on whose thread it was opened.
+        Context.ROOT.run(() ->
+                ForwardServiceGrpc.newStub(channel).withExecutor(Runnable::run).forward(stream));
         return stream;
     }
 

@@ -195,10 +195,23 @@ class SegmentBatcherTest {
         proposer.run();
 
         log.apply(0);
+
+        assertThat(answers.decided).containsExactly("1 -> 1@1", "2 -> 2@1");
+    }
+
+    @Test
+    void answer_toALargeBatch_leavesTheApplyingThread() {
+        SegmentBatcher batcher = batcher(SegmentBatcher.Limits.DEFAULT);
+        for (int id = 1; id <= 5; id++) {
+            batcher.offer(attempt(id));
+        }
+        proposer.run();
+
+        log.apply(0);
         assertThat(answers.decided).as("before the reply executor ran").isEmpty();
         replies.run();
 
-        assertThat(answers.decided).containsExactly("1 -> 1@1", "2 -> 2@1");
+        assertThat(answers.decided).hasSize(5);
     }
 
     /* --------------- bounds --------------- */
