@@ -97,7 +97,7 @@ final class BatchScheduler {
     /**
      * @param clock returns nanoseconds, like {@link System#nanoTime}
      * @param maxLinger the upper bound of the linger timeout
-     * @param cpuPressure returns the CPU pressure, from 0 to 1; at 0 the scheduler never lingers
+     * @param cpuPressure returns {@link CpuPressureMonitor#saturation}, from 0 to 1; at 0 the scheduler never lingers
      * @param maxSegmentsUnderPressure the number of segments that a round admits under CPU pressure
      */
     BatchScheduler(

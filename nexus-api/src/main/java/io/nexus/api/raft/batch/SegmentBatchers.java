@@ -43,7 +43,7 @@ public final class SegmentBatchers implements AutoCloseable {
         this.metrics = metrics;
         int maxSegmentsUnderPressure = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
         this.scheduler = new BatchScheduler(
-                this::schedule, System::nanoTime, limits.maxLinger(), cpuMonitor::pressure, maxSegmentsUnderPressure);
+                this::schedule, System::nanoTime, limits.maxLinger(), cpuMonitor::saturation, maxSegmentsUnderPressure);
     }
 
     public void open(int segment, RaftGroupLog log) {
