@@ -287,10 +287,7 @@ final class RunningNode implements AutoCloseable {
                         waiters,
                         view,
                         raft.groups(),
-                        segment -> {
-                            raft.groups().readBarrierServed();
-                            return membership.leadershipCheck().confirm(segment);
-                        },
+                        membership.leadershipCheck(),
                         channels,
                         repairs,
                         raft.router()::outageTimeoutNanos),
@@ -368,7 +365,15 @@ final class RunningNode implements AutoCloseable {
         peerServer.add(recordEndpoint);
         recordSync.start(base.identity().isForming());
         peerServer.add(new LeaderReadEndpoint(
-                store, base.pools(), raft.groups(), membership.leadershipCheck(), () -> clusterId, lookupThreads));
+                store,
+                base.pools(),
+                raft.groups(),
+                segment -> {
+                    raft.groups().readBarrierServed(); // the reader is on another node, and waits for its own replica
+                    return membership.leadershipCheck().confirm(segment);
+                },
+                () -> clusterId,
+                lookupThreads));
         peerServer.add(RecoveryEndpoint.forPeers(recovery));
         base.recovery().open(recovery);
         incarnationReconciler.start(base.meters());

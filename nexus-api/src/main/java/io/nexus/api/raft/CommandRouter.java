@@ -8,7 +8,8 @@ import java.util.concurrent.CompletableFuture;
  * Submits a command to the Raft group of a segment, on whichever node leads it, and returns the outcome once the
  * command is committed and applied. Services use Raft only through this interface.
  *
- * <p>Thread-safe and non-blocking. The future completes on a thread of the router, so its continuations must not block.
+ * <p>Thread-safe and non-blocking. The future completes on an event loop or on the thread that applies the log, so its
+ * continuations must not block.
  *
  * <p>A command that the state machine rejects completes the future normally, with the rejection as its outcome. The
  * future fails with {@link io.nexus.api.error.ProblemException} (NO_LEADER, OVERLOADED, OUTCOME_UNKNOWN and others) if

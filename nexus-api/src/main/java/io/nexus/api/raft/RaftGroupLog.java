@@ -17,8 +17,8 @@ public interface RaftGroupLog {
      * Proposes a batch. For each Raft group, only one thread at a time may call this method. It may block briefly on
      * the group's lock, and never throws.
      *
-     * <p>The callback is invoked exactly once, on any thread. That may be a Ratis thread that holds the group's lock,
-     * so the callback must pass any real work to another thread.
+     * <p>The callback is invoked exactly once, on any thread. A refusal may come from a Ratis thread that holds the group's
+     * lock, so its work belongs on another thread. A result usually comes from the applying thread, which the next entry waits for.
      */
     void propose(Batch batch, ProposalCallback callback);
 

@@ -35,7 +35,7 @@ public final class CoalescingTask {
 
     /**
      * Like {@link #wake}, but if the task is idle, it runs once on the calling thread, which saves waking another. The task must not
-     * block. A wake-up during that run goes to the executor, so that the caller never works for others for long.
+     * block. A wake-up during that run goes to the executor.
      */
     public void runHereOrWake() {
         if (pendingWakeUps.getAndIncrement() == 0) {

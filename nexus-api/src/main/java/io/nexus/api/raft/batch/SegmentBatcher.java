@@ -26,6 +26,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Collects the commands of one segment into batches on its leader; each batch becomes one log entry. An idle segment
@@ -40,6 +42,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * {@link AttemptQueue} also limits the queue in bytes, and keeps small commands from waiting behind many large ones.
  */
 public final class SegmentBatcher {
+    private static final Logger LOG = LoggerFactory.getLogger(SegmentBatcher.class);
+
     /** Delivering this many results takes the applying thread less time than waking another thread would. */
     private static final int INLINE_RESULTS_MAX = 4;
 
@@ -326,14 +330,24 @@ public final class SegmentBatcher {
         metrics.batch(proposed.attempts.size(), "applied");
         metrics.batchTime(nanos);
         metrics.stages(proposed.attempts.get(0).createdNanos(), proposed.proposedNanos, result, now);
-        Executor delivery = proposed.attempts.size() <= INLINE_RESULTS_MAX ? Runnable::run : replies;
-        delivery.execute(() -> {
-            for (int i = 0; i < proposed.attempts.size(); i++) {
-                proposed.attempts
-                        .get(i)
-                        .applied(new CommandResult(result.outcomes().get(i), result.token()));
+        if (proposed.attempts.size() <= INLINE_RESULTS_MAX) {
+            deliver(proposed.attempts, result);
+        } else {
+            replies.execute(() -> deliver(proposed.attempts, result));
+        }
+    }
+
+    private void deliver(List<CommandAttempt> attempts, BatchMessage.Result result) {
+        for (int i = 0; i < attempts.size(); i++) {
+            try {
+                attempts.get(i).applied(new CommandResult(result.outcomes().get(i), result.token()));
+            } catch (RuntimeException e) { // Ratis would drop it silently
+                LOG.atError()
+                        .addKeyValue("segment", segment)
+                        .setCause(e)
+                        .log("Failed to deliver the result of a command");
             }
-        });
+        }
     }
 
     private void refuseQueue(SubmitRefusal refusal) {

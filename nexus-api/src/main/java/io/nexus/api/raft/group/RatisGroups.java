@@ -123,6 +123,7 @@ public final class RatisGroups implements RaftGroupView, RaftGroupControl, AutoC
         this.transport = new RaftTransport(
                 setup.nodeId(),
                 this::lastSyncedIndex,
+                this::hosted,
                 new ElectionGuard(diskStalls::stalled, this::appliedBeyondLog, tornAppends),
                 onConnectionClosed,
                 cpuPressure,

@@ -139,7 +139,14 @@ final class ForwardLink {
 
     private void work() {
         for (Runnable event = events.poll(); event != null; event = events.poll()) {
-            event.run();
+            try {
+                event.run();
+            } catch (RuntimeException e) { // the remaining work would otherwise wait for another wake-up
+                LOG.atError()
+                        .addKeyValue("peer", nodeId)
+                        .setCause(e)
+                        .log("Failed to check or close a forwarding stream");
+            }
         }
         if (isSendDue) {
             isSendDue = false;

@@ -1,10 +1,13 @@
 package io.nexus.api.raft.transport;
 
+import io.nexus.api.raft.HostedGroup;
+import io.nexus.statemachine.ratis.SyncedLog;
 import java.util.concurrent.Executor;
-import java.util.function.ToLongFunction;
+import java.util.function.Function;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
@@ -19,18 +22,19 @@ import org.jspecify.annotations.Nullable;
  * Lets a follower handle a routine AppendEntries request on the event loop. The hand-off to another thread would cost two wake-ups,
  * because gRPC then also wakes the event loop to ask for the next message.
  *
- * <p>A request is routine if it continues the synced end of the log in the same term. Ratis then only queues the entries for its log
- * writer, whose queue is empty. Any other request may wait for the disk, for example to store a new term, and runs on the executor.
+ * <p>A request is routine if it reaches a follower of the same term, and continues a log that is completely on disk. Ratis then only
+ * queues the entries for its log writer. Any other request runs on the executor, because it may block: a new term has to be stored, and
+ * a candidate first waits for the end of its election, which can take an election timeout.
  */
 final class InlineAppends implements ServerCallExecutorSupplier, ServerInterceptor {
     private static final int GROUP_ID_BYTES = 16;
 
     private final Executor executor;
-    private final ToLongFunction<RaftGroupId> lastSyncedIndex;
+    private final Function<RaftGroupId, @Nullable HostedGroup> hosted;
 
-    InlineAppends(Executor executor, ToLongFunction<RaftGroupId> lastSyncedIndex) {
+    InlineAppends(Executor executor, Function<RaftGroupId, @Nullable HostedGroup> hosted) {
         this.executor = executor;
-        this.lastSyncedIndex = lastSyncedIndex;
+        this.hosted = hosted;
     }
 
     static boolean isAppendEntries(MethodDescriptor<?, ?> method) {
@@ -80,11 +84,18 @@ final class InlineAppends implements ServerCallExecutorSupplier, ServerIntercept
         };
     }
 
+    /** Takes no lock, because the event loop must not wait for one that is held during a write to the disk. */
     private boolean isRoutine(AppendEntriesRequestProto request) {
-        ByteString group = request.getServerRequest().getRaftGroupId().getId();
-        return request.hasPreviousLog()
+        ByteString id = request.getServerRequest().getRaftGroupId().getId();
+        HostedGroup group = id.size() == GROUP_ID_BYTES ? hosted.apply(RaftGroupId.valueOf(id)) : null;
+        return group != null && isRoutine(request, group.division());
+    }
+
+    static boolean isRoutine(AppendEntriesRequestProto request, RaftServer.Division replica) {
+        return replica.getInfo().isFollower()
+                && replica.getInfo().getCurrentTerm() == request.getLeaderTerm()
                 && request.getPreviousLog().getTerm() == request.getLeaderTerm()
-                && group.size() == GROUP_ID_BYTES
-                && request.getPreviousLog().getIndex() == lastSyncedIndex.applyAsLong(RaftGroupId.valueOf(group));
+                && request.getPreviousLog().getIndex() == SyncedLog.end(replica)
+                && SyncedLog.syncInProgress(replica) < 0;
     }
 }

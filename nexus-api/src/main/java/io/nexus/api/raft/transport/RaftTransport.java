@@ -2,6 +2,7 @@ package io.nexus.api.raft.transport;
 
 import io.nexus.api.common.concurrent.Threads;
 import io.nexus.api.peer.tls.PeerTls;
+import io.nexus.api.raft.HostedGroup;
 import io.nexus.api.raft.workaround.CommitIndexDelay;
 import io.nexus.api.raft.workaround.DurableReplies;
 import io.nexus.api.raft.workaround.ElectionGuard;
@@ -11,6 +12,7 @@ import java.util.EnumSet;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
@@ -47,6 +49,7 @@ public final class RaftTransport implements GrpcServices.Customizer, AutoCloseab
      * @param nodeId the id of this node; messages addressed to another id are refused
      * @param lastSyncedIndex returns the index of a Raft group's last log entry on disk, or -1 if the group is not
      *     running
+     * @param hosted returns a running Raft group, or null; must not block
      * @param onConnectionClosed receives the node id of a peer whose connection has closed; must not block
      * @param cpuPressure returns the CPU pressure, from 0 to 1
      * @param tls null if this node has no certificate
@@ -54,6 +57,7 @@ public final class RaftTransport implements GrpcServices.Customizer, AutoCloseab
     public RaftTransport(
             String nodeId,
             ToLongFunction<RaftGroupId> lastSyncedIndex,
+            Function<RaftGroupId, @Nullable HostedGroup> hosted,
             ElectionGuard electionGuard,
             Consumer<String> onConnectionClosed,
             DoubleSupplier cpuPressure,
@@ -62,7 +66,7 @@ public final class RaftTransport implements GrpcServices.Customizer, AutoCloseab
         this.commitIndexDelay = new CommitIndexDelay(cpuPressure);
         this.recipientCheck = new RecipientCheck(nodeId, electionGuard);
         this.electionGuard = electionGuard;
-        this.inlineAppends = new InlineAppends(executor, lastSyncedIndex);
+        this.inlineAppends = new InlineAppends(executor, hosted);
         this.replies = new DurableReplies(lastSyncedIndex);
         this.connections = new RaftConnectionMonitor(onConnectionClosed);
     }

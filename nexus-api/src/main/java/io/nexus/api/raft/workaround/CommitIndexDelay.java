@@ -15,6 +15,7 @@ public final class CommitIndexDelay {
     /** Shorter than the 50 ms for which a read barrier waits for the local replica. */
     static final long LONG_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
 
+    static final long LONG_WITH_READERS_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
     static final long READER_MEMORY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final DoubleSupplier cpuPressure;
@@ -31,15 +32,17 @@ public final class CommitIndexDelay {
     }
 
     /**
-     * Returns the delay, which counts from the last request to the follower. It grows with the CPU pressure, because entries are
+     * Returns the delay, which counts from the last entry that the follower was sent. It grows with the CPU pressure, because entries are
      * then further apart, and a heartbeat takes time from commands.
      *
      * @param entryGapNanos the recent average time between two requests with entries
      */
     long nanos(long entryGapNanos, long nowNanos) {
         boolean hasReaders = nowNanos - lastBarrierNanos < READER_MEMORY_NANOS;
-        return entryGapNanos < LONG_NANOS / 2 && !hasReaders
-                ? LONG_NANOS
-                : SHORT_NANOS + Math.round((LONG_NANOS - SHORT_NANOS) * cpuPressure.getAsDouble());
+        if (entryGapNanos < LONG_NANOS / 2 && !hasReaders) {
+            return LONG_NANOS;
+        }
+        long longest = hasReaders ? LONG_WITH_READERS_NANOS : LONG_NANOS;
+        return SHORT_NANOS + Math.round((longest - SHORT_NANOS) * cpuPressure.getAsDouble());
     }
 }

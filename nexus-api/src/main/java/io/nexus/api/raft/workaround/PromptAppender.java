@@ -54,8 +54,8 @@ public final class PromptAppender extends GrpcLogAppender {
     private volatile long sentCommitIndex = RaftLog.INVALID_LOG_INDEX;
     /** True while the appender's thread will wake by itself to check whether the commit index is due. */
     private volatile boolean hasCommitTimeout;
-    /** When the last request of any kind was built. */
-    private volatile long requestSentNanos = System.nanoTime();
+    /** When the follower was last sent entries, or a heartbeat for the commit index. */
+    private volatile long commitDelayStartNanos = System.nanoTime();
     /** The moving average of the time between two requests with entries. Only the appender's thread writes it. */
     private volatile long entryGapNanos = CommitIndexDelay.LONG_NANOS;
     /** When the last request with entries was built. Guarded by the lock under which Ratis builds requests. */
@@ -97,12 +97,13 @@ public final class PromptAppender extends GrpcLogAppender {
             return STALL_POLL_MILLIS;
         }
         long now = System.nanoTime();
-        long nanosUntilDue = requestSentNanos + commitDelay.nanos(entryGapNanos, now) - now;
+        long nanosUntilDue = commitDelayStartNanos + commitDelay.nanos(entryGapNanos, now) - now;
         hasCommitTimeout = nanosUntilDue > 0 && getFollower().getNextIndex() - 1 > sentCommitIndex;
         if (hasCommitTimeout) {
             return Math.min(super.getWaitTimeMs(), TimeUnit.NANOSECONDS.toMillis(nanosUntilDue) + 1);
         }
         if (needsHeartbeatForCommitIndex() && !hasAppendEntries() && nanosUntilDue <= 0) {
+            commitDelayStartNanos = now;
             triggerHeartbeat();
         }
         return super.getWaitTimeMs();
@@ -166,12 +167,12 @@ public final class PromptAppender extends GrpcLogAppender {
             return null;
         }
         long now = System.nanoTime();
-        requestSentNanos = now;
         hasCommitTimeout = true; // the thread is about to compute its wait
         if (request.getEntriesCount() > 0) {
             long average = entryGapNanos;
             entryGapNanos = average + (Math.min(now - entriesSentNanos, 2 * CommitIndexDelay.LONG_NANOS) - average) / 8;
             entriesSentNanos = now;
+            commitDelayStartNanos = now;
         } else {
             resendIfUnacknowledged();
         }

@@ -24,6 +24,15 @@ final class CommitIndexDelayTest {
     }
 
     @Test
+    void readers_shortenTheDelay_alsoUnderCpuPressure() {
+        CommitIndexDelay delay = new CommitIndexDelay(() -> 1);
+        long now = System.nanoTime();
+        delay.readBarrierServed(now);
+
+        assertThat(delay.nanos(BUSY_GAP_NANOS, now)).isEqualTo(CommitIndexDelay.LONG_WITH_READERS_NANOS);
+    }
+
+    @Test
     void quietGroup_waitsOnlyUnderCpuPressure() {
         assertThat(new CommitIndexDelay(() -> 0).nanos(QUIET_GAP_NANOS, System.nanoTime()))
                 .isEqualTo(SHORT_NANOS);

@@ -171,6 +171,7 @@ class DurableRepliesTest {
             transport = new RaftTransport(
                     "follower",
                     group -> synced.applyAsLong(started.get(), group),
+                    group -> null,
                     new ElectionGuard(() -> false, group -> null, new TornAppendTracker(group -> null)),
                     ended -> {},
                     () -> 0,

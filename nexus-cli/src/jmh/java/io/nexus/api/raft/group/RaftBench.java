@@ -118,6 +118,7 @@ public class RaftBench {
         RaftTransport transport = new RaftTransport(
                 peer.getId().toString(),
                 group -> Long.MAX_VALUE,
+                group -> null,
                 new ElectionGuard(() -> false, group -> null, new TornAppendTracker(group -> null)),
                 member -> {},
                 () -> 0,
