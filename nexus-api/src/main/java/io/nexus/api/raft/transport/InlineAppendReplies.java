@@ -3,7 +3,8 @@ package io.nexus.api.raft.transport;
 import io.nexus.api.common.concurrent.Threads;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
@@ -26,10 +27,18 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
  * <p>Ratis offers no access to its channel builders, so this class is a configurator of the copy of gRPC that is shaded into Ratis.
  */
 final class InlineAppendReplies implements ClientInterceptor {
-    /** Has at most one task for each stream. Idle threads end, so nobody has to close it. */
-    private static final Executor EXECUTOR = Executors.newCachedThreadPool(Threads.daemons("raft-append-replies"));
+    private static final int MAX_THREADS = 32;
+    private static final Executor EXECUTOR = newExecutor();
 
     private InlineAppendReplies() {}
+
+    /** The queue holds at most one task for each stream. Idle threads end, so nobody has to close the executor. */
+    private static Executor newExecutor() {
+        ThreadPoolExecutor pool =
+                Threads.daemons("raft-append-replies").fixedPool(MAX_THREADS, new LinkedBlockingQueue<>());
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
+    }
 
     /** Affects the channels that Ratis creates in this JVM from now on. */
     static synchronized void install() {
