@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Decides whether a limit of docs/concepts/guarantees.md excuses a wrong result on the API. Each {@code of} method returns null if none does. */
+/** Decides whether a limit of docs/reference/known-limits.md excuses a wrong result on the API. Each {@code of} method returns null if none does. */
 final class ApiLimits implements ApiObserver {
     /** A subscriber has got an address that was not its own. */
     private record Reuse(String address, String subscriber, long atMillis, boolean isLastResort) {

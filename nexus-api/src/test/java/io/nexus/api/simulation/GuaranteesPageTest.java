@@ -23,7 +23,7 @@ class GuaranteesPageTest {
                 .count();
 
         assertThat(Files.readAllLines(Path.of("../docs/development/radius-simulation.md")))
-                .filteredOn(line -> line.matches("\\| \\d+ \\|.*guarantees\\.md#.*"))
+                .filteredOn(line -> line.matches("\\| \\d+ \\|.*known-limits\\.md#.*"))
                 .isNotEmpty()
                 .hasSize((int) exclusions);
     }

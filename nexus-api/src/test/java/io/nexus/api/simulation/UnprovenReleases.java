@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the releases that may end the claim of a running session on the API, as docs/concepts/guarantees.md admits.
+ * Records the releases that may end the claim of a running session on the API, as docs/reference/known-limits.md admits.
  * The record comes from the requests that the BNGs have sent, so a claim that Nexus has ended by mistake cannot excuse itself.
  */
 final class UnprovenReleases {
