@@ -5,29 +5,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.api.config.ConfigLoader.Loaded;
 import io.nexus.crdt.docs.DocFile;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class ConfigDocsTest {
-    private static final int WIDTH = 100;
+    private static final int SAMPLE_WIDTH = 100;
+    private static final int PAGE_WIDTH = 140;
 
     @Test
     void configurationReference_isTheKeys() {
-        String rows = Arrays.stream(ConfigKey.values())
-                .map(key -> "| `%s` | `%s` | %s | %s | %s |\n"
-                        .formatted(
-                                key.path(),
-                                key.env(),
-                                key.kind().description(),
-                                key.defaultText().isEmpty() ? "empty" : "`" + key.defaultText() + "`",
-                                key.help()))
-                .collect(Collectors.joining());
-        DocFile.holdsPart(
-                "docs/reference/configuration.md",
-                "\n| Key | Variable | Value | Default | Description |\n|---|---|---|---|---|\n" + rows + "\n");
+        StringBuilder out = new StringBuilder("\n");
+        String section = "";
+        for (ConfigKey key : ConfigKey.values()) {
+            if (!key.section().equals(section)) {
+                section = key.section();
+                out.append("## Section `").append(section).append("`\n\n");
+            }
+            out.append(entry(key));
+        }
+        DocFile.holdsPart("docs/reference/configuration.md", out.toString());
     }
 
     @Test
@@ -40,7 +37,8 @@ final class ConfigDocsTest {
                 section = key.section();
                 out.append('\n').append(section).append(":\n");
             }
-            out.append(wrapped(key.help() + " (" + key.kind().description() + "; " + key.env() + ")"));
+            String comment = key.help() + " (" + key.kind().description() + "; " + key.env() + ")";
+            out.append(wrapped(comment, "  # ", SAMPLE_WIDTH));
             out.append("  ").append(key.leaf()).append(": ").append(yaml(key)).append('\n');
         }
         DocFile.holdsWhole("conf/nexus.yaml", out.toString());
@@ -53,6 +51,23 @@ final class ConfigDocsTest {
         assertThat(sample.config()).isEqualTo(read(null, Map.of()).config());
     }
 
+    /** Each key has a heading, so that other pages can link to it and the site's search finds it. */
+    private static String entry(ConfigKey key) {
+        String defaultValue = key.defaultText().isEmpty() ? "empty" : "`" + key.defaultText() + "`";
+        return """
+                ### `%s`
+
+                %s
+                Default: %s. Variable: `%s`. Value: %s.
+
+                """.formatted(
+                        key.path(),
+                        wrapped(key.help(), "", PAGE_WIDTH),
+                        defaultValue,
+                        key.env(),
+                        key.kind().description());
+    }
+
     private static String yaml(ConfigKey key) {
         if (key.kind().list()) {
             return "[" + key.defaultText() + "]";
@@ -60,15 +75,15 @@ final class ConfigDocsTest {
         return key.defaultText().isEmpty() ? "\"\"" : key.defaultText();
     }
 
-    private static String wrapped(String text) {
+    private static String wrapped(String text, String linePrefix, int width) {
         StringBuilder out = new StringBuilder();
-        StringBuilder line = new StringBuilder("  #");
+        StringBuilder line = new StringBuilder();
         for (String word : text.split(" ")) {
-            if (line.length() + word.length() >= WIDTH) {
+            if (line.length() + word.length() >= width) {
                 out.append(line).append('\n');
-                line = new StringBuilder("  #");
+                line.setLength(0);
             }
-            line.append(' ').append(word);
+            line.append(line.isEmpty() ? linePrefix : " ").append(word);
         }
         return out.append(line).append('\n').toString();
     }
