@@ -8,7 +8,7 @@ pools:
     gateway: 100.64.0.1
     exclusions: [100.64.0.2-100.64.0.15]   # never given out: routers and probes
     default_ttl_seconds: 1h                # the lease time; without it, an allocation is permanent
-    thresholds: [80, 95]                   # utilization in percent at which Nexus warns
+    thresholds: [80, 95]                   # utilization in percent at which watchers get an event
 
   # The group below takes addresses from this pool when homes4-a is full.
   - id: homes4-b
