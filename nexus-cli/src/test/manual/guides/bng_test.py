@@ -5,9 +5,10 @@ import unittest
 from pathlib import Path
 from unittest.mock import AsyncMock, Mock, patch
 
-from bng import PAGE_SIZE, Bng, CallError
+from bng import PAGE_SIZE, Bng
 from nexus.v1.allocation_pb2 import AllocateResponse, Allocation
 from nexus.v1.sync_pb2 import SessionEnd, SyncGatewayResponse, TablePageResult, UnplacedSession
+from nexus_client import CallError
 
 ANN, BOB = ("ann", "lab"), ("bob", "lab")
 LEASE = {"subscriber_id": "ann", "pool_id": "lab", "ip": "192.0.2.2"}

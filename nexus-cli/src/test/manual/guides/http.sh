@@ -2,4 +2,4 @@
 # shellcheck source=/dev/null
 source "$ROOT/nexus-cli/src/test/manual/lib/hosts.sh"
 start_node --san n1.example.net
-follow connect allocate allocate-permanently look-up renew store reclaim error retry release clean-up
+follow connect allocate lease look-up quarantine renew error retry release clean-up

@@ -3,9 +3,9 @@
 # The stage tours of .ci/release installs grpcio-tools and googleapis-common-protos.
 # shellcheck source=/dev/null
 source "$ROOT/nexus-cli/src/test/manual/lib/hosts.sh"
-export PATH=$ROOT/.nexus/tools/bin:$PATH PROTO=$ROOT/nexus-api/src/main/protobuf
+export PATH=$ROOT/.nexus/tools/bin:$PATH
 python -c 'import google.rpc, grpc_tools'
-cp "$BLOCKS"/{bng,console}.py .
+link_installation
 start_node --san n1.example.net
 node=$!
 follow prepare

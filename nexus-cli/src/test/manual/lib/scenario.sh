@@ -36,6 +36,14 @@ start_node() {
   nexus status --wait 60
 }
 
+# Sets INSTALL to a directory that has the build's libraries, protocol files and manual at the same paths as a package.
+link_installation() {
+  export INSTALL=$PWD/installation
+  mkdir "$INSTALL"
+  ln -s "$ROOT/nexus-cli/target/nexus/lib" "$ROOT/docs" "$INSTALL"
+  ln -s "$ROOT/nexus-api/src/main/protobuf" "$INSTALL/proto"
+}
+
 # Writes table.txt, and makes the program `ssh BNG accel-cmd show sessions` print it. Usage: list_sessions [USER ADDRESS]...
 list_sessions() {
   printf ' username | ip\n----------+----\n' >table.txt

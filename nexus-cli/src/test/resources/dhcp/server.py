@@ -9,7 +9,8 @@ import sys
 from pathlib import Path
 from time import monotonic, strftime
 
-from bng import Bng, CallError, Client
+from bng import Bng
+from nexus_client import CallError, Client
 
 DISCOVER, OFFER, REQUEST, ACK, NAK = 1, 2, 3, 5, 6
 PAD, HOST_NAME, REQUESTED_ADDRESS, LEASE_TIME, MESSAGE_TYPE, SERVER_ID, END = 0, 12, 50, 51, 53, 54, 255

@@ -7,10 +7,16 @@ import io.nexus.statemachine.model.Reason;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** The guide's sample is code that compiles, and what the guide says of reasons is what the table says. */
+/** Compares the manual's pages on the Java and Python clients with the code that they show or describe. */
 final class ClientGuideTest {
+    private static final Path DOCS = Path.of("../docs");
+    private static final Path REFERENCE = DOCS.resolve("reference/java-client.md");
+
     @Test
     void sample_isTheOneThatCompiles() throws IOException {
         String code = Files.readString(Path.of("src/test/java/io/nexus/guide/GuideSample.java"));
@@ -18,16 +24,26 @@ final class ClientGuideTest {
                         code.indexOf("// sample begins\n") + "// sample begins\n".length(),
                         code.indexOf("    // sample ends"))
                 .strip();
-        assertThat(Files.readString(Path.of("../docs/guides/java-client.md")))
-                .contains("```java\n" + sample + "\n}\n```");
+        assertThat(Files.readString(REFERENCE)).contains("```java\n" + sample + "\n}\n```");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"java-client.md, java, ConsoleBng.java", "python-client.md, python, console.py"})
+    void codeInAGuide_isPartOfItsExample(String guide, String language, String example) throws IOException {
+        String program = Files.readString(DOCS.resolve("examples").resolve(example));
+        String page = Files.readString(DOCS.resolve("guides").resolve(guide));
+        Pattern block = Pattern.compile("(?s)```" + language + "\n(.*?)```");
+        assertThat(block.matcher(page).results().map(match -> match.group(1)))
+                .isNotEmpty()
+                .allSatisfy(code -> assertThat(program).containsIgnoringWhitespaces(code));
     }
 
     @Test
     void reasonsThatAreRepeated_areThoseThatPassByThemselves() throws IOException {
-        String guide = Files.readString(Path.of("../docs/guides/java-client.md"));
+        String reference = Files.readString(REFERENCE);
         for (Reason reason : Reason.values()) {
             if (StatusTable.row(reason).retryable()) {
-                assertThat(guide).contains("`" + reason + "`");
+                assertThat(reference).contains("`" + reason + "`");
             }
         }
     }

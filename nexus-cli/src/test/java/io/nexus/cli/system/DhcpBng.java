@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 
 /** Runs a test DHCP server, which imports the manual's Python example, on a spare host of a lab. */
 final class DhcpBng implements AutoCloseable {
@@ -25,8 +26,9 @@ final class DhcpBng implements AutoCloseable {
 
     /** Writes the server, the example, its stubs and an API key to the lab's directory. */
     static void install(Path dir, String key) throws IOException {
-        String page = Files.readString(ROOT.resolve("docs/guides/python-client.md"));
-        Files.writeString(dir.resolve("bng.py"), page.replaceFirst("(?s).*?```python bng.py\n(.*?)```.*", "$1"));
+        for (String module : List.of("bng.py", "nexus_client.py")) {
+            Files.copy(ROOT.resolve("docs/examples").resolve(module), dir.resolve(module));
+        }
         Files.copy(Path.of("src/test/resources/dhcp/server.py"), dir.resolve("server.py"));
         Files.writeString(dir.resolve("key"), key);
         Shell.run(

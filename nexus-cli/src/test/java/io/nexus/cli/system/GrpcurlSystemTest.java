@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -21,11 +22,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands of the gRPC guide with grpcurl against a secured node, and compares their output with the guide. */
+/** Runs the manual's grpcurl commands against a secured node, and compares their output with the manual. */
 @Tag("release")
 class GrpcurlSystemTest {
     private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    /** The reference pages use the pool and the shell variables of the guide, so all pages run in one shell. */
+    private static final List<String> PAGES =
+            List.of("docs/guides/grpc.md", "docs/reference/grpc-calls.md", "docs/reference/renewal.md");
 
     @TempDir
     static Path dir;
@@ -60,8 +65,12 @@ class GrpcurlSystemTest {
 
     @Test
     void guide_commandsPrintTheDocumentedOutput() throws Exception {
-        List<ConsoleExample> examples = ConsoleExample.readAll(ROOT.resolve("docs/guides/grpc.md"));
-        assertThat(examples).hasSizeGreaterThan(10);
+        List<ConsoleExample> examples = new ArrayList<>();
+        for (String page : PAGES) {
+            List<ConsoleExample> ofPage = ConsoleExample.readAll(ROOT.resolve(page));
+            assertThat(ofPage).as("examples of %s", page).isNotEmpty();
+            examples.addAll(ofPage);
+        }
         StringBuilder script = new StringBuilder();
         for (int i = 0; i < examples.size(); i++) {
             script.append("{ %s\n} >%d.out 2>&1; echo $? >%d.status\n"

@@ -1,0 +1,21 @@
+# shellcheck shell=bash
+# Only the first of the client's three nodes runs.
+# shellcheck source=/dev/null
+source "$ROOT/nexus-cli/src/test/manual/lib/hosts.sh"
+link_installation
+start_node --san n1.example.net
+follow prepare start
+
+# A new process continues the saved sessions, and obeys an order to end one of them.
+echo 'allocate ann lab' | bng bng-1
+nexus disconnect ann
+mkfifo events
+bng bng-1 <events >restarted.log 2>&1 &
+restarted=$!
+exec 3>events
+eventually grep 'end ann OPERATOR' restarted.log
+exec 3>&-
+wait "$restarted"
+
+follow stop
+nexus explain 198.51.100.3 | grep -i declined
