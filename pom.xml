@@ -209,7 +209,7 @@
           <version>${spotless.version}</version>
           <configuration>
             <java>
-              <includes><include>src/*/java/**/*.java</include></includes>
+              <includes><include>src/*/java/**/*.java</include><include>docs/examples/*.java</include></includes>
               <palantirJavaFormat><version>${palantir-format.version}</version></palantirJavaFormat>
               <removeUnusedImports/>
               <trimTrailingWhitespace/>
