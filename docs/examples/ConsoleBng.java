@@ -81,7 +81,10 @@ public final class ConsoleBng {
         file = Path.of(gatewayId + ".sessions");
         sessions = load(file);
         gateway = Gateway.synchronizing(
-                nexus, gatewayId, sessions.values(), (lease, reason) -> EVENT_THREAD.execute(() -> obey(lease, reason)));
+                nexus,
+                gatewayId,
+                sessions.values(),
+                (lease, reason) -> EVENT_THREAD.execute(() -> obey(lease, reason)));
     }
 
     /** Finishes each event before it reads the next, to keep the output in order. A real BNG would not wait. */

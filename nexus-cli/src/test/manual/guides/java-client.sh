@@ -19,3 +19,4 @@ wait "$restarted"
 
 follow stop
 nexus explain 198.51.100.3 | grep -i declined
+follow clean-up
