@@ -11,7 +11,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 
-/** Creates a small ISP with the usual troubles, so that each view of the status page has something to show. */
+/** Creates a small ISP, so that each view of the status page has something to show. On request, it has the usual faults. */
 public final class DemoIsp {
     private static final String ISP = "acme";
     private static final String REALM = "acme.example";
@@ -27,13 +27,22 @@ public final class DemoIsp {
     private int nextLine = HOMES;
 
     private final DemoHttp http;
+    private final boolean hasFaults;
     private int guests;
     private Instant lastHandover = Instant.EPOCH;
     private Instant reportedTime = Instant.EPOCH;
 
-    /** @param httpAddress the host and port of a node */
-    public DemoIsp(String httpAddress) {
+    /**
+     * @param httpAddress the host and port of a node
+     * @param hasFaults whether the ISP has a duplicate address, refused logins and a BNG that falls silent
+     */
+    public DemoIsp(String httpAddress, boolean hasFaults) {
         this.http = new DemoHttp(httpAddress);
+        this.hasFaults = hasFaults;
+    }
+
+    boolean hasFaults() {
+        return hasFaults;
     }
 
     /** Gives the hotspot's address to the next guest. The tour calls this between its steps, so each period lasts seconds. */
@@ -75,11 +84,16 @@ public final class DemoIsp {
         // These sessions came last, so their holds lie in the second pool and the first stays full.
         homes.subList(HOMES - DISCONNECTED_HOMES, HOMES).forEach(home -> home.report("Stop"));
         connectShops();
+        String summary =
+                "ISP " + ISP + " has " + HOMES + " homes in the pool group " + GROUP + ", whose first pool is full";
+        if (!hasFaults) {
+            return List.of(summary);
+        }
         DemoSession jane = homes.get(0);
         causeConflict(jane);
         refuseLogins();
         return List.of(
-                "ISP " + ISP + " has " + HOMES + " homes in the pool group " + GROUP + ", whose first pool is full",
+                summary,
                 "on purpose, two sessions report " + jane.address()
                         + ", three logins fail, and bng-york-1 will fall silent");
     }
@@ -87,12 +101,13 @@ public final class DemoIsp {
     /** Returns queries of the status page with their descriptions. */
     public Map<String, String> examples() {
         Map<String, String> examples = new LinkedHashMap<>();
-        examples.put("?find=jane@" + REALM, "a subscriber with a conflict and a refused login");
+        examples.put(
+                "?find=jane@" + REALM, hasFaults ? "a subscriber with a conflict and a refused login" : "a subscriber");
         examples.put("?find=" + DemoSession.mac(1), "a MAC address");
         examples.put("?view=group&id=" + GROUP, "a pool group");
         examples.put("?view=pool&id=" + DemoTour.POOL_V4, "a pool");
         examples.put("?view=bngs", "the BNGs");
-        examples.put("?view=events", "the failover");
+        examples.put("?view=events", "the failures and the join");
         examples.put(
                 "?view=history&ip=" + HOTSPOT_ADDRESS + "&at=" + reportedTime.truncatedTo(ChronoUnit.SECONDS),
                 "who had an address");
@@ -103,8 +118,8 @@ public final class DemoIsp {
         createPool("leeds-1", "198.51.100.0/26", Map.of());
         createPool("leeds-2", "198.51.100.128/25", Map.of("hold_seconds", DAY_SECONDS));
         createPool("leeds-v6", "3fff:0:100::/44", Map.of("prefix", 56));
-        // A BNG reports three times in a lease, so this pool's BNG is overdue within minutes.
-        createPool("york-shops", "203.0.113.128/27", Map.of("ttl", 180));
+        // A BNG reports three times in a lease, so a short lease makes this pool's BNG overdue within minutes.
+        createPool("york-shops", "203.0.113.128/27", hasFaults ? Map.of("ttl", 180) : Map.of());
         http.send("POST", "groups", Map.of("id", GROUP, "pools", List.of("leeds-1", "leeds-2")));
         http.send(
                 "PUT",

@@ -15,7 +15,8 @@ public final class Ledger {
     private final Map<String, Entry> byAddress = new ConcurrentHashMap<>();
     private final Queue<String> violations = new ConcurrentLinkedQueue<>();
 
-    public void acknowledged(Allocation allocation) {
+    /** Records an allocation, and returns its entry. */
+    public Entry acknowledged(Allocation allocation) {
         Entry entry = new Entry(
                 allocation.getPoolId(),
                 allocation.getSubscriberId(),
@@ -29,10 +30,11 @@ public final class Ledger {
         if (held != null && !held.equals(entry)) {
             violations.add(entry.subscriber() + " was allocated " + held.address() + " and then " + entry.address());
         }
+        return entry;
     }
 
-    /** Records a violation if a node's response lacks the acknowledged allocation. */
-    public void check(String node, Entry entry, java.util.List<Allocation> response) {
+    /** Returns whether a node's response has the acknowledged allocation, and records a violation if not. */
+    public boolean check(String node, Entry entry, java.util.List<Allocation> response) {
         boolean found = response.stream()
                 .anyMatch(a -> a.getPoolId().equals(entry.pool())
                         && a.getSubscriberId().equals(entry.subscriber())
@@ -42,6 +44,7 @@ public final class Ledger {
                     node + " does not know that " + entry.subscriber() + " holds " + entry.address() + "; it returned: "
                             + response.stream().map(Allocation::getIp).toList());
         }
+        return found;
     }
 
     public void violation(String text) {

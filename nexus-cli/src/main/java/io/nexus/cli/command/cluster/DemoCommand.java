@@ -3,9 +3,11 @@ package io.nexus.cli.command.cluster;
 import io.nexus.cli.command.option.IgnoredOptions;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.demo.DemoCluster;
 import io.nexus.cli.demo.DemoIsp;
 import io.nexus.cli.demo.DemoSubscriber;
 import io.nexus.cli.demo.DemoTour;
+import io.nexus.cli.demo.StepPrinter;
 import io.nexus.cli.local.DataDirectories;
 import io.nexus.cli.local.LocalCluster;
 import io.nexus.cli.local.NodeProcess;
@@ -16,7 +18,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -30,12 +31,12 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "demo",
         description = {
-            "Start a local three-node cluster and show a failover.",
+            "Start a local cluster, and show a failover, a lost quorum and a join.",
             "`run` leaves the cluster running, `check` stops it at the end, and `stop` stops a running"
                     + " demo cluster."
         },
         footerHeading = "%nExamples:%n",
-        footer = {"  nexus demo", "  nexus demo check --base-port 19000", "  nexus demo stop"})
+        footer = {"  nexus demo", "  nexus demo --faults", "  nexus demo check --base-port 19000", "  nexus demo stop"})
 public final class DemoCommand implements Callable<Integer> {
     enum Action {
         run,
@@ -43,7 +44,6 @@ public final class DemoCommand implements Callable<Integer> {
         stop
     }
 
-    private static final int NODE_COUNT = 3;
     private static final String DEFAULT_DIR = ".nexus/demo";
     private static final String DEFAULT_PORT = "9000";
 
@@ -76,28 +76,36 @@ public final class DemoCommand implements Callable<Integer> {
             description = "CSV file of subscribers. Default: the 10,000 samples that come with Nexus.")
     Path subscribers = Path.of("conf/demo/subscribers.csv");
 
+    @Option(
+            names = "--faults",
+            description = "Give the sample ISP a duplicate address, refused logins and a BNG that falls silent, so that"
+                    + " the status page shows alerts.")
+    boolean faults;
+
     @Spec
     @Nullable
     CommandSpec spec;
 
     @Override
     public Integer call() throws InterruptedException {
-        LocalCluster cluster = new LocalCluster(NODE_COUNT, dir.toAbsolutePath(), basePort, launcher(), Map.of());
+        DemoCluster nodes = DemoCluster.of(dir.toAbsolutePath(), basePort, launcher());
+        LocalCluster cluster = nodes.all();
         if (action == Action.stop) {
-            IgnoredOptions.warn(Objects.requireNonNull(spec).commandLine(), "stop allocates nothing", "--subscribers");
+            IgnoredOptions.warn(
+                    Objects.requireNonNull(spec).commandLine(), "stop allocates nothing", "--subscribers", "--faults");
             return stop(cluster);
         }
         List<DemoSubscriber> samples = DemoSubscriber.read(subscribers);
         refuseIfRunning(cluster);
-        LocalCluster.requireFreePorts(NODE_COUNT, basePort);
+        LocalCluster.requireFreePorts(DemoCluster.NODE_COUNT, basePort);
         clear(dir.toAbsolutePath());
         PrintWriter out = out();
-        out.println("Nexus demo: three nodes on loopback, with data in " + dir.toAbsolutePath());
+        out.println("Nexus demo: a cluster on loopback, with data in " + dir.toAbsolutePath());
         out.flush();
         boolean passed = false;
         try {
-            DemoIsp isp = new DemoIsp(cluster.nodes().get(0).httpAddress());
-            List<String> violations = new DemoTour(cluster, isp, out, Colors.detect()).run(samples);
+            DemoIsp isp = new DemoIsp(cluster.nodes().get(0).httpAddress(), faults);
+            List<String> violations = new DemoTour(nodes, isp, new StepPrinter(out, Colors.detect())).run(samples);
             passed = violations.isEmpty();
             if (action == Action.run) {
                 printNextSteps(cluster, isp, out);
@@ -134,7 +142,7 @@ public final class DemoCommand implements Callable<Integer> {
     /** Removes only the node directories of an earlier demo. */
     private static void clear(Path dir) {
         try {
-            DataDirectories.removeNodes(dir, NODE_COUNT);
+            DataDirectories.removeNodes(dir, DemoCluster.NODE_COUNT);
         } catch (UncheckedIOException e) {
             throw new CommandException(ExitCode.FAILED, String.valueOf(e.getMessage()));
         }
@@ -156,6 +164,9 @@ public final class DemoCommand implements Callable<Integer> {
         hint(out, "curl http://" + first.httpAddress() + "/metrics", "Prometheus metrics");
         for (NodeProcess node : cluster.nodes()) {
             out.println("  " + node.log() + "   log of " + node.name());
+        }
+        if (!faults) {
+            out.println("To see how Nexus shows a duplicate address, stop the cluster and start again with --faults.");
         }
         out.println("To stop the cluster:");
         out.println("  " + stopCommand());

@@ -1,0 +1,41 @@
+package io.nexus.cli.demo;
+
+import io.nexus.api.v1.NodeStatus;
+import io.nexus.cli.local.LocalCluster;
+import io.nexus.cli.local.NodeProcess;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * The node processes of the demo.
+ *
+ * @param initial the three nodes that bootstrap the cluster
+ * @param joiner the node that joins them later
+ */
+public record DemoCluster(LocalCluster initial, NodeProcess joiner) {
+    public static final int NODE_COUNT = 4;
+
+    /** Configures the nodes without starting them. The initial nodes must not list the joiner, or they would wait for it. */
+    public static DemoCluster of(Path dir, int basePort, Path launcher) {
+        List<NodeProcess> all = new LocalCluster(NODE_COUNT, dir, basePort, launcher, Map.of()).nodes();
+        return new DemoCluster(
+                new LocalCluster(NODE_COUNT - 1, dir, basePort, launcher, Map.of()), all.get(NODE_COUNT - 1));
+    }
+
+    /** Returns the initial nodes and the joiner, whether or not they run. */
+    public LocalCluster all() {
+        return new LocalCluster(
+                Stream.concat(initial.nodes().stream(), Stream.of(joiner)).toList());
+    }
+
+    /** Returns the name of the node with this id. The first node must be running. */
+    String nodeName(String nodeId) {
+        return LocalCluster.status(initial.nodes().get(0)).getNodesList().stream()
+                .filter(node -> node.getNodeId().equals(nodeId))
+                .findFirst()
+                .map(NodeStatus::getName)
+                .orElse("unknown");
+    }
+}
