@@ -18,13 +18,12 @@ END = SyncGatewayResponse(end=[SessionEnd(**LEASE, reason="MOVED")])
 
 class BngTest(unittest.IsolatedAsyncioTestCase):
     async def asyncSetUp(self):
-        self.calls: asyncio.Queue = asyncio.Queue()
-        self.ended: list[tuple] = []
+        self.calls, self.ended = asyncio.Queue(), []
         file = Path(self.enterContext(tempfile.TemporaryDirectory()), "table.json")
-        self.bng = Bng(Mock(call=self.call), "bng-1", file, lambda *end: self.ended.append(end))
+        self.bng = Bng(self, "bng-1", file, lambda *end: self.ended.append(end))
 
     async def call(self, _, request):
-        answer = asyncio.get_running_loop().create_future()
+        answer = asyncio.Future()
         self.calls.put_nowait((request, answer.set_result))
         return await answer
 
@@ -66,7 +65,7 @@ class BngTest(unittest.IsolatedAsyncioTestCase):
 
     async def test_answer_lists_asked_sessions_and_all_pending_subscribers(self):
         await self.connect_ann()
-        _dial, _, _ = await self.start(self.bng.allocate(BOB))
+        _dial = await self.start(self.bng.allocate(BOB))
         _task, _, answer = await self.start(self.bng.run())
         answer(SyncGatewayResponse(table_token="table", asked=["192.0.2.9"]))
         page = (await self.next_call())[0].table
@@ -81,8 +80,7 @@ class BngTest(unittest.IsolatedAsyncioTestCase):
 
     async def test_timer_logs_any_error_and_calls_again(self):
         self.enterContext(patch("bng.RETRY_SECONDS", 0))
-        errors = [ValueError("unexpected"), CallError("NO_LEADER"), asyncio.CancelledError]
-        self.enterContext(patch.object(self.bng, "sync", AsyncMock(side_effect=errors)))
+        self.bng.sync = AsyncMock(side_effect=[ValueError("unexpected"), CallError("NO_LEADER"), asyncio.CancelledError])
         with self.assertLogs("bng") as logs, self.assertRaises(asyncio.CancelledError):
             await self.bng.run()
         self.assertEqual(len(logs.records), 2)
@@ -102,7 +100,7 @@ class BngTest(unittest.IsolatedAsyncioTestCase):
 
     async def test_failed_save_does_not_block_the_table(self):
         await self.connect_ann()
-        self.enterContext(patch.object(self.bng, "save", side_effect=OSError("disk full")))
+        self.bng.save = Mock(side_effect=OSError("disk full"))
         _task, _, answer = await self.start(self.bng.run())
         with self.assertLogs("bng"):
             answer(SyncGatewayResponse(end=END.end, table_wanted=True))
