@@ -24,10 +24,21 @@ def boost(location: str) -> float:
     return next((factor for pages, factor in BOOSTS if pages.match(location)), 1)
 
 
+def searchable_text(doc: dict[str, str]) -> str:
+    """Adds a setting's name without its section, as it appears in YAML, because the search does not split words at a dot."""
+    if doc["location"].startswith("docs/reference/configuration.html#") and "." in doc["title"]:
+        return f"{doc['text']} YAML key: {doc['title'].partition('.')[2]}"
+    return doc["text"]
+
+
 def write_index(site: Path) -> None:
     file = site / "search/search_index.json"
     index = json.loads(file.read_text(encoding="utf-8"))
-    index["docs"] = [{**doc, "boost": boost(doc["location"])} for doc in index["docs"] if not EXCLUDED.match(doc["location"])]
+    index["docs"] = [
+        {**doc, "text": searchable_text(doc), "boost": boost(doc["location"])}
+        for doc in index["docs"]
+        if not EXCLUDED.match(doc["location"])
+    ]
     text = json.dumps(index, separators=(",", ":"))
     file.write_text(text, encoding="utf-8")
     # A page that was opened from a file may load a script, but may not fetch JSON.

@@ -29,30 +29,24 @@ const read = (path) => readFileSync(new URL(path, SITE), "utf8");
 const open = (path) => page.goto(new URL(path, SITE).href, { waitUntil: "networkidle" });
 
 /**
- * Searches from the start page, and resolves to the paths of all pages found, best first.
+ * Searches from the start page, and resolves to the paths of the best pages, which the theme shows without scrolling.
  *
  * @param {string} query
  */
 async function search(query) {
   await open("index.html");
   const meta = page.locator(".md-search-result__meta");
-  await page.getByPlaceholder("Search").focus();
+  const input = page.locator(".md-search__input");
+  await input.focus();
   await meta.filter({ hasText: "Type to start searching" }).waitFor();
   // Single keystrokes would show the results of an incomplete query first.
-  await page.getByPlaceholder("Search").fill(query);
+  await input.fill(query);
   await page.keyboard.press("End");
   await meta.filter({ hasText: "matching document" }).waitFor();
-
-  // The list grows by ten pages each time it is scrolled to its end.
-  const total = parseInt(await meta.innerText(), 10) || 0;
   const results = page.locator(".md-search-result__item > a:first-child");
-  await page.waitForFunction((count) => {
-    const list = document.querySelector(".md-search__scrollwrap");
-    list.scrollTop = list.scrollHeight;
-    return list.querySelectorAll(".md-search-result__item").length === count;
-  }, total);
+  await results.first().waitFor();
   const urls = await results.evaluateAll((links) => links.map((link) => link.href));
-  return urls.map((url) => url.slice(SITE.href.length));
+  return urls.map((url) => url.slice(SITE.href.length).replace(/[?#].*/, ""));
 }
 
 test("the site draws every diagram", async () => {
@@ -68,6 +62,13 @@ test("the site draws every diagram", async () => {
   }
 });
 
+test("the navigation has the sections of the index", async () => {
+  await open("index.html");
+  const labels = await page.locator(".md-nav--primary > .md-nav__list > .md-nav__item--nested > label").allInnerTexts();
+
+  assert.deepEqual(labels.slice(0, 3).map((label) => label.trim()), ["Start", "Connect a gRPC BNG", "Connect RADIUS"]);
+});
+
 test("a search result leads to its heading", async () => {
   await search("hidden attributes");
   await page.locator('.md-search-result a[href$="radius-endpoint.html#hidden-attributes"]').click();
@@ -79,9 +80,7 @@ test("the search ranks guides before the generated lists", async () => {
   const found = await search("create pool");
 
   assert.doesNotMatch(found[0], /^docs\/reference\//);
-  for (const list of GENERATED_LISTS) {
-    assert.ok(found.indexOf(list) >= 3, `${list} is missing or among the first three of: ${found.join(", ")}`);
-  }
+  assert.deepEqual(found.filter((path) => GENERATED_LISTS.includes(path)), []);
 });
 
 test("the name of an RPC still finds its reference first", async () => {
@@ -90,12 +89,16 @@ test("the name of an RPC still finds its reference first", async () => {
   assert.equal(found[0], "docs/reference/rpcs.html");
 });
 
-test("the search omits the pages on design and development", async () => {
-  assert.match(read("docs/design/ratis.html"), /Raft/);
-  assert.match(read("docs/development/contributing.html"), /Raft/);
+test("the search finds a setting with or without its section", async () => {
+  for (const query of ["cluster.election_timeout", "election_timeout"]) {
+    assert.ok((await search(query)).includes("docs/reference/configuration.html"), query);
+  }
+});
 
-  const found = await search("Raft");
+test("the search omits the pages on design and development", () => {
+  const indexed = JSON.parse(read("search/search_index.json")).docs.map((doc) => doc.location);
 
-  assert.notDeepEqual(found, []);
-  assert.deepEqual(found.filter((path) => INTERNALS.test(path)), []);
+  assert.ok(PAGES.some((path) => INTERNALS.test(path)));
+  assert.ok(indexed.includes("docs/reference/configuration.html#clusterpeers"));
+  assert.deepEqual(indexed.filter((path) => INTERNALS.test(path)), []);
 });
