@@ -84,6 +84,9 @@ public final class WorkloadRunner {
 
     private static Map<String, String> nodeEnvironment(Workloads workload, BenchCommand options) {
         Map<String, String> environment = new HashMap<>(BenchCluster.segmentsEnvironment(options.segments));
+        if (options.voters > 0) {
+            environment.put("NEXUS_REPLICATION", Integer.toString(options.voters));
+        }
         if (workload == Workloads.OUTAGE) {
             environment.put("NEXUS_NODES_PER_MACHINE", Long.toString(BenchCluster.sharesOf2GiB(options.cluster)));
             environment.put("JDK_JAVA_OPTIONS", EXIT_ON_MEMORY_ERRORS);

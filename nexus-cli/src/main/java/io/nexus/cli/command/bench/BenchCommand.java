@@ -146,6 +146,12 @@ public final class BenchCommand implements Callable<Integer> {
     public int segments;
 
     @Option(
+            names = "--voters",
+            paramLabel = "N",
+            description = "Voters per segment for --cluster. Other nodes are read replicas. Default: a node's default")
+    public int voters;
+
+    @Option(
             names = "--base-port",
             paramLabel = "PORT",
             description = "First port for --cluster. Default: ${DEFAULT-VALUE}")
@@ -175,6 +181,8 @@ public final class BenchCommand implements Callable<Integer> {
         require(cluster >= 0 && cluster <= 9, "--cluster must be between 1 and 9.");
         require(segments >= 0 && segments <= 64, "--segments must be between 1 and 64.");
         require(segments == 0 || cluster > 0, "--segments requires --cluster.");
+        require(voters >= 0 && voters <= 7, "--voters must be between 1 and 7.");
+        require(voters <= cluster, "--voters requires --cluster with at least as many nodes.");
         require(!secure || cluster > 0, "--secure requires --cluster. For a running cluster, use --profile.");
         require(bngs >= 0 && bngs <= 1_000, "--bngs must be between 0 and 1000.");
         require(
