@@ -14,6 +14,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -199,9 +200,18 @@ public final class ConsoleBng {
         });
         try {
             Path draft = Files.write(Path.of(file + ".new"), lines);
+            forceToDisk(draft);
             Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+            forceToDisk(file.toAbsolutePath().getParent());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Without this, a power cut could bring back an older session table, and Nexus would free addresses in use. */
+    private static void forceToDisk(Path path) throws IOException {
+        try (FileChannel channel = FileChannel.open(path)) {
+            channel.force(true);
         }
     }
 

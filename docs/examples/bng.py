@@ -7,6 +7,7 @@ from __future__ import annotations
 import asyncio
 import json
 import logging
+import os
 import uuid
 from collections.abc import Callable, Collection
 from pathlib import Path
@@ -33,6 +34,15 @@ class Session(NamedTuple):
     up_since: float
 
 
+def force_to_disk(path: Path) -> None:
+    """Without this, a power cut could bring back an older session table, and Nexus would free addresses in use."""
+    descriptor = os.open(path, os.O_RDONLY)
+    try:
+        os.fsync(descriptor)
+    finally:
+        os.close(descriptor)
+
+
 class Bng:
     """A session table that is saved in a file.
 
@@ -51,7 +61,9 @@ class Bng:
     def save(self) -> None:
         draft = self.file.with_suffix(".new")
         draft.write_text(json.dumps([(key, MessageToDict(s.allocation), s.token) for key, s in self.sessions.items()]))
+        force_to_disk(draft)
         draft.replace(self.file)
+        force_to_disk(self.file.parent)
 
     async def allocate(self, key: Key, **fields: Any) -> Allocation:
         return await self.acquire("Allocate", key, AllocateRequest(**fields))
@@ -92,8 +104,13 @@ class Bng:
         if key not in self.sessions:
             return
         self.on_end(key, reason)
-        a, token, _ = self.sessions.pop(key)
-        self.save()
+        session = self.sessions.pop(key)
+        try:
+            self.save()
+        except OSError:  # a restart would bring the session back, so the table must keep its address
+            self.sessions[key] = session
+            raise
+        a, token, _ = session
         request = ReleaseRequest(subscriber_id=a.subscriber_id, duid=a.duid, iaid=a.iaid, pool_id=a.pool_id, ip=a.ip,
                                  generation=a.generation, gateway_id=self.id, token=token)
         try:

@@ -98,14 +98,14 @@ class BngTest(unittest.IsolatedAsyncioTestCase):
         page = (await self.next_call())[0].table
         self.assertEqual((release.subscriber_id, [session.subscriber_id for session in page.sessions]), ("bob", ["ann"]))
 
-    async def test_failed_save_does_not_block_the_table(self):
+    async def test_failed_save_keeps_the_session_in_the_table(self):
         await self.connect_ann()
         self.bng.save = Mock(side_effect=OSError("disk full"))
         _task, _, answer = await self.start(self.bng.run())
         with self.assertLogs("bng"):
             answer(SyncGatewayResponse(end=END.end, table_wanted=True))
             page = (await self.next_call())[0].table
-        self.assertEqual((page.last, len(page.sessions)), (True, 0))
+        self.assertEqual((page.last, len(page.sessions)), (True, 1))
 
     async def test_pages_show_one_instant(self):
         await self.connect_ann()
