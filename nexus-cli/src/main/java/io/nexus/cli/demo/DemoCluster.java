@@ -1,6 +1,7 @@
 package io.nexus.cli.demo;
 
 import io.nexus.api.v1.NodeStatus;
+import io.nexus.api.v1.StatusResponse;
 import io.nexus.cli.local.LocalCluster;
 import io.nexus.cli.local.NodeProcess;
 import java.nio.file.Path;
@@ -32,7 +33,11 @@ public record DemoCluster(LocalCluster initial, NodeProcess joiner) {
 
     /** Returns the name of the node with this id. The first node must be running. */
     String nodeName(String nodeId) {
-        return LocalCluster.status(initial.nodes().get(0)).getNodesList().stream()
+        return nodeName(LocalCluster.status(initial.nodes().get(0)), nodeId);
+    }
+
+    static String nodeName(StatusResponse status, String nodeId) {
+        return status.getNodesList().stream()
                 .filter(node -> node.getNodeId().equals(nodeId))
                 .findFirst()
                 .map(NodeStatus::getName)

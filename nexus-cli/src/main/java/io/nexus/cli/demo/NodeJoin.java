@@ -48,12 +48,12 @@ final class NodeJoin {
         try (NexusClient initialNodes = new NexusClient(cluster.initial().servers(), CALL_TIMEOUT);
                 NexusClient newNode = new NexusClient(List.of(joiner.grpcAddress()), CALL_TIMEOUT)) {
             join(initialNodes);
-            StatusResponse status =
-                    Polling.until(TIMEOUT, () -> newNode.status().join(), NodeJoin::hasFinishedMoves);
-            pools.forEach(pool -> printRole(pool, status.getSegments(pool.getSegment())));
-            Optional<Pool> replicated = pools.stream()
-                    .filter(pool -> isFedByClset(status.getSegments(pool.getSegment())))
-                    .findFirst();
+            StatusResponse status = Polling.until(
+                    TIMEOUT,
+                    () -> newNode.status().join(),
+                    now -> hasFinishedMoves(now) && fedByClset(pools, now).isPresent());
+            pools.forEach(pool -> printRole(pool, status));
+            Optional<Pool> replicated = fedByClset(pools, status);
             if (hasFinishedMoves(status) && replicated.isPresent()) {
                 allocateAndLookUp(replicated.get(), initialNodes, newNode, status.getNodeId());
             } else {
@@ -80,24 +80,32 @@ final class NodeJoin {
 
     private static boolean hasFinishedMoves(StatusResponse status) {
         long asVoter = status.getSegmentsList().stream()
+                .filter(segment -> segment.getSegment() != 0) // the meta group has no pools
                 .filter(segment -> segment.getMembersList().contains(status.getNodeId()))
                 .count();
         return asVoter >= SEGMENTS_AS_VOTER && status.getMovesCount() == 0;
+    }
+
+    private static Optional<Pool> fedByClset(List<Pool> pools, StatusResponse status) {
+        return pools.stream()
+                .filter(pool -> isFedByClset(status.getSegments(pool.getSegment())))
+                .findFirst();
     }
 
     private static boolean isFedByClset(SegmentStatus segment) {
         return segment.getRole().equals(READ_REPLICA) && !segment.getUpstream().isEmpty();
     }
 
-    private void printRole(Pool pool, SegmentStatus segment) {
+    private void printRole(Pool pool, StatusResponse status) {
+        SegmentStatus segment = status.getSegments(pool.getSegment());
         printer.line(
                 "segment %d (%s): %s is a %s",
                 segment.getSegment(),
                 pool.getSpec().getId(),
                 joiner.name(),
                 segment.getRole().equals(READ_REPLICA)
-                        ? "read replica, and gets the leases from " + cluster.nodeName(segment.getUpstream())
-                                + " through the CLSet"
+                        ? "read replica, and gets the leases from "
+                                + DemoCluster.nodeName(status, segment.getUpstream()) + " through the CLSet"
                         : "voter, and gets the leases through Raft");
     }
 

@@ -1,6 +1,7 @@
 package io.nexus.cli.demo;
 
 import java.time.Duration;
+import java.util.concurrent.CompletionException;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -10,14 +11,23 @@ final class Polling {
 
     private Polling() {}
 
-    /** Returns the first result that meets the condition. After the timeout it returns the last one, which the caller must check. */
+    /**
+     * Returns the first result that meets the condition. After the timeout it returns the last one, which the caller must
+     * check. A failed call is repeated too, because a busy machine can make a single call time out.
+     */
     static <T> T until(Duration timeout, Supplier<T> query, Predicate<T> condition) throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
-        T result = query.get();
-        while (!condition.test(result) && System.nanoTime() - deadline < 0) {
+        while (System.nanoTime() - deadline < 0) {
+            try {
+                T result = query.get();
+                if (condition.test(result)) {
+                    return result;
+                }
+            } catch (CompletionException e) {
+                // If the failure lasts, the last attempt below throws it.
+            }
             Thread.sleep(INTERVAL_MILLIS);
-            result = query.get();
         }
-        return result;
+        return query.get();
     }
 }
