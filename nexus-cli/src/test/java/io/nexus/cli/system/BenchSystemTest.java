@@ -80,11 +80,11 @@ class BenchSystemTest {
 
     @Test
     void sync_withFewerVotersThanNodes_measuresAReadReplica() throws IOException {
-        String command = "bench sync --voters 1 --segments 1 --rate 50 --warmup 1 --duration 1 --timeout 30";
+        String command = "bench sync --voters 1 --rate 50 --warmup 1 --duration 1 --timeout 30";
         assertThat(run(command.split(" "))).isEqualTo(2);
         assertThat(err.toString()).contains("--voters requires --cluster");
 
-        int code = run((command + " --cluster 2 --base-port " + FreePorts.base()).split(" "));
+        int code = run((command + " --cluster 2 --segments 1 --base-port " + FreePorts.base()).split(" "));
         assertThat(code).as(err.toString()).isZero();
         assertThat(out.toString()).contains("read replica");
     }
