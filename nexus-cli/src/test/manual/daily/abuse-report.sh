@@ -14,8 +14,22 @@ dial jane@acme.example S1 1
 BNG=bng-2 BNG_ADDRESS=192.0.2.12 dial bob@acme.example S2 2
 stop_proxy
 
+# Nexus warns about the history of a period in which it was off, so the node has to run at the time of the incident.
+incident_has_passed() {
+  (($(date +%s) > $(date -d 2026-03-01T10:00:01Z +%s)))
+}
+set_clock 2026-03-01T09:59:20Z
+serve_proxy
+account Interim-Update jane@acme.example S1 1
+eventually incident_has_passed
+account Interim-Update jane@acme.example S1 1
+BNG=bng-2 BNG_ADDRESS=192.0.2.12 account Interim-Update bob@acme.example S2 2
+stop_proxy
+
 set_clock 2026-03-01T10:20Z
 serve_proxy
+# An Accounting-On ends no session that was last heard of before the step of the clock.
+BNG=bng-2 BNG_ADDRESS=192.0.2.12 account Interim-Update bob@acme.example S2 2
 account Stop jane@acme.example S1 1
 BNG=bng-2 BNG_ADDRESS=192.0.2.12 send_packet acct 'Acct-Status-Type=Accounting-On, Acct-Delay-Time=0'
 follow holder prefix ambiguous period suspect csv
