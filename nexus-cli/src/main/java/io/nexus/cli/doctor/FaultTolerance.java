@@ -57,8 +57,8 @@ record FaultTolerance(int nodes, String summary, String advice) {
         boolean hasSingleReplicaPools =
                 newest.values().stream().anyMatch(group -> group.getSegment() > ringSegments && group.getPools() > 0);
         String summary = spare == 0
-                ? "The cluster outlasts no lost node: the next loss can cost a quorum."
-                : "The cluster outlasts the loss of any " + Plurals.count(spare, "node")
+                ? "The cluster survives no further loss of a node, because that can cost a quorum."
+                : "The cluster survives the loss of any " + Plurals.count(spare, "node")
                         + (hasSingleReplicaPools ? ", except for its single-replica pools." : ".");
         return new FaultTolerance(spare, summary, advice(survey, groups));
     }
@@ -82,7 +82,7 @@ record FaultTolerance(int nodes, String summary, String advice) {
         if (isConfigured || groups.stream().allMatch(group -> group.getMembersCount() >= goal)) {
             return "";
         }
-        return "With hashring.replication: " + goal + " it would outlast " + goal / 2
+        return "With hashring.replication: " + goal + " it would survive the loss of " + goal / 2
                 + ". Run this on one node after the other: " + "`echo NEXUS_REPLICATION=" + goal
                 + " >> /etc/nexus/nexus.env && systemctl restart nexus`. See docs/operations/sites.md.";
     }

@@ -48,7 +48,7 @@ final class DiagnosisTest {
         n1.status.addSegmentsBuilder().setSegment(2).addMembers("n1").setPools(1);
         assertThat(FaultTolerance.of(diagnose().survey()))
                 .isEqualTo(new FaultTolerance(
-                        1, "The cluster outlasts the loss of any 1 node, except for its single-replica pools.", ""));
+                        1, "The cluster survives the loss of any 1 node, except for its single-replica pools.", ""));
         stop(n3);
         assertThat(FaultTolerance.of(diagnose().survey()).nodes()).isZero();
         stop(n2);
@@ -61,7 +61,7 @@ final class DiagnosisTest {
         assertThat(DiagnosisJson.of(diagnose()).at("/outlasts/action").asText()).contains("NEXUS_REPLICATION=5");
         nodes.forEach(node -> node.status.getSegmentsBuilder(0).addMembers("n4").addMembers("n5"));
         assertThat(FaultTolerance.of(diagnose().survey()))
-                .isEqualTo(new FaultTolerance(2, "The cluster outlasts the loss of any 2 nodes.", ""));
+                .isEqualTo(new FaultTolerance(2, "The cluster survives the loss of any 2 nodes.", ""));
     }
 
     @Test

@@ -109,7 +109,7 @@ class BrokenLinkSystemTest {
         assertThat(nexus(cutOff, "doctor"))
                 .contains(leader.name() + " cannot reach the Raft port of " + cutOff.name())
                 .contains(cutOff.name() + " cannot reach the peer port of " + leader.name())
-                .doesNotContain("outlasts");
+                .doesNotContain("The cluster survives");
 
         assertThat(nexus(bridge, "drain", bridge.name())).contains("warning: the link between nodes " + ends);
         operator(bridge).succeed("drain", bridge.name(), "--undo");
