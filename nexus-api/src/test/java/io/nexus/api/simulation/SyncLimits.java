@@ -129,7 +129,7 @@ final class SyncLimits implements ApiObserver {
         for (ApiBng bng : session.bngs) {
             if (session.requestedMillis <= releasedBngs.getOrDefault(bng, 0L)) {
                 return Exemption.OPERATOR_ORDER;
-            } else if (progress.longestSilenceMillis(bng, pool, session.requestedMillis) >= silenceMillis) {
+            } else if (progress.longestUnrecognizedMillis(bng, pool, session.requestedMillis) >= silenceMillis) {
                 return Exemption.LONG_SILENCE;
             }
         }

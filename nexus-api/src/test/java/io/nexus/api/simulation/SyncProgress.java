@@ -26,6 +26,12 @@ final class SyncProgress implements ApiObserver {
     private final Map<Key, List<Table>> tables = new HashMap<>();
     private final Map<ApiBng, Caller> callers = new HashMap<>();
 
+    /** The scope by which each pool knows each BNG: that of its first call, and then that of its latest correct table. */
+    private final Map<Key, Long> knownTenants = new HashMap<>();
+
+    /** The calls that had the scope by which the pool knew the BNG. */
+    private final Map<Key, List<Long>> recognizedCalls = new HashMap<>();
+
     /** When each BNG got the token of its wrong table. */
     private final Map<ApiBng, Period> wrongTables = new HashMap<>();
 
@@ -50,7 +56,14 @@ final class SyncProgress implements ApiObserver {
                     && call.page() != null
                     && call.page().table() == complete.id()
                     && known.stream().noneMatch(table -> table.id == complete.id())) {
-                known.add(new Table(complete.id(), complete.token().atMillis(), loop.now()));
+                Table table = new Table(complete.id(), complete.token().atMillis(), loop.now());
+                known.add(table);
+                if (isCorrect(bng, table)) {
+                    knownTenants.put(key, call.tenant());
+                }
+            }
+            if (knownTenants.computeIfAbsent(key, first -> call.tenant()) == call.tenant()) {
+                recognizedCalls.computeIfAbsent(key, first -> new ArrayList<>()).add(loop.now());
             }
         }
     }
@@ -66,11 +79,14 @@ final class SyncProgress implements ApiObserver {
     }
 
     private Optional<Table> firstTableAfter(ApiBng bng, PoolEntry pool, long millis) {
-        Period wrong = wrongTables.getOrDefault(bng, new Period(0, 0));
         return tables.getOrDefault(new Key(bng, pool.instance()), List.of()).stream()
-                .filter(table -> table.readMillis > millis
-                        && (table.readMillis < wrong.fromMillis || table.readMillis > wrong.untilMillis))
+                .filter(table -> table.readMillis > millis && isCorrect(bng, table))
                 .findFirst();
+    }
+
+    private boolean isCorrect(ApiBng bng, Table table) {
+        Period wrong = wrongTables.getOrDefault(bng, new Period(0, 0));
+        return table.readMillis < wrong.fromMillis || table.readMillis > wrong.untilMillis;
     }
 
     /** Counts the tables, right or wrong, that the BNG read after the first time and that one pool had got by the second. */
@@ -95,7 +111,12 @@ final class SyncProgress implements ApiObserver {
 
     /** Returns the longest time since the given one in which no call of the BNG has covered the pool. */
     long longestSilenceMillis(ApiBng bng, PoolEntry pool, long sinceMillis) {
-        return longestSilenceMillis(bng, pool, sinceMillis, loop.now());
+        return longestGapMillis(calls, new Key(bng, pool.instance()), sinceMillis, loop.now());
+    }
+
+    /** Like {@link #longestSilenceMillis}, but the calls with a new key count only from the first correct table with that key. */
+    long longestUnrecognizedMillis(ApiBng bng, PoolEntry pool, long sinceMillis) {
+        return longestGapMillis(recognizedCalls, new Key(bng, pool.instance()), sinceMillis, loop.now());
     }
 
     /** Like {@link #longestSilenceMillis}, but only until the pool got the first table with all sessions that is newer than this time. */
@@ -103,13 +124,13 @@ final class SyncProgress implements ApiObserver {
         long untilMillis = firstTableAfter(bng, pool, sinceMillis)
                 .map(Table::appliedMillis)
                 .orElse(loop.now());
-        return longestSilenceMillis(bng, pool, sinceMillis, untilMillis);
+        return longestGapMillis(calls, new Key(bng, pool.instance()), sinceMillis, untilMillis);
     }
 
-    private long longestSilenceMillis(ApiBng bng, PoolEntry pool, long sinceMillis, long untilMillis) {
+    private static long longestGapMillis(Map<Key, List<Long>> calls, Key key, long sinceMillis, long untilMillis) {
         long previous = sinceMillis;
         long longest = 0;
-        for (long call : calls.getOrDefault(new Key(bng, pool.instance()), List.of())) {
+        for (long call : calls.getOrDefault(key, List.of())) {
             longest = Math.max(longest, Math.min(call, untilMillis) - previous);
             previous = Math.max(previous, call);
         }
