@@ -22,6 +22,11 @@ final class ApiSafetyChecker implements ApiObserver {
     private record Move(ApiSession newer, long atMillis) {}
 
     private final Map<ApiSession, Move> displaced = new HashMap<>();
+
+    /** A session of another subscriber that already had the address, and the limit that has excused the duplicate. */
+    private record Duplicate(ApiSession earlier, Exemption excuse) {}
+
+    private final Map<ApiSession, Duplicate> duplicates = new HashMap<>();
     private int logins;
 
     ApiSafetyChecker(Run run, SimulatedCluster cluster, ApiTopology topology, SpareAddresses spare, ApiLimits limits) {
@@ -36,6 +41,13 @@ final class ApiSafetyChecker implements ApiObserver {
         return logins;
     }
 
+    /** Returns the limit under which the session got the address of another session that still runs, or null. */
+    @Nullable
+    Exemption ofRunningDuplicate(ApiSession session) {
+        Duplicate duplicate = duplicates.get(session);
+        return duplicate == null || duplicate.earlier.hasEnded ? null : duplicate.excuse;
+    }
+
     @Override
     public void began(ApiSession session) {
         logins++;
@@ -44,6 +56,9 @@ final class ApiSafetyChecker implements ApiObserver {
                 Exemption excuse = finding(Kind.ADDRESS_ON_TWO_LINES, earlier)
                         .unless(limits.ofDuplicate(earlier, session))
                         .report(earlier + ", and " + session);
+                if (excuse != null) {
+                    duplicates.put(session, new Duplicate(earlier, excuse));
+                }
                 if (excuse == Exemption.FULL_POOL) {
                     run.verdict()
                             .fullPoolUse

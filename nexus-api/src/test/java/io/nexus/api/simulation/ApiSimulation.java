@@ -68,7 +68,7 @@ final class ApiSimulation {
             ApiSchedule schedule = new ApiSchedule(run, cluster, outages, topology);
             ApiRecovery recovery = new ApiRecovery(run, cluster, topology, spare);
             if (fleet.has(ApiBng.Protocol.SYNC)) {
-                SyncRecovery tables = watchSynchronization(run, cluster, topology, progress);
+                SyncRecovery tables = watchSynchronization(run, cluster, topology, progress, safety);
                 schedule.run();
                 provisioning.finish();
                 tables.settle();
@@ -97,10 +97,14 @@ final class ApiSimulation {
     }
 
     private static SyncRecovery watchSynchronization(
-            Run run, SimulatedCluster cluster, ApiTopology topology, SyncProgress progress) {
+            Run run,
+            SimulatedCluster cluster,
+            ApiTopology topology,
+            SyncProgress progress,
+            ApiSafetyChecker otherBngs) {
         Map<String, UnitRow> rows = new TreeMap<>();
         SyncLimits limits = new SyncLimits(run, cluster, topology, progress, rows);
-        SyncSafetyChecker safety = new SyncSafetyChecker(run, cluster, topology, limits, rows);
+        SyncSafetyChecker safety = new SyncSafetyChecker(run, cluster, topology, limits, otherBngs, rows);
         SyncRecovery recovery = new SyncRecovery(run, cluster, topology, progress, rows);
         topology.observers.addAll(List.of(progress, limits, safety, recovery));
         cluster.listenToRows((address, row) -> rows.compute(address, (key, before) -> row));

@@ -21,6 +21,7 @@ final class SyncSafetyChecker implements ApiObserver {
     private final SimulatedCluster cluster;
     private final ApiTopology topology;
     private final SyncLimits limits;
+    private final ApiSafetyChecker otherBngs;
     private final Map<String, UnitRow> rows;
 
     /** The sessions that a limit has left without a claim. */
@@ -39,11 +40,17 @@ final class SyncSafetyChecker implements ApiObserver {
 
     /** @param rows the leaders' current rows by address */
     SyncSafetyChecker(
-            Run run, SimulatedCluster cluster, ApiTopology topology, SyncLimits limits, Map<String, UnitRow> rows) {
+            Run run,
+            SimulatedCluster cluster,
+            ApiTopology topology,
+            SyncLimits limits,
+            ApiSafetyChecker otherBngs,
+            Map<String, UnitRow> rows) {
         this.run = run;
         this.cluster = cluster;
         this.topology = topology;
         this.limits = limits;
+        this.otherBngs = otherBngs;
         this.rows = rows;
     }
 
@@ -74,6 +81,7 @@ final class SyncSafetyChecker implements ApiObserver {
                     .unless(Exemption.OPERATOR_ORDER, isOrdered)
                     .unless(hasReason(reply, session, "CONFLICT") ? limitOf(session) : exposed.get(session))
                     .unless(affected.get(session))
+                    .unless(hasReason(reply, session, "CONFLICT") ? otherBngs.ofRunningDuplicate(session) : null)
                     .report(session + " got " + reply);
         }
     }
