@@ -14,7 +14,7 @@ KEY=$(nexus key create tour --role bng)
 export KEY
 PYTHONPATH=. python "$ROOT/nexus-cli/src/test/manual/guides/bng_test.py"
 nexus backup backup
-nexus pool create short --cidr 203.0.113.0/24 --ttl 10
+nexus pool create short --cidr 192.0.2.0/24 --ttl 10
 follow start
 
 mkfifo events
@@ -22,7 +22,7 @@ exec 3<>events
 python -u console.py bng-2 <&3 >second.log 2>&1 &
 second=$!
 echo 'allocate released short' >&3
-eventually grep 'allocate released 203' second.log
+eventually grep 'allocate released 192' second.log
 nexus release released --pool short
 
 # The example of feature level 3 runs with its own stubs. A subscriber moves from it to the current example, and back.
@@ -48,7 +48,7 @@ kill "$second"
 # The BNG starts from its saved table while no node runs. The table then returns the leases that the backup lacks.
 kill -KILL "$node"
 wait "$node" || true
-python -u console.py bng-1 <&3 >restarted.log 2>&1 &
+python -u console.py lab-bng <&3 >restarted.log 2>&1 &
 restarted=$!
 NEXUS_DATA_DIR=$PWD/restored nexus serve --config prod/n1/config.yaml >restored.log 2>&1 &
 nexus status --wait 60
@@ -56,4 +56,4 @@ nexus restore backup
 eventually nexus lookup jane
 kill "$restarted"
 follow stop
-nexus explain 198.51.100.3 | grep -i declined
+nexus explain 203.0.113.3 | grep -i declined
