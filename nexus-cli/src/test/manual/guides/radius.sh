@@ -20,4 +20,10 @@ nexus serve --config /etc/nexus/config.yaml --check-config
 systemctl stop nexus
 systemctl start nexus
 nexus status --wait 60
-follow check-endpoint test-login
+follow check-endpoint test-login test-accounting
+
+# The Stop has released the lease, and has left no suspect address.
+nexus explain "$(awk '/Framed-IP-Address/ { print $3 }' accept.txt)" | tee explanation.txt
+if grep -E 'active|suspect' explanation.txt; then
+  exit 1
+fi
