@@ -2,12 +2,13 @@ package io.nexus.cli.demo;
 
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Waits for the cluster to reach a state. */
 final class Polling {
-    private static final long INTERVAL_MILLIS = 200;
+    private static final long INTERVAL_NANOS = Duration.ofMillis(200).toNanos();
 
     private Polling() {}
 
@@ -26,7 +27,10 @@ final class Polling {
             } catch (CompletionException e) {
                 // If the failure lasts, the last attempt below throws it.
             }
-            Thread.sleep(INTERVAL_MILLIS);
+            LockSupport.parkNanos(INTERVAL_NANOS);
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
         }
         return query.get();
     }

@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "demo",
         description = {
-            "Start a local cluster, and show a failover, a lost quorum and a join.",
+            "Start a local cluster, and show how it survives failures.",
             "`run` leaves the cluster running, `check` stops it at the end, and `stop` stops a running"
                     + " demo cluster."
         },
