@@ -171,6 +171,32 @@ class ApiSequencesTest {
     }
 
     @Test
+    void restoredOffer_doesNotOutrankALaterSessionOnItsAddress() {
+        Allocation offer = call(ApiRequest.offer("bob", pool, "b")).allocation();
+        Map<Integer, SegmentImage> survivor = backUp();
+        cluster.run(120_000);
+        Allocation running = call(ApiRequest.allocate("ann", pool, "a", false, offer.getIp()))
+                .allocation();
+        cluster.clocks.restart();
+        repairs.recover(survivor, survivor);
+
+        assertThat(reclaim(running, "a")).isNull();
+    }
+
+    @Test
+    void restoredOffer_doesNotOutrankALaterSessionOfItsSubscriber() {
+        call(ApiRequest.offer("ann", pool, "b"));
+        Map<Integer, SegmentImage> survivor = backUp();
+        cluster.run(120_000);
+        Allocation running =
+                call(ApiRequest.allocate("ann", pool, "a", false, "10.0.0.9")).allocation();
+        cluster.clocks.restart();
+        repairs.recover(survivor, survivor);
+
+        assertThat(reclaim(running, "a")).isNull();
+    }
+
+    @Test
     void lateRelease_sparesTheThirdSession_ofALeaseThatAnOfferHasKept() {
         ApiReply first = call(ApiRequest.allocate("ann", pool, "a"));
         ApiReply second = call(ApiRequest.allocate("ann", pool, "a"));

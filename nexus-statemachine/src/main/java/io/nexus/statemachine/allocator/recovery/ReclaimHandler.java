@@ -203,20 +203,26 @@ public record ReclaimHandler(
                 && (command.renewedAtSeconds() == 0
                         ? row.type() != AllocType.PERMANENT && UnboundLeases.isOpenToRadius(row)
                         : lease.pool().lostWrites().isFromAccountingTable(row)
-                                || TimeUnit.MILLISECONDS.toSeconds(lastRenewalMillis(row))
+                                || TimeUnit.MILLISECONDS.toSeconds(lastRenewalMillis(lease))
                                         <= command.renewedAtSeconds());
     }
 
     /**
      * A lease that gets back the time of a clock step is rewritten as if it were renewed, although nobody has shown that it is in
-     * use. The stored claim still has the deadline that its BNG was given.
+     * use. The same happens to an offer. The stored claim still has the deadline that its BNG was given, or the time of the offer.
      */
-    private long lastRenewalMillis(AllocationRow lease) {
-        Claim owner = lease.claims()
-                .newest(claim -> claim.isRunningAt(lease.attachment().gateway()));
-        return owner == null || !transaction.rules().datesRenewalsByClaims()
-                ? lease.renewedAtMillis()
-                : Math.min(lease.renewedAtMillis(), owner.expiresAtMillis() - owner.leaseMillis());
+    private long lastRenewalMillis(UnitState lease) {
+        AllocationRow row = lease.row();
+        Claim owner = row.claims()
+                .newest(claim -> lease.isOnlyOffered()
+                        ? claim.isHolders(Claim.State.OFFERED)
+                        : claim.isRunningAt(row.attachment().gateway()));
+        if (owner == null || !transaction.rules().datesRenewalsByClaims()) {
+            return row.renewedAtMillis();
+        }
+        long grantedMillis =
+                lease.isOnlyOffered() ? owner.grant().atMillis() : owner.expiresAtMillis() - owner.leaseMillis();
+        return Math.min(row.renewedAtMillis(), grantedMillis);
     }
 
     private Outcome renew(Reclaim command, UnitState lease, boolean mayBeLost) {
