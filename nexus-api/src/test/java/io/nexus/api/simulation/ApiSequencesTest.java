@@ -197,6 +197,22 @@ class ApiSequencesTest {
     }
 
     @Test
+    void lateReleaseOfAnUnnamedStandby_leavesItsNextSessionReclaimable() {
+        Allocation takenOver = allocate("a");
+        call(ApiRequest.offer("ann", pool, "c"));
+        call(ApiRequest.releaseGateway("a", pool));
+        ApiReply unused = call(ApiRequest.offer("ann", pool, "a"));
+        Allocation offer = call(ApiRequest.offer("ann", pool, "b")).allocation();
+        call(ApiRequest.release(unused.allocation(), pool, "a", unused.token()));
+        Allocation running = call(ApiRequest.confirm(offer, pool, "b", false)).allocation();
+
+        call(ApiRequest.release(takenOver, pool, "b", ""));
+        cluster.run(60_000); // the remaining offer ends
+
+        assertThat(reclaim(running, "b")).isNull();
+    }
+
+    @Test
     void lateRelease_sparesTheThirdSession_ofALeaseThatAnOfferHasKept() {
         ApiReply first = call(ApiRequest.allocate("ann", pool, "a"));
         ApiReply second = call(ApiRequest.allocate("ann", pool, "a"));

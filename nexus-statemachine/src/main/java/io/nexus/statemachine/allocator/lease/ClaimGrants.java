@@ -138,10 +138,19 @@ public record ClaimGrants(BatchTransaction transaction, RenewHandler renewHandle
                 && (claim.grant().isRepeat() || !claim.isHolders(State.OFFERED)));
     }
 
-    /** True if a BNG without a claim may have had this generation twice, while an offer or a RADIUS session has kept the lease. */
-    private static boolean mayHaveReleased(UnitState lease) {
+    /**
+     * True if a BNG without a claim may have had this generation twice, while an offer or a RADIUS session has kept the lease. It
+     * may also have had it as the standby of a failed BNG, if it has not named itself.
+     */
+    private boolean mayHaveReleased(UnitState lease) {
         AllocationRow row = lease.row();
-        return row.claims().hasRepeat(row.generation())
+        boolean mayBeStandby = transaction.rules().repeatsGrantsOfReleasedBngs()
+                && row.claims()
+                        .has(claim -> claim.mayContinue()
+                                && claim.end() == Claim.End.GATEWAY_RELEASED
+                                && claim.grant().generation() == row.generation());
+        return mayBeStandby
+                || row.claims().hasRepeat(row.generation())
                 || (row.usage().binding() != null && !row.claims().isNone());
     }
 

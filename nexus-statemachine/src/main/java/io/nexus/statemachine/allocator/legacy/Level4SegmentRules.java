@@ -28,6 +28,11 @@ class Level4SegmentRules extends SegmentRules {
     }
 
     @Override
+    public boolean repeatsGrantsOfReleasedBngs() {
+        return false;
+    }
+
+    @Override
     public boolean qualifiesAgreedAddresses() {
         return false;
     }

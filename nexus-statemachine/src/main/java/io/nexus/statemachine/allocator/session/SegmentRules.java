@@ -29,8 +29,13 @@ public class SegmentRules {
         return true;
     }
 
-    /** After lost writes, a lease that a clock step has prolonged does not pass for a later use than a session that reclaims its address. */
+    /** After lost writes, a lease or offer that a clock step has prolonged does not pass for a later use than a session that reclaims its address. */
     public boolean datesRenewalsByClaims() {
+        return true;
+    }
+
+    /** A grant is a repeat if a session of a released BNG had its generation, because a standby may still release that session. */
+    public boolean repeatsGrantsOfReleasedBngs() {
         return true;
     }
 
