@@ -1,5 +1,6 @@
 package io.nexus.api.simulation;
 
+import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
@@ -192,7 +193,19 @@ final class ApiLimits implements ApiObserver {
                 && (isSettled || reusesOf(session).findAny().isPresent())) {
             return Exemption.UNNAMED_STANDBY;
         }
+        if (isReleasedBesideRestoredClaim(session, row)) {
+            return Exemption.UNNAMED_STANDBY;
+        }
         return isOvertaken(session) ? Exemption.LATE_REQUEST : null;
+    }
+
+    /** True if the failed BNG has released the lease that its standby had reclaimed from another subscriber of the backup. */
+    private boolean isReleasedBesideRestoredClaim(ApiSession session, @Nullable UnitRow row) {
+        return isOnUnnamedStandby(session)
+                && withLostGrant.contains(session)
+                && releases.limitOf(session, loop.now()) != null
+                && row != null
+                && row.claims().has(claim -> claim.otherHolder() != null && claim.state() == Claim.State.DISPLACED);
     }
 
     @Nullable
