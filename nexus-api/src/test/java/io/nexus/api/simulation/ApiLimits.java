@@ -196,7 +196,7 @@ final class ApiLimits implements ApiObserver {
         if (isReleasedBesideRestoredClaim(session, row)) {
             return Exemption.UNNAMED_STANDBY;
         }
-        return isOvertaken(session) ? Exemption.LATE_REQUEST : null;
+        return isOvertaken(session) || isReplacedAfterRelease(session) ? Exemption.LATE_REQUEST : null;
     }
 
     /** True if the failed BNG has released the lease that its standby had reclaimed from another subscriber of the backup. */
@@ -206,6 +206,15 @@ final class ApiLimits implements ApiObserver {
                 && releases.limitOf(session, loop.now()) != null
                 && row != null
                 && row.claims().has(claim -> claim.otherHolder() != null && claim.state() == Claim.State.DISPLACED);
+    }
+
+    /** True if a late release has ended the lease after lost writes, and an abandoned request has then begun another. */
+    private boolean isReplacedAfterRelease(ApiSession session) {
+        return lostMillis != 0
+                && grants.stream()
+                        .anyMatch(grant -> session.subscriber.equals(grant.attempt.line())
+                                && grant.attempt.sentMillis() < session.requestedMillis
+                                && releases.limitOf(session, grant.apparentMillis + grant.attempt.ageMillis()) != null);
     }
 
     @Nullable
