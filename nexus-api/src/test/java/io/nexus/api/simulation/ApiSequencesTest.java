@@ -197,6 +197,23 @@ class ApiSequencesTest {
     }
 
     @Test
+    void restoredLease_whoseClaimHasThePostponedDeadline_doesNotOutrankALaterSession() {
+        ApiReply earlier = call(ApiRequest.allocate("ann", pool, "a"));
+        ApiReply unused = call(ApiRequest.offer("ann", pool, "c"));
+        Map<Integer, SegmentImage> survivor = backUp();
+        call(ApiRequest.release(unused.allocation(), pool, "c", unused.token()));
+        call(ApiRequest.release(earlier.allocation(), pool, "a", earlier.token()));
+        Allocation running =
+                call(ApiRequest.allocate("ann", pool, "b", false, "10.0.0.9")).allocation();
+        cluster.run(600_000);
+        cluster.clocks.restart();
+        repairs.recover(survivor, survivor);
+        call(ApiRequest.releaseGateway("c", pool)); // this stores all claims of the restored lease again
+
+        assertThat(reclaim(running, "b")).isNull();
+    }
+
+    @Test
     void lateReleaseOfAnUnnamedStandby_leavesItsNextSessionReclaimable() {
         Allocation takenOver = allocate("a");
         call(ApiRequest.offer("ann", pool, "c"));

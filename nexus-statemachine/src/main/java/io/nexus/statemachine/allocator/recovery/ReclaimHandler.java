@@ -69,6 +69,8 @@ public record ReclaimHandler(
     private static final Set<Reason> DOUBTFUL =
             Set.of(Reason.ADDRESS_TAKEN, Reason.ADDRESS_HELD, Reason.ADDRESS_QUARANTINED, Reason.ADDRESS_DECLINED);
 
+    private static final long DEADLINE_PRECISION_MILLIS = 1_000;
+
     public Outcome apply(long commandId, Reclaim command, @Nullable PoolState pool) {
         Command.Allocate inUse = command.inUse();
         if (pool == null) {
@@ -220,9 +222,17 @@ public record ReclaimHandler(
         if (owner == null || !transaction.rules().datesRenewalsByClaims()) {
             return row.renewedAtMillis();
         }
-        long grantedMillis =
-                lease.isOnlyOffered() ? owner.grant().atMillis() : owner.expiresAtMillis() - owner.leaseMillis();
-        return Math.min(row.renewedAtMillis(), grantedMillis);
+        if (lease.isOnlyOffered()) {
+            return Math.min(row.renewedAtMillis(), owner.grant().atMillis());
+        }
+        long claimedMillis = owner.expiresAtMillis() - owner.leaseMillis();
+        long lossBeganMillis = lease.pool().lostWrites().row().loss().beganMillis();
+        // The claim may have taken over the postponed deadline. The real renewal then still precedes the lost writes.
+        boolean isPostponed = !owner.isSynchronized()
+                && owner.leaseMillis() > 0
+                && Math.abs(claimedMillis - row.renewedAtMillis()) > DEADLINE_PRECISION_MILLIS;
+        long latestMillis = Math.min(row.renewedAtMillis(), claimedMillis);
+        return isPostponed && lossBeganMillis > 0 ? Math.min(latestMillis, lossBeganMillis) : latestMillis;
     }
 
     private Outcome renew(Reclaim command, UnitState lease, boolean mayBeLost) {
