@@ -49,6 +49,9 @@ final class ApiLimits implements ApiObserver {
     /** The sessions that a full pool gave an address in use. A restore, or a reclaim after a release, may return that address to its earlier user. */
     private final Set<ApiSession> doubled = new HashSet<>();
 
+    /** For the earlier user of such an address, the session that the full pool gave it to. */
+    private final Map<ApiSession, ApiSession> doubledBy = new HashMap<>();
+
     /** When a standby's renewal last counted as a call of each BNG. */
     private final Map<String, Long> renewedByStandbyMillis = new HashMap<>();
 
@@ -157,6 +160,7 @@ final class ApiLimits implements ApiObserver {
                 .orElse(null);
         if (reuse != null) {
             doubled.add(later);
+            doubledBy.put(earlier, later);
             return reuse;
         }
         return isForgottenAndNotAwaited(earlier) ? Exemption.FORGOTTEN_ADDRESS : ofStandby(earlier);
@@ -179,6 +183,10 @@ final class ApiLimits implements ApiObserver {
         if (doubled.contains(session)
                 && (forgotten.contains(session)
                         || reusesOf(session).anyMatch(each -> releases.limitOf(session, each.atMillis) != null))) {
+            return Exemption.FULL_POOL;
+        }
+        ApiSession later = doubledBy.get(session);
+        if (later != null && withLostGrant.contains(later) && reusesOf(session).anyMatch(each -> each.isBy(later))) {
             return Exemption.FULL_POOL;
         }
         if (isForgottenAndNotAwaited(session)
