@@ -161,6 +161,21 @@ public final class LabNode {
         return clock;
     }
 
+    /** Returns whether a signal has stopped every thread of the process. */
+    public boolean isStopped() {
+        Path tasks = Path.of("/proc/" + process.pid().orElseThrow() + "/task");
+        try (DirectoryStream<Path> threads = Files.newDirectoryStream(tasks)) {
+            for (Path thread : threads) {
+                if (!Files.readString(thread.resolve("status")).contains("State:\tT")) {
+                    return false;
+                }
+            }
+            return true;
+        } catch (IOException e) {
+            return false; // a thread has just ended, so it was still running
+        }
+    }
+
     /** Empty if it does not run. */
     public Optional<Usage> usage() {
         return process.handle().map(ProcessHandle::pid).flatMap(LabNode::usage);

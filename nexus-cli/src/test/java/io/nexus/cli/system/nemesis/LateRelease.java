@@ -17,7 +17,7 @@ final class LateRelease implements AutoCloseable {
     private final NexusClient gateway;
     private final String pool;
     private final String subscriber;
-    private CompletableFuture<?> release = CompletableFuture.completedFuture(null);
+    private CompletableFuture<String> release = CompletableFuture.completedFuture("nothing");
 
     LateRelease(Workload load, String node, String pool, int number) {
         this.subscriber = "gave-up-its-release-" + number;
@@ -39,7 +39,12 @@ final class LateRelease implements AutoCloseable {
                         .setSubscriberId(subscriber)
                         .setPoolId(pool)
                         .build())
-                .handle((answer, failure) -> answer);
+                .handle((answer, failure) -> failure == null ? "a success" : failure.toString());
+    }
+
+    /** Waits until the call has ended, and describes how. */
+    String result() {
+        return release.join();
     }
 
     boolean stillHeld(NexusClient any) {

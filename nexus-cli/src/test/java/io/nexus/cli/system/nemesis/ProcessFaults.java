@@ -92,6 +92,12 @@ final class ProcessFaults {
             LateRelease release = new LateRelease(scene.load(), victim.grpcAddress(), scene.pool(), ++number);
             release.allocate();
             victim.process().pause();
+            // The kernel stops the threads only once it has scheduled the one that receives the signal. Until then, the
+            // node
+            // would serve the release while its caller is still waiting.
+            assertThat(Scene.await(CALL, victim::isStopped))
+                    .as("%s stops on SIGSTOP", victim.name())
+                    .isTrue();
             release.releaseIntoThePause();
             late = release;
         }
@@ -105,7 +111,9 @@ final class ProcessFaults {
             try (LateRelease release = late) {
                 if (release != null) {
                     assertThat(release.stillHeld(scene.client()))
-                            .as("a release that nobody waited for any more took no effect")
+                            .as(
+                                    "a release that nobody waited for any more took no effect; its caller got %s",
+                                    release.result())
                             .isTrue();
                 }
             }
