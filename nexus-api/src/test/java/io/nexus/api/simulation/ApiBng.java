@@ -310,6 +310,7 @@ final class ApiBng {
                 table.put(session.subscriber, session);
                 session.bng = this;
                 session.bngs.add(this);
+                session.takenOverMillis = run.loop().now();
                 observers.forEach(observer -> observer.tookOver(session, failed));
                 keeper.verify(session);
             }

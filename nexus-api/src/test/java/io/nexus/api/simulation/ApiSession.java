@@ -20,6 +20,9 @@ final class ApiSession {
     /** Changes when a standby takes the session over. */
     ApiBng bng;
 
+    /** When a standby last took the session over; 0 if none has. */
+    long takenOverMillis;
+
     /** The latest reply that granted the address. */
     ApiReply stored;
 

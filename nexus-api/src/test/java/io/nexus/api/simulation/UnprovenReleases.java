@@ -48,7 +48,7 @@ final class UnprovenReleases {
             return false;
         }
         return release.request().type() == ApiRequest.Type.RELEASE_OF_BNG
-                ? session.bngs.stream().anyMatch(bng -> !bng.id.equals(release.gateway()))
+                ? !session.bng.id.equals(release.gateway()) || session.takenOverMillis >= release.sentMillis()
                 : session.subscriber.equals(release.line()) && release.sentMillis() <= session.requestedMillis;
     }
 }
