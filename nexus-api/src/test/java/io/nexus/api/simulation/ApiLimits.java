@@ -1,7 +1,7 @@
 package io.nexus.api.simulation;
 
-import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.PoolEntry;
+import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.UnitRow;
@@ -175,7 +175,7 @@ final class ApiLimits implements ApiObserver {
     }
 
     @Nullable
-    Exemption ofRefusal(ApiSession session) {
+    Exemption ofRefusal(ApiSession session, ApiReply reply) {
         Exemption reuse = limitsOf(session, reusesOf(session)).findFirst().orElse(null);
         if (reuse != null) {
             return reuse;
@@ -185,8 +185,13 @@ final class ApiLimits implements ApiObserver {
                         || reusesOf(session).anyMatch(each -> releases.limitOf(session, each.atMillis) != null))) {
             return Exemption.FULL_POOL;
         }
+        UnitRow row = rows.get(session.address);
+        boolean isSettled = row == null || (row instanceof FormerRow && row.suspicion() == null);
         ApiSession later = doubledBy.get(session);
-        if (later != null && withLostGrant.contains(later) && reusesOf(session).anyMatch(each -> each.isBy(later))) {
+        if (later != null
+                && !(later.hasEnded && isSettled)
+                && withLostGrant.contains(later)
+                && reusesOf(session).anyMatch(each -> each.isBy(later))) {
             return Exemption.FULL_POOL;
         }
         if (isForgottenAndNotAwaited(session)
@@ -195,25 +200,13 @@ final class ApiLimits implements ApiObserver {
                                 && !lease.holder().subscriber().equals(session.subscriber.name)))) {
             return Exemption.FORGOTTEN_ADDRESS;
         }
-        UnitRow row = rows.get(session.address);
-        boolean isSettled = row == null || (row instanceof FormerRow && row.suspicion() == null);
         if (ofStandby(session) != null
                 && (isSettled || reusesOf(session).findAny().isPresent())) {
             return Exemption.UNNAMED_STANDBY;
         }
-        if (isReleasedBesideRestoredClaim(session, row)) {
-            return Exemption.UNNAMED_STANDBY;
-        }
-        return isOvertaken(session) || isReplacedAfterRelease(session) ? Exemption.LATE_REQUEST : null;
-    }
-
-    /** True if the failed BNG has released the lease that its standby had reclaimed from another subscriber of the backup. */
-    private boolean isReleasedBesideRestoredClaim(ApiSession session, @Nullable UnitRow row) {
-        return isOnUnnamedStandby(session)
-                && withLostGrant.contains(session)
-                && releases.limitOf(session, loop.now()) != null
-                && row != null
-                && row.claims().has(claim -> claim.otherHolder() != null && claim.state() == Claim.State.DISPLACED);
+        return isOvertaken(session) || (reply.refusal() == Reason.GENERATION_CHANGED && isReplacedAfterRelease(session))
+                ? Exemption.LATE_REQUEST
+                : null;
     }
 
     /** True if a late release has ended the lease after lost writes, and an abandoned request has then begun another. */

@@ -94,7 +94,7 @@ final class ApiSafetyChecker implements ApiObserver {
         }
         if (!session.isStale()) {
             finding(Kind.RUNNING_SESSION_ENDED, session)
-                    .unless(limits.ofRefusal(session))
+                    .unless(limits.ofRefusal(session, reply))
                     .report(session + " got " + reply);
         } else if (displaced.containsKey(session)) {
             run.trace().reached(ApiScenario.DISPLACED_SESSION_REFUSED);

@@ -329,16 +329,19 @@ public final class ReleaseHandler {
         return changed ? new Accepted(true, ended, null) : Accepted.UNCHANGED;
     }
 
-    /** Renews a lease for the time that clock steps took from it. That does not verify a lease from before lost writes. */
+    /** Gives a lease back the time that clock steps took from it. That does not verify a lease from before lost writes. */
     private void postpone(UnitState lease) {
         AllocationRow row = lease.row();
         LostWrites lost = lease.pool().lostWrites();
         LeaseUsage usage = lost.isUnverified(row) ? row.usage().markedUnverified(lost.endedMillis()) : row.usage();
+        long renewedAtMillis = transaction.rules().datesPostponedLeasesByStep()
+                ? transaction.guard().clockSteps().postponementMillis()
+                : transaction.clockMillis();
         transaction.replace(
                 lease,
                 transaction
                         .edit(row)
-                        .renewedAt(transaction.clockMillis())
+                        .renewedAt(renewedAtMillis)
                         .expiresAt(transaction.guard().deadlineAfterSteps(row))
                         .usage(usage)
                         .build());

@@ -23,7 +23,12 @@ class Level4SegmentRules extends SegmentRules {
     }
 
     @Override
-    public boolean datesRenewalsByClaims() {
+    public boolean lapsesSupersededClaims() {
+        return false;
+    }
+
+    @Override
+    public boolean datesPostponedLeasesByStep() {
         return false;
     }
 

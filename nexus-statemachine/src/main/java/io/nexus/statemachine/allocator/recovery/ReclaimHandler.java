@@ -69,8 +69,6 @@ public record ReclaimHandler(
     private static final Set<Reason> DOUBTFUL =
             Set.of(Reason.ADDRESS_TAKEN, Reason.ADDRESS_HELD, Reason.ADDRESS_QUARANTINED, Reason.ADDRESS_DECLINED);
 
-    private static final long DEADLINE_PRECISION_MILLIS = 1_000;
-
     public Outcome apply(long commandId, Reclaim command, @Nullable PoolState pool) {
         Command.Allocate inUse = command.inUse();
         if (pool == null) {
@@ -205,34 +203,17 @@ public record ReclaimHandler(
                 && (command.renewedAtSeconds() == 0
                         ? row.type() != AllocType.PERMANENT && UnboundLeases.isOpenToRadius(row)
                         : lease.pool().lostWrites().isFromAccountingTable(row)
-                                || TimeUnit.MILLISECONDS.toSeconds(lastRenewalMillis(lease))
+                                || isPostponedSinceRepair(lease)
+                                || TimeUnit.MILLISECONDS.toSeconds(row.renewedAtMillis())
                                         <= command.renewedAtSeconds());
     }
 
-    /**
-     * A lease that gets back the time of a clock step is rewritten as if it were renewed, although nobody has shown that it is in
-     * use. The same happens to an offer. The stored claim still has the deadline that its BNG was given, or the time of the offer.
-     */
-    private long lastRenewalMillis(UnitState lease) {
-        AllocationRow row = lease.row();
-        Claim owner = row.claims()
-                .newest(claim -> lease.isOnlyOffered()
-                        ? claim.isHolders(Claim.State.OFFERED)
-                        : claim.isRunningAt(row.attachment().gateway()));
-        if (owner == null || !transaction.rules().datesRenewalsByClaims()) {
-            return row.renewedAtMillis();
-        }
-        if (lease.isOnlyOffered()) {
-            return Math.min(row.renewedAtMillis(), owner.grant().atMillis());
-        }
-        long claimedMillis = owner.expiresAtMillis() - owner.leaseMillis();
-        long lossBeganMillis = lease.pool().lostWrites().row().loss().beganMillis();
-        // The claim may have taken over the postponed deadline. The real renewal then still precedes the lost writes.
-        boolean isPostponed = !owner.isSynchronized()
-                && owner.leaseMillis() > 0
-                && Math.abs(claimedMillis - row.renewedAtMillis()) > DEADLINE_PRECISION_MILLIS;
-        long latestMillis = Math.min(row.renewedAtMillis(), claimedMillis);
-        return isPostponed && lossBeganMillis > 0 ? Math.min(latestMillis, lossBeganMillis) : latestMillis;
+    /** True if a clock step after the repair has overwritten the time of the last renewal. An unverified lease has had none since the loss. */
+    private boolean isPostponedSinceRepair(UnitState lease) {
+        long renewedAtMillis = lease.row().renewedAtMillis();
+        return transaction.rules().datesPostponedLeasesByStep()
+                && lease.pool().lostWrites().followsRepair(renewedAtMillis)
+                && transaction.guard().clockSteps().isPostponement(renewedAtMillis);
     }
 
     private Outcome renew(Reclaim command, UnitState lease, boolean mayBeLost) {

@@ -29,8 +29,13 @@ public class SegmentRules {
         return true;
     }
 
-    /** After lost writes, a lease or offer that a clock step has prolonged does not pass for a later use than a session that reclaims its address. */
-    public boolean datesRenewalsByClaims() {
+    /** A lease or offer whose expiry a clock step has postponed is dated at the start of that step, so that it does not pass for a later use. */
+    public boolean datesPostponedLeasesByStep() {
+        return true;
+    }
+
+    /** The claims of a restored lease that a reclaim supersedes lapse at once, even just after a clock step. */
+    public boolean lapsesSupersededClaims() {
         return true;
     }
 

@@ -91,6 +91,19 @@ public final class ClockSteps {
         return skipped;
     }
 
+    /**
+     * Returns the renewal time for a lease that has just got back the time of all steps. It is the first millisecond of the last step,
+     * which is the earliest time for which {@link #skippedSince} counts no step again. There must be a step.
+     */
+    public long postponementMillis() {
+        return row.steps().get(row.steps().size() - 1).fromMillis() + 1;
+    }
+
+    /** True if {@link #postponementMillis} has returned this time. No real renewal has it, because the log has skipped it. */
+    public boolean isPostponement(long renewedAtMillis) {
+        return any(row.steps(), step -> renewedAtMillis == step.fromMillis() + 1);
+    }
+
     /** True if the log's time has made a step since this time, or across it. */
     public boolean hasSteppedSince(long millis) {
         return any(row.steps(), step -> millis < step.fromMillis() + step.millis());

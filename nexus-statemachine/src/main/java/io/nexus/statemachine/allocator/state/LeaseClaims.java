@@ -324,8 +324,17 @@ public record LeaseClaims(BatchTransaction transaction) {
                 .map(claim -> claim.moved(superseded.holder(), lease.row().holder())
                         .in(State.DISPLACED)
                         .ended(Claim.End.NONE, transaction.clockMillis()))
-                .filter(claim -> claim.otherHolder() != null);
+                .filter(claim -> claim.otherHolder() != null)
+                .map(this::lapsedDespiteSteps);
         write(lease, own.withAll(Stream.concat(lapsed, own.all().stream()).toList()));
+    }
+
+    /** Moves the stored deadline back by the time that the claim would get from clock steps, which would make it live again. */
+    private Claim lapsedDespiteSteps(Claim claim) {
+        long aheadMillis = deadlineMillis(claim) - transaction.clockMillis();
+        return aheadMillis > 0 && transaction.rules().lapsesSupersededClaims()
+                ? claim.withDeadline(Math.max(1, claim.expiresAtMillis() - aheadMillis))
+                : claim;
     }
 
     /** Lets RADIUS take over the claim of a BNG that sends accounting. A later login displaces the claims at other BNGs. */

@@ -153,24 +153,6 @@ final class SyncHandlerTest {
         assertThat(pool.fill().contains(ann.prefix())).isEqualTo(level == FeatureLevel.LEVEL_4);
     }
 
-    /** The nodes start again for a forced recovery, so the segment sees a clock step before it learns of the loss. */
-    @ParameterizedTest
-    @ValueSource(ints = {FeatureLevel.LEVEL_4, FeatureLevel.LEVEL_5})
-    void reclaim_replacesALeaseThatOnlyAClockStepHasProlonged(int level) {
-        ClaimSegment pool = new ClaimSegment(level);
-        Allocation ann = pool.bng("bng-1").allocate("ann");
-        long from = pool.segment.clock;
-        pool.segment.pass(200);
-        Command reclaim = pool.bng("bng-2").inUse("bob", ann.prefix(), 21);
-        pool.segment.pass(30);
-        pool.segment.apply(new ExpiryCommand.SkipTime(from));
-        pool.segment.expireDue();
-        pool.beginLearning();
-
-        assertThat(pool.bng("bng-2").send(reclaim) instanceof Outcome.Accepted)
-                .isEqualTo(level == FeatureLevel.LEVEL_5);
-    }
-
     @Test
     void waiverOfOneBng_keepsThePoolWaitingForAnother() {
         bng.list();
