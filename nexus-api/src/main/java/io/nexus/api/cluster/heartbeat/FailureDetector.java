@@ -88,6 +88,10 @@ public final class FailureDetector implements PeerReports {
                                 before.loggedState)));
     }
 
+    boolean tracks(String nodeId) {
+        return peers.containsKey(nodeId);
+    }
+
     public Liveness liveness(String nodeId) {
         PeerState peer = peers.get(nodeId);
         return peer == null ? new Liveness(State.DOWN, -1) : liveness(peer);

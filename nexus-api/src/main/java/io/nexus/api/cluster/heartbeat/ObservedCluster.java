@@ -42,7 +42,12 @@ public record ObservedCluster(
 
     @Override
     public Liveness liveness(String nodeId) {
-        return nodeId.equals(selfId()) ? new Liveness(State.UP, 0) : failureDetector.liveness(nodeId);
+        if (nodeId.equals(selfId())) {
+            return new Liveness(State.UP, 0);
+        }
+        // The failure detector learns of a new member only with the next round of heartbeats.
+        boolean isNewMember = !failureDetector.tracks(nodeId) && plan().names(nodeId);
+        return isNewMember ? new Liveness(State.SUSPECT, -1) : failureDetector.liveness(nodeId);
     }
 
     @Override

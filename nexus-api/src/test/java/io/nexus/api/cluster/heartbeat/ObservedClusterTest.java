@@ -2,12 +2,26 @@ package io.nexus.api.cluster.heartbeat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.api.cluster.ClusterView.State;
 import io.nexus.api.cluster.KeptSeats;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class ObservedClusterTest extends KeptSeats {
     private static final int SEGMENT = 3;
+
+    /** DOWN would record that a node which has just joined has stopped responding. */
+    @Test
+    void memberWithoutAHeartbeatRound_isNotDown() {
+        founded();
+        ObservedCluster cluster = new ObservedCluster(self, layout, watch, freshness, List::of);
+        watch.setPeers(List.of());
+
+        assertThat(cluster.plan().nodes())
+                .extracting(node -> cluster.liveness(node.nodeId()).state())
+                .containsOnly(State.UP, State.SUSPECT);
+        assertThat(cluster.liveness("no-member").state()).isEqualTo(State.DOWN);
+    }
 
     /** Its store has the new position before anybody who keeps something in memory has heard of the new rows. */
     @Test
