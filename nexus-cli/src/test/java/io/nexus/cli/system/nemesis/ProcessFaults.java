@@ -92,9 +92,8 @@ final class ProcessFaults {
             LateRelease release = new LateRelease(scene.load(), victim.grpcAddress(), scene.pool(), ++number);
             release.allocate();
             victim.process().pause();
-            // The kernel stops the threads only once it has scheduled the one that receives the signal. Until then, the
-            // node
-            // would serve the release while its caller is still waiting.
+            // The kernel stops the threads only once it has scheduled the one that receives the signal.
+            // Until then, the node would serve the release while its caller is still waiting.
             assertThat(Scene.await(CALL, victim::isStopped))
                     .as("%s stops on SIGSTOP", victim.name())
                     .isTrue();

@@ -335,7 +335,7 @@ public final class ReleaseHandler {
         LostWrites lost = lease.pool().lostWrites();
         LeaseUsage usage = lost.isUnverified(row) ? row.usage().markedUnverified(lost.endedMillis()) : row.usage();
         long renewedAtMillis = transaction.rules().datesPostponedLeasesByStep()
-                ? transaction.guard().clockSteps().postponementMillis()
+                ? transaction.guard().clockSteps().postponementMillis(transaction.clockMillis())
                 : transaction.clockMillis();
         transaction.replace(
                 lease,

@@ -203,17 +203,18 @@ public record ReclaimHandler(
                 && (command.renewedAtSeconds() == 0
                         ? row.type() != AllocType.PERMANENT && UnboundLeases.isOpenToRadius(row)
                         : lease.pool().lostWrites().isFromAccountingTable(row)
-                                || isPostponedSinceRepair(lease)
-                                || TimeUnit.MILLISECONDS.toSeconds(row.renewedAtMillis())
+                                || TimeUnit.MILLISECONDS.toSeconds(lastKnownUseMillis(row))
                                         <= command.renewedAtSeconds());
     }
 
-    /** True if a clock step after the repair has overwritten the time of the last renewal. An unverified lease has had none since the loss. */
-    private boolean isPostponedSinceRepair(UnitState lease) {
-        long renewedAtMillis = lease.row().renewedAtMillis();
-        return transaction.rules().datesPostponedLeasesByStep()
-                && lease.pool().lostWrites().followsRepair(renewedAtMillis)
-                && transaction.guard().clockSteps().isPostponement(renewedAtMillis);
+    /**
+     * Postponing a lease's expiry overwrites the time of its last renewal. The start of its attachment orders it just as well, because
+     * Nexus cannot have renewed a conflicting lease between those two times.
+     */
+    private long lastKnownUseMillis(AllocationRow lease) {
+        boolean isPostponed = transaction.rules().datesPostponedLeasesByStep()
+                && transaction.guard().clockSteps().isPostponement(lease.renewedAtMillis());
+        return isPostponed ? lease.attachedAtMillis() : lease.renewedAtMillis();
     }
 
     private Outcome renew(Reclaim command, UnitState lease, boolean mayBeLost) {

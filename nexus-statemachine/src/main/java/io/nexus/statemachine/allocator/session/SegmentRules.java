@@ -29,7 +29,7 @@ public class SegmentRules {
         return true;
     }
 
-    /** A lease or offer whose expiry a clock step has postponed is dated at the start of that step, so that it does not pass for a later use. */
+    /** A lease or offer whose expiry a clock step has postponed is dated within that step, so that it does not pass for a later use. */
     public boolean datesPostponedLeasesByStep() {
         return true;
     }

@@ -92,16 +92,22 @@ public final class ClockSteps {
     }
 
     /**
-     * Returns the renewal time for a lease that has just got back the time of all steps. It is the first millisecond of the last step,
-     * which is the earliest time for which {@link #skippedSince} counts no step again. There must be a step.
+     * Returns the renewal time for a lease that has just got back the time of all steps, of which there must be one. The log has
+     * skipped this time, so it marks the lease as postponed. It lies near the end of the last step, because a BNG takes the
+     * difference between the deadline and the renewal time for its lease time.
      */
-    public long postponementMillis() {
-        return row.steps().get(row.steps().size() - 1).fromMillis() + 1;
+    public long postponementMillis(long nowMillis) {
+        return Math.min(
+                nowMillis, postponementMillis(row.steps().get(row.steps().size() - 1)));
     }
 
-    /** True if {@link #postponementMillis} has returned this time. No real renewal has it, because the log has skipped it. */
+    private static long postponementMillis(ClockRow.Step step) {
+        return step.fromMillis() + Math.max(1, step.millis() - UNSTATED_MILLIS_MAX - 1);
+    }
+
+    /** True if a lease with this renewal time was postponed, and has not been renewed since. */
     public boolean isPostponement(long renewedAtMillis) {
-        return any(row.steps(), step -> renewedAtMillis == step.fromMillis() + 1);
+        return any(row.steps(), step -> renewedAtMillis == postponementMillis(step));
     }
 
     /** True if the log's time has made a step since this time, or across it. */

@@ -332,9 +332,13 @@ public record LeaseClaims(BatchTransaction transaction) {
     /** Moves the stored deadline back by the time that the claim would get from clock steps, which would make it live again. */
     private Claim lapsedDespiteSteps(Claim claim) {
         long aheadMillis = deadlineMillis(claim) - transaction.clockMillis();
-        return aheadMillis > 0 && transaction.rules().lapsesSupersededClaims()
-                ? claim.withDeadline(Math.max(1, claim.expiresAtMillis() - aheadMillis))
-                : claim;
+        if (aheadMillis <= 0
+                || aheadMillis >= claim.expiresAtMillis()
+                || !transaction.rules().lapsesSupersededClaims()) {
+            return claim;
+        }
+        // The earlier deadline may get the time of a further step.
+        return lapsedDespiteSteps(claim.withDeadline(claim.expiresAtMillis() - aheadMillis));
     }
 
     /** Lets RADIUS take over the claim of a BNG that sends accounting. A later login displaces the claims at other BNGs. */

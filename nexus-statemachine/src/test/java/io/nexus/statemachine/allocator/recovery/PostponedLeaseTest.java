@@ -11,6 +11,7 @@ import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Reason;
+import io.nexus.statemachine.rows.AllocationRow;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -64,15 +65,47 @@ final class PostponedLeaseTest {
         assertThat(TestBng.refused(pool.bng("bng-2").send(reclaim))).isEqualTo(Reason.ADDRESS_TAKEN);
     }
 
-    @Test
-    void postponedLease_keepsItsAddressFromASessionThatPrecedesIt() {
+    @ParameterizedTest
+    @ValueSource(strings = {"bng-1", ""})
+    void leasePostponedAfterTwoSteps_yieldsToALostSession(String gateway) {
+        ClaimSegment pool = new ClaimSegment();
+        Allocation ann = pool.bng(gateway).allocate("ann");
+        Command reclaim = stopWhileBobGets(pool, ann);
+        stopWhileBobGets(pool, ann);
+        pool.beginLearning();
+
+        assertThat(isAccepted(pool, reclaim)).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void postponedLease_keepsItsAddressFromASessionThatPrecedesIt(boolean isStepAfterRepair) {
         ClaimSegment pool = new ClaimSegment();
         Command stale = pool.bng("bng-2").inUse("bob", ClaimSegment.address(0), 21);
         pool.segment.pass(10);
-        stopWhileBobGets(pool, pool.bng("bng-1").allocate("ann"));
-        pool.beginLearning();
+        Allocation ann = pool.bng("bng-1").allocate("ann");
+        if (isStepAfterRepair) {
+            repairAndRestart(pool, ann);
+        } else {
+            stopWhileBobGets(pool, ann);
+            pool.beginLearning();
+        }
 
         assertThat(TestBng.refused(pool.bng("bng-2").send(stale))).isEqualTo(Reason.ADDRESS_TAKEN);
+    }
+
+    /** The retry of an allocation returns the postponed lease, and its BNG computes a deadline from these two times. */
+    @Test
+    void postponedLease_doesNotCountTheStepAsLeaseTime() {
+        ClaimSegment pool = new ClaimSegment();
+        Allocation ann = pool.bng("bng-1").allocate("ann");
+        pool.run(5);
+        stopWhileBobGets(pool, ann);
+        AllocationRow postponed = (AllocationRow) pool.row(ann);
+
+        assertThat(postponed.expiresAtMillis()).isGreaterThan(pool.segment.clock);
+        assertThat(postponed.expiresAtMillis() - postponed.renewedAtMillis())
+                .isLessThanOrEqualTo(ClaimSegment.TTL * 1_000L);
     }
 
     @Test
