@@ -209,12 +209,18 @@ public record ReclaimHandler(
 
     /**
      * Postponing a lease's expiry overwrites the time of its last renewal. The start of its attachment orders it just as well, because
-     * Nexus cannot have renewed a conflicting lease between those two times.
+     * Nexus cannot have renewed a conflicting lease between those two times. A release or a recovery can move the attachment without
+     * a renewal, so the deadline in the owner's claim is a further bound.
      */
     private long lastKnownUseMillis(AllocationRow lease) {
-        boolean isPostponed = transaction.rules().datesPostponedLeasesByStep()
-                && transaction.guard().clockSteps().isPostponement(lease.renewedAtMillis());
-        return isPostponed ? lease.attachedAtMillis() : lease.renewedAtMillis();
+        if (!transaction.rules().datesPostponedLeasesByStep()) {
+            return lease.renewedAtMillis();
+        }
+        boolean isPostponed = transaction.guard().clockSteps().isPostponement(lease.renewedAtMillis());
+        long usedMillis = isPostponed ? lease.attachedAtMillis() : lease.renewedAtMillis();
+        Claim owner = lease.claims()
+                .newest(claim -> claim.isRunningAt(lease.attachment().gateway()));
+        return owner == null ? usedMillis : Math.min(usedMillis, owner.expiresAtMillis() - owner.leaseMillis());
     }
 
     private Outcome renew(Reclaim command, UnitState lease, boolean mayBeLost) {

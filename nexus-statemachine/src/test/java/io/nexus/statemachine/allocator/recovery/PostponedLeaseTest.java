@@ -9,6 +9,7 @@ import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.Allocation;
+import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.AllocationRow;
@@ -92,6 +93,17 @@ final class PostponedLeaseTest {
         }
 
         assertThat(TestBng.refused(pool.bng("bng-2").send(stale))).isEqualTo(Reason.ADDRESS_TAKEN);
+    }
+
+    /** Level 4 has dated the lease as renewed, so only its claim shows that it was not. */
+    @Test
+    void leasePostponedBeforeTheUpgrade_yieldsToALostSession() {
+        ClaimSegment pool = new ClaimSegment(FeatureLevel.LEVEL_4);
+        Command reclaim = stopWhileBobGets(pool, pool.bng("bng-1").allocate("ann"));
+        pool.beginLearning();
+        pool.segment.accepted(new ExpiryCommand.SetLimits(ExpiryLimits.DEFAULT.at(FeatureLevel.LEVEL_5, false)));
+
+        assertThat(isAccepted(pool, reclaim)).isTrue();
     }
 
     /** The retry of an allocation returns the postponed lease, and its BNG computes a deadline from these two times. */
