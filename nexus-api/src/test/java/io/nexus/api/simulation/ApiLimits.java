@@ -55,6 +55,12 @@ final class ApiLimits implements ApiObserver {
     /** When a standby's renewal last counted as a call of each BNG. */
     private final Map<String, Long> renewedByStandbyMillis = new HashMap<>();
 
+    /** The BNGs whose calls have changed a row since the lost writes. */
+    private final Set<String> heardSinceLoss = new HashSet<>();
+
+    /** The forgotten sessions whose address was reused when their BNG had called, but had no lease left to renew in the pool. */
+    private final Set<ApiSession> noLongerAwaited = new HashSet<>();
+
     private Map<String, UnitRow> backup = Map.of();
     private boolean hasEndedWait;
     private long lostMillis;
@@ -73,6 +79,7 @@ final class ApiLimits implements ApiObserver {
             return;
         }
         releases.applied(attempt, address, loop.now());
+        heardSinceLoss.add(attempt.gateway());
         if (!(row instanceof AllocationRow)) {
             return;
         }
@@ -83,6 +90,11 @@ final class ApiLimits implements ApiObserver {
             grants.add(new Grant(attempt, loop.now() - (isRadius ? 0 : attempt.ageMillis())));
         }
         if (!(before instanceof AllocationRow) || !before.holder().equals(row.holder())) {
+            forgotten.stream()
+                    .filter(session -> session.address.equals(address)
+                            && heardSinceLoss.contains(session.bng.id)
+                            && !hasLeaseToRenew(rows, session))
+                    .forEach(noLongerAwaited::add);
             boolean wasSuspect = before instanceof AllocationRow lease
                     ? lease.endedBy(loop.now())
                     : before != null && before.suspicion() != null;
@@ -144,6 +156,7 @@ final class ApiLimits implements ApiObserver {
                 .forEach(withLostGrant::add);
         forgotten.addAll(withLostGrant);
         lostMillis = loop.now();
+        heardSinceLoss.clear();
     }
 
     @Override
@@ -269,16 +282,20 @@ final class ApiLimits implements ApiObserver {
                         && session.requestedMillis <= grant.apparentMillis);
     }
 
-    /** A restored pool must await each BNG that has a lease to renew in the backup. */
+    /** A restored pool must await each BNG that has a lease to renew in the backup. Once it has called, it must still have one. */
     private boolean isForgottenAndNotAwaited(ApiSession session) {
-        PoolEntry pool = cluster.poolOf(session.address);
         return forgotten.contains(session)
-                && (hasEndedWait
-                        || backup.entrySet().stream()
-                                .noneMatch(entry -> entry.getValue() instanceof AllocationRow lease
-                                        && !lease.stage().isOffer()
-                                        && lease.expiresAtMillis() != 0
-                                        && lease.attachment().gateway().equals(session.bng.id)
-                                        && cluster.poolOf(entry.getKey()).equals(pool)));
+                && (hasEndedWait || !hasLeaseToRenew(backup, session) || noLongerAwaited.contains(session));
+    }
+
+    /** True if these rows have an expiring lease of the session's BNG in the session's pool. */
+    private boolean hasLeaseToRenew(Map<String, UnitRow> byAddress, ApiSession session) {
+        PoolEntry pool = cluster.poolOf(session.address);
+        return byAddress.entrySet().stream()
+                .anyMatch(entry -> entry.getValue() instanceof AllocationRow lease
+                        && !lease.stage().isOffer()
+                        && lease.expiresAtMillis() != 0
+                        && lease.attachment().gateway().equals(session.bng.id)
+                        && cluster.poolOf(entry.getKey()).equals(pool));
     }
 }
