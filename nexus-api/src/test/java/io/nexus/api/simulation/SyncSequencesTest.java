@@ -124,8 +124,10 @@ class SyncSequencesTest {
         assertThat(newcomer()).isNull();
     }
 
-    @Test
-    void releaseThroughAGroup_sparesTheNextLease_whoseGenerationIsEqualInAnotherSegment() {
+    /** A move raises the generation of a lease, but not that of the group's binding. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void releaseThroughAGroup_sparesTheNextLease_whoseGenerationIsEqualInAnotherSegment(boolean hasMoved) {
         String former = Stream.iterate(1, number -> number + 1)
                 .map(number -> Isp.source(
                         run,
@@ -139,10 +141,18 @@ class SyncSequencesTest {
                 .findFirst()
                 .orElseThrow();
         SimulatedNode node = cluster.nodes().get(0);
+        String first = hasMoved ? "b" : "a";
         cluster.await(node.catalogue.groups().create("group", List.of(former, pool), Idempotency.NONE, node.context()));
-        ApiReply ended = call(ApiRequest.allocate("ann", "group", "a", true));
+        ApiReply ended = call(ApiRequest.allocate("ann", "group", first, true));
+        if (hasMoved) {
+            ended = call(ApiRequest.allocate("ann", "group", "a", true));
+        }
         cluster.await(node.catalogue.groups().update("group", List.of(pool), -1, Idempotency.NONE, node.context()));
-        call(ApiRequest.allocate("ann", "group", "a", true));
+        ApiReply next = call(ApiRequest.allocate("ann", "group", first, true));
+        if (hasMoved) {
+            call(ApiRequest.allocate("ann", "group", "a", true));
+            release("b", next);
+        }
 
         call(ApiRequest.release(ended.allocation(), "group", "a", ended.token()));
 

@@ -99,11 +99,11 @@ record ReleaseSpec(
         Command step = isDecline ? new Command.Decline(pool.instance(), holder, prefix, expected, bng) : release;
         // A token of another segment, as from before a pool was split, tells nothing.
         boolean hasOtherToken = token != null && token.stream() != pool.segment();
-        // In a pool group, it may be that of a lease in another pool. An equal generation then does not identify the
-        // lease.
-        boolean hasBindingGeneration =
-                expected != generation || (hasOtherToken && generation != 0 && generation == defaultGeneration);
         boolean isChosenByGroup = !poolId.equals(pool.spec().id()) && prefix == null;
+        // In a pool group, it may be that of a lease in another pool. An equal generation then identifies no session.
+        // A move raises the generation of the lease but not that of its binding, so any generation may be equal.
+        boolean hasBindingGeneration = expected != generation
+                || (hasOtherToken && generation != 0 && (isChosenByGroup || generation == defaultGeneration));
         if (featureLevel >= FeatureLevel.LEVEL_5 && isChosenByGroup && token != null && !isDecline && !bng.isEmpty()) {
             return ClaimCommand.Call.throughGroup(release, hasBindingGeneration, hasOtherToken ? null : token);
         }
