@@ -216,7 +216,23 @@ final class DisasterLimits implements Limits {
         } else if (why != null) {
             return why;
         }
-        return seemsToBeRestoredSession(later.line(), later.login(), earlier) ? Exemption.RESTORED_SESSION_ID : null;
+        return seemsToBeRestoredSession(later.line(), later.login(), earlier)
+                        || hasIdOfRestoredSession(earlier, later.line())
+                ? Exemption.RESTORED_SESSION_ID
+                : null;
+    }
+
+    /** True if the forgotten session has the BNG, the address and the id of an earlier session of this line. */
+    private boolean hasIdOfRestoredSession(AddressUse forgotten, AccessLine line) {
+        String id = forgotten.login.sessionId();
+        return forgotten.forgottenMillis != 0
+                && !id.isEmpty()
+                && tables.all().stream()
+                        .anyMatch(use -> use.line.equals(line)
+                                && use.untilMillis <= forgotten.fromMillis
+                                && use.address.equals(forgotten.address)
+                                && use.login.bng().equals(forgotten.login.bng())
+                                && use.connection.hasHadSession(id));
     }
 
     /** True if the login has the id and the attributes of a session that had the address before its forgotten user. */
