@@ -13,7 +13,7 @@ import org.apache.ratis.util.AwaitForSignal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replicates a Raft log to one follower. It differs from the appender of Ratis 3.3.0 in eight ways.
+ * Replicates a Raft log to one follower. It differs from the appender of Ratis 3.3.0 in nine ways.
  *
  * <ul>
  *   <li>Its thread is woken only if there is something to send. Ratis wakes it five times for each entry, which is a
@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  *       {@code TruncatedFollowerLogIntegrationTest} covers this.
  *   <li>It resends an entry whose acknowledgement was lost; see {@link #resendIfUnacknowledged}.
  *       {@code LostAcknowledgementIntegrationTest} covers this.
+ *   <li>It survives a purge of the entry that it was about to send; see {@link #requestUnlessPurged}.
+ *       {@code PurgedEntryIntegrationTest} covers this.
  *   <li>Its heartbeat interval does not grow with the election timeout; see {@link #getHeartbeatWaitTimeMs}.
  *       {@code ElectionTimeoutIntegrationTest} covers this.
  *   <li>It sends nothing while the disk is stalled; see {@link ElectionGuard}.
@@ -161,8 +163,7 @@ public final class PromptAppender extends GrpcLogAppender {
             throws RaftLogIOException {
         boolean acknowledgedUncommitted =
                 getFollower().getMatchIndex() > getRaftLog().getLastCommittedIndex();
-        AppendEntriesRequestProto request =
-                guard.mustNotLead() ? null : super.newAppendEntriesRequest(callId, heartbeat);
+        AppendEntriesRequestProto request = guard.mustNotLead() ? null : requestUnlessPurged(callId, heartbeat);
         if (request == null) {
             return null;
         }
@@ -180,6 +181,23 @@ public final class PromptAppender extends GrpcLogAppender {
         long lastMatchedIndex = request.getPreviousLog().getIndex() + request.getEntriesCount();
         sentCommitIndex = Math.max(sentCommitIndex, Math.min(request.getLeaderCommit(), lastMatchedIndex));
         return acknowledgedUncommitted ? request.toBuilder().clearCommitInfos().build() : request;
+    }
+
+    /**
+     * Returns null if the next entry has been purged, so that the next round sends the snapshot. Ratis 3.3.0 checks for that
+     * beforehand, but a purge or a failed stream can come in between. The exception would end the appender, and a node that
+     * is still joining the Raft group would then not catch up under this leader.
+     */
+    private @Nullable AppendEntriesRequestProto requestUnlessPurged(long callId, boolean heartbeat)
+            throws RaftLogIOException {
+        try {
+            return super.newAppendEntriesRequest(callId, heartbeat);
+        } catch (RaftLogIOException e) {
+            if (getFollower().getNextIndex() < getRaftLog().getStartIndex()) {
+                return null;
+            }
+            throw e;
+        }
     }
 
     /**
