@@ -73,6 +73,11 @@ class Level4SegmentRules extends SegmentRules {
     }
 
     @Override
+    public boolean judgesPathsByExpectedInterval() {
+        return false;
+    }
+
+    @Override
     public LostMoveMatcher lostMoves() {
         return LOST_MOVES;
     }

@@ -112,6 +112,14 @@ public class SegmentRules {
         return true;
     }
 
+    /**
+     * A gap in the reports of a path is an outage unless it fits the interval that the pool expects of the BNG. The evidence
+     * against a session is measured in that interval, so a single longer gap could otherwise make up all of the evidence.
+     */
+    public boolean judgesPathsByExpectedInterval() {
+        return true;
+    }
+
     /** A lease and its history show the MAC address and circuit of the line that uses it, because lines may share a name. */
     public boolean followsDevice() {
         return true;

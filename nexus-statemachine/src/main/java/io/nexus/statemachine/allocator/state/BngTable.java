@@ -170,12 +170,15 @@ public final class BngTable {
     }
 
     /** Extends the BNG's heard period. Returns the identities whose silent sessions may have lapsed as a result. */
-    List<Bng> heard(Bng bng, Heartbeat heartbeat, @Nullable String path, long nowMillis) {
+    List<Bng> heard(Bng bng, Heartbeat heartbeat, @Nullable String path, SegmentRules rules, long nowMillis) {
         List<Bng> proven = new ArrayList<>();
         for (BngRow row : identitiesOf(bng)) {
             long atMillis = nowMillis - heartbeat.ageMillis();
-            BngRow next = withHeard(row, extended(row, heartbeat, atMillis))
-                    .withPaths(extendedPath(row, path, heartbeat, atMillis));
+            BngRow next = withHeard(row, extended(row, heartbeat, atMillis));
+            long intervalMillis = rules.judgesPathsByExpectedInterval()
+                    ? next.expectedMillis()
+                    : Math.max(row.expectedMillis(), heartbeat.intervalMillis());
+            next = next.withPaths(extendedPath(row, path, intervalMillis, atMillis));
             if (!next.equals(row)) {
                 put(next);
                 long heardMillis = next.heard().untilMillis() - next.heard().sinceMillis();
@@ -187,12 +190,11 @@ public final class BngTable {
         return proven;
     }
 
-    private static BngPaths extendedPath(BngRow row, @Nullable String name, Heartbeat heartbeat, long atMillis) {
+    private static BngPaths extendedPath(BngRow row, @Nullable String name, long interval, long atMillis) {
         BngPaths.Path path = name == null ? null : row.paths().find(SessionTiming.pathId(name));
         if (path == null || atMillis - path.untilMillis() < BngRow.PRECISION_MILLIS) {
             return row.paths();
         }
-        long interval = Math.max(row.expectedMillis(), heartbeat.intervalMillis());
         long since = ReportInterval.isWithin(atMillis - path.untilMillis(), interval) ? path.sinceMillis() : atMillis;
         return row.paths().with(new BngPaths.Path(path.name(), path.sessions(), since, atMillis));
     }

@@ -430,7 +430,7 @@ public final class ExpiryGuard {
     }
 
     public void heard(PoolState pool, Bng bng, Heartbeat heartbeat, @Nullable String path) {
-        for (Bng proven : bngs(pool).heard(bng, heartbeat, path, nowMillis)) {
+        for (Bng proven : bngs(pool).heard(bng, heartbeat, path, rules(), nowMillis)) {
             expiry.resume(pool.instance(), pool.bngs().unitsOf(proven));
         }
     }
