@@ -50,6 +50,23 @@ class GroupReleaseSequencesTest {
                 .isEqualTo(isProtected);
     }
 
+    /** The earlier lease has the generation that the running session's lease had before its move. */
+    @ParameterizedTest
+    @CsvSource({"4, true", "4, false", "5, true", "5, false"})
+    void releaseWithAnotherGeneration_leavesTheRunningSessionItsLease(int level, boolean isOneSegment) {
+        open(level, isOneSegment);
+        ApiReply earlier = call(ApiRequest.allocate("ann", GROUP, "a"));
+        String first = earlier.allocation().getPoolId();
+        setMembers(pools.stream().filter(pool -> !pool.equals(first)).toList());
+        call(ApiRequest.allocate("ann", GROUP, "b"));
+        ApiReply running = call(ApiRequest.allocate("ann", GROUP, "a"));
+
+        call(ApiRequest.release(earlier.allocation(), GROUP, "a", earlier.token()));
+
+        assertThat(call(ApiRequest.renew(running.allocation(), GROUP, "a")).refusal())
+                .isNull();
+    }
+
     @ParameterizedTest
     @CsvSource({"true, false", "true, true", "false, false", "false, true"})
     void ordinaryRelease_freesTheAddress(boolean isOneSegment, boolean renews) {

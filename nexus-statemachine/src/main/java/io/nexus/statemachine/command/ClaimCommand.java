@@ -20,8 +20,8 @@ public sealed interface ClaimCommand extends Command.Further {
      * @param hasBindingGeneration the step's generation comes from a pool group's binding and not from the caller, so it names
      *     the lease and no session
      * @param token the token that a release quotes; null for none, or for one of another segment
-     * @param needsOwnToken the step is a release with a token and without an address, for which a pool group has chosen the pool.
-     *     Only the token can then show that it means the lease in this pool. Needs feature level 5.
+     * @param needsOwnToken the step is a release or decline with a token and without an address, for which a pool group has
+     *     chosen the pool. Only the token can then show that it means the lease in this pool. Needs feature level 5.
      */
     record Call(
             Command step,
@@ -64,8 +64,8 @@ public sealed interface ClaimCommand extends Command.Further {
             this(step, hasBindingGeneration, token, Caller.PLAIN);
         }
 
-        /** Wraps a release that {@linkplain #needsOwnToken needs its own token}. */
-        public static Call throughGroup(Command.Release step, boolean hasBindingGeneration, @Nullable Token token) {
+        /** Wraps a release or decline that {@linkplain #needsOwnToken needs its own token}. */
+        public static Call throughGroup(Command step, boolean hasBindingGeneration, @Nullable Token token) {
             return new Call(step, hasBindingGeneration, token, new Caller(0, false, FeatureLevel.LEVEL_5), true);
         }
 

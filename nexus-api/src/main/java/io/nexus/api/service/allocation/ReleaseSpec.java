@@ -100,14 +100,12 @@ record ReleaseSpec(
         // A token of another segment, as from before a pool was split, tells nothing.
         boolean hasOtherToken = token != null && token.stream() != pool.segment();
         boolean isChosenByGroup = !poolId.equals(pool.spec().id()) && prefix == null;
-        // In a pool group, it may be that of a lease in another pool. An equal generation then identifies no session.
-        // A move raises the generation of the lease but not that of its binding, so any generation may be equal.
-        boolean hasBindingGeneration = expected != generation
-                || (hasOtherToken && generation != 0 && (isChosenByGroup || generation == defaultGeneration));
-        if (featureLevel >= FeatureLevel.LEVEL_5 && isChosenByGroup && token != null && !isDecline && !bng.isEmpty()) {
-            return ClaimCommand.Call.throughGroup(release, hasBindingGeneration, hasOtherToken ? null : token);
+        boolean hasBindingGeneration = expected != generation;
+        boolean needsOwnToken = isChosenByGroup && token != null && (!isDecline || hasOtherToken) && !bng.isEmpty();
+        if (featureLevel >= FeatureLevel.LEVEL_5 && needsOwnToken) {
+            return ClaimCommand.Call.throughGroup(step, hasBindingGeneration, hasOtherToken ? null : token);
         }
-        return featureLevel >= FeatureLevel.LEVEL_4 && (isDecline || !bng.isEmpty() || expected != generation)
+        return featureLevel >= FeatureLevel.LEVEL_4 && (isDecline || !bng.isEmpty() || hasBindingGeneration)
                 ? new ClaimCommand.Call(step, hasBindingGeneration, hasOtherToken ? null : token)
                 : step;
     }

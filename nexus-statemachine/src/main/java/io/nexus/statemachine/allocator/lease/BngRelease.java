@@ -139,12 +139,20 @@ record BngRelease(
         if (!fitsGeneration(claim, goesByOrder)) {
             return ReleaseRule.OTHER_GENERATION;
         }
-        boolean isIdentified = !goesByOrder && generation != 0 && !grant.isRepeat();
+        boolean isIdentified = !goesByOrder && statesOwnGeneration() && !grant.isRepeat();
         boolean isGrantNewer = token == null ? grant.atMillis() > sentMillis : grant.isAfter(token);
         if (isGrantNewer && !isIdentified) {
             return ReleaseRule.SENT_BEFORE_GRANT;
         }
         return claim.isSynchronized() ? judgeAtSyncingBng(grant) : judgeAtRenewingBng(claim, isIdentified);
+    }
+
+    /**
+     * A release whose token is of another segment may mean a lease in another pool of the group. A different generation still
+     * shows that it does not mean this lease, but an equal one shows nothing.
+     */
+    private boolean statesOwnGeneration() {
+        return generation != 0 && !(quotesOtherLease && token == null);
     }
 
     private boolean fitsGeneration(Claim claim, boolean acceptsEarlierOnes) {
@@ -171,7 +179,7 @@ record BngRelease(
         if (mayMeanOtherPool && token != null && !grant.isAt(token)) {
             return ReleaseRule.TOKEN_OF_OTHER_GRANT;
         }
-        return token == null && generation == 0 ? ReleaseRule.NAMES_NO_GRANT : ReleaseRule.PROVEN;
+        return token == null && !statesOwnGeneration() ? ReleaseRule.NAMES_NO_GRANT : ReleaseRule.PROVEN;
     }
 
     private ReleaseRule judgeAtRenewingBng(Claim claim, boolean isIdentified) {

@@ -54,7 +54,7 @@ public enum ReleaseRule {
      * pool of a group, where the same generation can occur.
      */
     TOKEN_OF_OTHER_GRANT(Effect.DOUBT),
-    /** The BNG synchronizes, and the release has neither a token nor a generation. */
+    /** The BNG synchronizes, and the release has neither a token nor a generation that belongs to this pool. */
     NAMES_NO_GRANT(Effect.DOUBT),
     /**
      * The BNG renews, and has first sent the release before a restore or recovery ended, so a lost grant may have
