@@ -186,7 +186,8 @@ public final class PromptAppender extends GrpcLogAppender {
     /**
      * Returns null if the next entry has been purged, so that the next round sends the snapshot. Ratis 3.3.0 checks for that
      * beforehand, but a purge or a failed stream can come in between. The exception would end the appender, and a node that
-     * is still joining the Raft group would then not catch up under this leader.
+     * is still joining the Raft group would then not catch up under this leader. This does not help if the purge falls between
+     * two entries of one request: Ratis then keeps the first one in a private buffer, and fails at the next request.
      */
     private @Nullable AppendEntriesRequestProto requestUnlessPurged(long callId, boolean heartbeat)
             throws RaftLogIOException {
