@@ -59,7 +59,7 @@ final class ApiLimits implements ApiObserver {
     /** The BNGs whose calls have changed a row since the lost writes. */
     private final Set<String> heardSinceLoss = new HashSet<>();
 
-    /** The forgotten sessions whose address was reused when their BNG had called, but had no lease left to renew in the pool. */
+    /** The forgotten sessions whose address was reused after their deadline, when their BNG had called but had no lease left in the pool. */
     private final Set<ApiSession> noLongerAwaited = new HashSet<>();
 
     private Map<String, UnitRow> backup = Map.of();
@@ -93,6 +93,7 @@ final class ApiLimits implements ApiObserver {
         if (!(before instanceof AllocationRow) || !before.holder().equals(row.holder())) {
             forgotten.stream()
                     .filter(session -> session.address.equals(address)
+                            && loop.now() >= session.deadlineMillis()
                             && heardSinceLoss.contains(session.bng.id)
                             && !hasLeaseToRenew(rows, session))
                     .forEach(noLongerAwaited::add);

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Pins two faults of a restored pool. Feature level 5 corrects the first, and the manual states the second as a limit. */
+/** Pins faults of a restored pool that feature level 5 corrects, and one that the manual states as a limit. */
 class RestoredPoolLimitsTest {
     private Run run;
     private SimulatedCluster cluster;
@@ -135,6 +135,26 @@ class RestoredPoolLimitsTest {
         assertThat(call(ApiRequest.allocate("bob", pool, "b")).refusal()).isEqualTo(Reason.POOL_EXHAUSTED);
     }
 
+    /** The BNG releases its only known lease just after the restore, and is then cut off with a session that the backup lacks. */
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevel.LEVEL_4, FeatureLevel.LEVEL_5})
+    void bngWithoutALeaseLeft_isAwaitedUntilItsLostLeasesHaveExpired(int level) {
+        start(level);
+        String pool = pool("10.0.0.0/29", 600);
+        ApiReply known = call(ApiRequest.allocate("eve", pool, "a"));
+        Map<Integer, SegmentImage> backup = backUp();
+        call(ApiRequest.allocate("ann", pool, "a"));
+        repairs.restore(backup);
+        call(ApiRequest.renew(known.allocation(), pool, "a"));
+        call(ApiRequest.release(known.allocation(), pool, "a", ""));
+
+        cluster.run(Duration.ofSeconds(560).toMillis());
+        assertThat(call(ApiRequest.allocate("bob", pool, "b")).refusal())
+                .isEqualTo(level == FeatureLevel.LEVEL_4 ? null : Reason.SEGMENT_RECOVERING);
+        cluster.run(Duration.ofSeconds(60).toMillis());
+        assertThat(call(ApiRequest.allocate("bob", pool, "b")).refusal()).isNull();
+    }
+
     /** Returns the grant of ann's second session. The release of her first one arrives after it. */
     private ApiReply redialAheadOfTheRelease(String pool) {
         ApiReply ended = call(ApiRequest.allocate("ann", pool, "a"));
@@ -188,9 +208,13 @@ class RestoredPoolLimitsTest {
         return Isp.source(run, cluster, PoolSettings.DEFAULT, "v4", List.of(cidr), 0, ttlSeconds);
     }
 
-    private void restore() {
+    private Map<Integer, SegmentImage> backUp() {
         int segment = cluster.pools().iterator().next().segment();
-        repairs.restore(Map.of(segment, cluster.image(segment)));
+        return Map.of(segment, cluster.image(segment));
+    }
+
+    private void restore() {
+        repairs.restore(backUp());
     }
 
     private ApiReply call(ApiRequest request) {

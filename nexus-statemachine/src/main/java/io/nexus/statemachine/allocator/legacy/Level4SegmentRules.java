@@ -78,6 +78,11 @@ class Level4SegmentRules extends SegmentRules {
     }
 
     @Override
+    public boolean outlastsLostLeases() {
+        return false;
+    }
+
+    @Override
     public LostMoveMatcher lostMoves() {
         return LOST_MOVES;
     }

@@ -503,6 +503,9 @@ public final class LearningHandler {
             } else { // its unknown sessions still need time to report
                 long from = each.isSilent(now) ? now : each.firstMillis();
                 until = Math.max(until, from + each.neededMillis());
+                if (each.bng().isOnApi() && transaction.rules().outlastsLostLeases()) {
+                    until = Math.max(until, ReportingPeriods.lostLeasesEndMillis(each, row.loss().endedMillis()));
+                }
             }
         }
         for (Bng bng : pool.bngs().all()) {

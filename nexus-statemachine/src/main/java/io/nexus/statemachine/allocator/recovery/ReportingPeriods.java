@@ -85,9 +85,14 @@ record ReportingPeriods(SegmentRules rules, long outageEndedMillis) {
      * standby renews without an id, and its lost leases are valid until then.
      */
     static BngProgress outlastingLostLeases(BngProgress period, long lossEndedMillis) {
-        long earliest = lossEndedMillis + 2 * period.intervalMillis() - period.neededMillis();
+        long earliest = lostLeasesEndMillis(period, lossEndedMillis) - period.neededMillis();
         long first = Math.max(period.firstMillis(), Math.min(earliest, period.lastMillis()));
         return new BngProgress(period.bng(), period.intervalMillis(), first, period.lastMillis());
+    }
+
+    /** Returns when the lost leases of a BNG on the API have expired. Its interval is half a lease time. */
+    static long lostLeasesEndMillis(BngProgress period, long lossEndedMillis) {
+        return lossEndedMillis + 2 * period.intervalMillis();
     }
 
     /** Returns the time up to which this BNG's reports or calls can have prolonged the wait. */

@@ -49,6 +49,11 @@ public class SegmentRules {
         return true;
     }
 
+    /** A learning pool that stops awaiting a BNG on the API still waits until that BNG's lost leases have expired. */
+    public boolean outlastsLostLeases() {
+        return true;
+    }
+
     /** While a pool learns, a BNG's new session waits even if its request names an address. */
     public boolean delaysNamedAddresses() {
         return true;
