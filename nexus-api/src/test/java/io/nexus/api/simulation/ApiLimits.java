@@ -260,19 +260,7 @@ final class ApiLimits implements ApiObserver {
         boolean seemsHeard = forgotten.contains(session)
                 && renewedByStandbyMillis.getOrDefault(session.bng.id, 0L) > lostMillis
                 && loop.now() >= session.deadlineMillis();
-        return isOverdue || seemsHeard || mistaken.contains(session) || isTakenForSynchronized(session)
-                ? Exemption.UNNAMED_STANDBY
-                : null;
-    }
-
-    /** True if Nexus has answered a forgotten session's renewal without an id with the lease of a BNG that synchronizes. */
-    private boolean isTakenForSynchronized(ApiSession session) {
-        return withLostGrant.contains(session)
-                && !session.bng.profile.namesItself()
-                && !session.bng.synchronizes()
-                && topology.bngs.stream()
-                        .anyMatch(bng -> bng.synchronizes()
-                                && bng.id.equals(session.allocation().getGatewayId()));
+        return isOverdue || seemsHeard || mistaken.contains(session) ? Exemption.UNNAMED_STANDBY : null;
     }
 
     /** Returns the grants of the session's address to others since its last renewal. */

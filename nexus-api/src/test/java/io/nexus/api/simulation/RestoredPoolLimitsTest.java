@@ -155,6 +155,30 @@ class RestoredPoolLimitsTest {
         assertThat(call(ApiRequest.allocate("bob", pool, "b")).refusal()).isNull();
     }
 
+    /** The restored lease of BNG a, which synchronizes, reaches the generation that ann's lost move to BNG b has. */
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevel.LEVEL_4, FeatureLevel.LEVEL_5})
+    void renewalWithoutAnId_isNotTakenForThatOfABngThatSynchronizes(int level) {
+        start(level);
+        String pool = pool("10.0.0.0/30", 600);
+        Map<Integer, SegmentImage> backup = backUp();
+        ApiReply running = call(ApiRequest.allocate("ann", pool, "b"));
+        repairs.restore(backup);
+        repairs.endLearning();
+        assertThat(call(ApiRequest.allocate("ann", pool, "a", true)).allocation().getGeneration())
+                .isEqualTo(running.allocation().getGeneration());
+
+        ApiReply renewed = call(ApiRequest.renew(running.allocation(), pool, ""));
+
+        if (level == FeatureLevel.LEVEL_4) {
+            assertThat(renewed.allocation().getGatewayId()).isEqualTo("a");
+        } else {
+            assertThat(renewed.refusal()).isEqualTo(Reason.NO_SUCH_ALLOCATION);
+            assertThat(call(ApiRequest.reclaim(running.allocation(), "")).allocation().getGatewayId())
+                    .isEqualTo("b");
+        }
+    }
+
     /** Returns the grant of ann's second session. The release of her first one arrives after it. */
     private ApiReply redialAheadOfTheRelease(String pool) {
         ApiReply ended = call(ApiRequest.allocate("ann", pool, "a"));

@@ -197,7 +197,8 @@ public record ClaimGrants(BatchTransaction transaction, RenewHandler renewHandle
         // The renewal of a session confirms no unused offer, neither a standby's own nor another BNG's.
         boolean namesSession = generation != 0 && claims.has(claim -> claim.mayContinue() && claim.mayKnow(generation));
         boolean isOffer = lease.row().stage().isOffer();
-        if (namesSession && isOffer && at.gateway().isEmpty()) { // the reclaim that follows names the session's BNG
+        if (at.gateway().isEmpty() && ((namesSession && isOffer) || (generation != 0 && mayHideLostMove(lease, claims)))) {
+            // The reclaim that follows names the session's BNG.
             return Rejections.noAllocation(lease.pool(), lease.row().holder(), null);
         }
         Claim latest = at.gateway().isEmpty()
@@ -213,6 +214,13 @@ public record ClaimGrants(BatchTransaction transaction, RenewHandler renewHandle
                 ? null
                 : refusal(lease, latest);
         return refused != null ? refused : extend(lease, claims, terms, at);
+    }
+
+    /** True if the lease is that of a BNG which never renews, and may have reached the generation of a session that moved in lost writes. */
+    private boolean mayHideLostMove(UnitState lease, Claims claims) {
+        return transaction.rules().makesUnnamedRenewalsReclaim()
+                && lease.pool().lostWrites().isAvoiding()
+                && claims.has(claim -> claim.mayContinue() && claim.isSynchronized());
     }
 
     /** Extends the lease for its newest session, which a BNG that names itself takes over. */

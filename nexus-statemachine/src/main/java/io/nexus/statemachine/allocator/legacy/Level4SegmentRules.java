@@ -83,6 +83,11 @@ class Level4SegmentRules extends SegmentRules {
     }
 
     @Override
+    public boolean makesUnnamedRenewalsReclaim() {
+        return false;
+    }
+
+    @Override
     public LostMoveMatcher lostMoves() {
         return LOST_MOVES;
     }

@@ -54,6 +54,11 @@ public class SegmentRules {
         return true;
     }
 
+    /** After lost writes, a renewal without a gateway id does not count as that of a BNG that synchronizes, because such a BNG never renews. */
+    public boolean makesUnnamedRenewalsReclaim() {
+        return true;
+    }
+
     /** While a pool learns, a BNG's new session waits even if its request names an address. */
     public boolean delaysNamedAddresses() {
         return true;
