@@ -1,6 +1,5 @@
 package io.nexus.api.simulation;
 
-import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.AllocationRow;
@@ -178,20 +177,7 @@ final class ApiLimits implements ApiObserver {
             doubledBy.put(earlier, later);
             return reuse;
         }
-        return isForgottenAndNotAwaited(earlier) || isOnRestoredPermanentAddress(earlier, later.subscriber)
-                ? Exemption.FORGOTTEN_ADDRESS
-                : ofStandby(earlier);
-    }
-
-    /** True if lost writes gave a RADIUS session an address that the backup shows as the permanent one of this subscriber. */
-    private boolean isOnRestoredPermanentAddress(ApiSession session, ApiSubscriber holder) {
-        return isRadius(session)
-                && withLostGrant.contains(session)
-                && backup.get(session.address) instanceof AllocationRow restored
-                && restored.type() == AllocType.PERMANENT
-                && restored.holder().subscriber().equals(holder.name)
-                && rows.get(session.address) instanceof AllocationRow lease
-                && lease.commandId() == restored.commandId();
+        return isForgottenAndNotAwaited(earlier) ? Exemption.FORGOTTEN_ADDRESS : ofStandby(earlier);
     }
 
     @Nullable

@@ -2,6 +2,7 @@ package io.nexus.api.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexus.api.error.Problems;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Reason;
@@ -9,11 +10,15 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -179,6 +184,29 @@ class RestoredPoolLimitsTest {
         }
     }
 
+    /** Ann's BNG has released her permanent address in the lost writes, and bob has got it over RADIUS. */
+    @ParameterizedTest
+    @CsvSource({"4, false", "4, true", "5, false", "5, true"})
+    void restoredPermanentAddress_isWithheldWhileAnotherLineReportsIt(int level, boolean returnsOverRadius) {
+        start(level);
+        String pool = pool("10.0.0.0/30", 0);
+        String ann = "ann@" + Isp.REALM;
+        String bob = "bob@" + Isp.REALM;
+        Supplier<Reason> refusalOfAnn = () -> returnsOverRadius
+                ? radius(ann, Map.of())
+                : call(ApiRequest.allocate(ann, pool, "a")).refusal();
+        cluster.await(RadiusEndpoint.putIsp(cluster.nodes().get(0), run.isp(), List.of(pool)));
+        call(ApiRequest.allocate(ann, pool, "a"));
+        restore();
+        cluster.run(60_000);
+        radius(bob, report("Interim-Update"));
+        repairs.endLearning();
+
+        assertThat(refusalOfAnn.get()).isEqualTo(level == FeatureLevel.LEVEL_4 ? null : Reason.ADDRESS_TAKEN);
+        radius(bob, report("Stop"));
+        assertThat(refusalOfAnn.get()).isNull();
+    }
+
     /** Returns the grant of ann's second session. The release of her first one arrives after it. */
     private ApiReply redialAheadOfTheRelease(String pool) {
         ApiReply ended = call(ApiRequest.allocate("ann", pool, "a"));
@@ -218,14 +246,16 @@ class RestoredPoolLimitsTest {
         return Map.of("Acct-Status-Type", List.of(status), Answer.IPV4, List.of("10.0.0.2"));
     }
 
-    /** Sends a packet of the user's only RADIUS session. Without further attributes, that is its login. */
-    private void radius(String user, Map<String, List<String>> further) {
+    /** Sends a packet of the user's only RADIUS session. Without further attributes, that is its login. Returns the refusal, or null. */
+    private @Nullable Reason radius(String user, Map<String, List<String>> further) {
         Map<String, List<String>> packet = new HashMap<>(further);
         packet.put("User-Name", List.of(user));
         packet.put("NAS-Identifier", List.of("radius"));
         packet.put("Acct-Session-Id", List.of(user));
-        cluster.await(new RadiusEndpoint(run.loop(), cluster.nodes().get(0), run.isp(), "0", false)
-                .overHttp(packet, further.isEmpty(), run.loop().now()));
+        return cluster.await(new RadiusEndpoint(run.loop(), cluster.nodes().get(0), run.isp(), "0", false)
+                .overHttp(packet, further.isEmpty(), run.loop().now())
+                .handle((reply, thrown) -> Optional.ofNullable(thrown).map(cause -> Problems.of(cause).reason())))
+                .orElse(null);
     }
 
     private String pool(String cidr, int ttlSeconds) {

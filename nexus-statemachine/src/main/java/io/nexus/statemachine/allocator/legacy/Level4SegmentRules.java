@@ -88,6 +88,11 @@ class Level4SegmentRules extends SegmentRules {
     }
 
     @Override
+    public boolean withholdsReportedPermanentAddresses() {
+        return false;
+    }
+
+    @Override
     public LostMoveMatcher lostMoves() {
         return LOST_MOVES;
     }

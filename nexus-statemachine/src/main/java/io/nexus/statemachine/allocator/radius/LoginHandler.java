@@ -21,6 +21,7 @@ import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.CommandScope;
 import io.nexus.statemachine.allocator.state.PoolState;
 import io.nexus.statemachine.allocator.state.Rejections;
+import io.nexus.statemachine.allocator.state.RestoredPermanentLeases;
 import io.nexus.statemachine.allocator.state.SubscriberSearch;
 import io.nexus.statemachine.allocator.state.UnitState;
 import io.nexus.statemachine.command.Command;
@@ -151,13 +152,17 @@ public final class LoginHandler {
             List<UnitState> rows, Identity holder, LoginRules.Decision decision, LoginRules rules) {
         LoginRules.Compared reason = decision.reason();
         for (UnitState unit : rows) {
-            if (unit.isAllocated()
-                    && unit.row().holder().equals(holder)
-                    && learning.distrusts(unit, rules)
+            if (!unit.isAllocated() || !unit.row().holder().equals(holder)) {
+                continue;
+            }
+            boolean isDistrusted = learning.distrusts(unit, rules);
+            if ((isDistrusted || RestoredPermanentLeases.isUsedByOtherLine(transaction, unit))
                     && (reason == null
                             || !rules.reauthenticatesAfterLostWrites(
                                     reason.lease().row(), reason.rule()))) {
-                return Rejections.learning(unit.pool());
+                return isDistrusted
+                        ? Rejections.learning(unit.pool())
+                        : Rejections.reportedByOtherLine(unit.pool(), unit.unit());
             }
         }
         return null;

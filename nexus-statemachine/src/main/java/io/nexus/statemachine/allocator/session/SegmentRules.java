@@ -59,6 +59,11 @@ public class SegmentRules {
         return true;
     }
 
+    /** After lost writes, a new session does not get a restored permanent address while another line reports that address. */
+    public boolean withholdsReportedPermanentAddresses() {
+        return true;
+    }
+
     /** While a pool learns, a BNG's new session waits even if its request names an address. */
     public boolean delaysNamedAddresses() {
         return true;

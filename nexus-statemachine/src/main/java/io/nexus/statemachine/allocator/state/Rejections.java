@@ -198,6 +198,13 @@ public final class Rejections {
                 pool.plan().prefix(unit));
     }
 
+    public static Rejected reportedByOtherLine(PoolState pool, long unit) {
+        return Rejected.because(
+                Reason.ADDRESS_TAKEN,
+                "%s is this subscriber's permanent address, but the RADIUS session of another line is using it. Disconnect that session.",
+                pool.plan().prefix(unit));
+    }
+
     public static Rejected inWidePrefix(PoolState pool, long unit) {
         return Rejected.because(
                 Reason.ADDRESS_TAKEN,
