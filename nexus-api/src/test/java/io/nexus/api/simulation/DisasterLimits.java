@@ -222,7 +222,10 @@ final class DisasterLimits implements Limits {
                 : null;
     }
 
-    /** True if the forgotten session has the BNG, the address and the id of an earlier session of this line. */
+    /**
+     * True if the forgotten session has the BNG, the address and the id of an earlier session of this line. Different MAC addresses
+     * must expose that, unless the id also relates several sessions, because the links of a bundle come over different lines.
+     */
     private boolean hasIdOfRestoredSession(AddressUse forgotten, AccessLine line) {
         String id = forgotten.login.sessionId();
         return forgotten.forgottenMillis != 0
@@ -232,7 +235,10 @@ final class DisasterLimits implements Limits {
                                 && use.untilMillis <= forgotten.fromMillis
                                 && use.address.equals(forgotten.address)
                                 && use.login.bng().equals(forgotten.login.bng())
-                                && use.connection.hasHadSession(id));
+                                && use.connection.hasHadSession(id)
+                                && (use.login.bng().profile.sessions() != BngProfile.Sessions.SINGLE
+                                        || !VisibleLine.differ(
+                                                use.login.visible().mac(), forgotten.login.visible().mac())));
     }
 
     /** True if the login has the id and the attributes of a session that had the address before its forgotten user. */

@@ -90,7 +90,7 @@ record VisibleLine(
         return !a.isEmpty() && a.equals(b);
     }
 
-    private static boolean differ(String a, String b) {
+    static boolean differ(String a, String b) {
         return !a.isEmpty() && !b.isEmpty() && !a.equals(b);
     }
 }
