@@ -238,7 +238,8 @@ final class DisasterLimits implements Limits {
                                 && use.connection.hasHadSession(id)
                                 && (use.login.bng().profile.sessions() != BngProfile.Sessions.SINGLE
                                         || !VisibleLine.differ(
-                                                use.login.visible().mac(), forgotten.login.visible().mac())));
+                                                use.login.visible().mac(),
+                                                forgotten.login.visible().mac())));
     }
 
     /** True if the login has the id and the attributes of a session that had the address before its forgotten user. */

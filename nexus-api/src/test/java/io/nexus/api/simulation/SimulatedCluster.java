@@ -14,6 +14,7 @@ import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.ExpiryLimits;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.rows.AwaitedTablesRow;
@@ -88,6 +89,9 @@ final class SimulatedCluster implements AutoCloseable {
         leaders.steps(step -> nodes.forEach(node -> node.replicate(step)));
         Command bootstrap = new Command.FoundCluster(LocalCluster.plan().withFeatureLevel(featureLevel));
         await(leaders.submit(0, 1, bootstrap, LocalCluster.deadlineNanos()));
+        if (featureLevel >= FeatureLevel.LEVEL_5) {
+            suspendExpiry(false); // the leaders' limits raise a segment to level 5, which ordinary RADIUS commands do not
+        }
         expireLeases();
         if (run.model().isExtended()) {
             tick();
