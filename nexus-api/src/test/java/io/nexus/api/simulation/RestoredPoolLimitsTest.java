@@ -170,7 +170,9 @@ class RestoredPoolLimitsTest {
         ApiReply running = call(ApiRequest.allocate("ann", pool, "b"));
         repairs.restore(backup);
         repairs.endLearning();
-        assertThat(call(ApiRequest.allocate("ann", pool, "a", true)).allocation().getGeneration())
+        assertThat(call(ApiRequest.allocate("ann", pool, "a", true))
+                        .allocation()
+                        .getGeneration())
                 .isEqualTo(running.allocation().getGeneration());
 
         ApiReply renewed = call(ApiRequest.renew(running.allocation(), pool, ""));
@@ -179,24 +181,46 @@ class RestoredPoolLimitsTest {
             assertThat(renewed.allocation().getGatewayId()).isEqualTo("a");
         } else {
             assertThat(renewed.refusal()).isEqualTo(Reason.NO_SUCH_ALLOCATION);
-            assertThat(call(ApiRequest.reclaim(running.allocation(), "")).allocation().getGatewayId())
+            assertThat(call(ApiRequest.reclaim(running.allocation(), ""))
+                            .allocation()
+                            .getGatewayId())
                     .isEqualTo("b");
         }
     }
 
-    /** Ann's BNG has released her permanent address in the lost writes, and bob has got it over RADIUS. */
+    /** The Java client renews without an id to learn which BNG has a lease, and ends the session if that fails. */
+    @Test
+    void renewalWithoutAnId_succeedsAfterATakeoverFromABngThatSynchronizes() {
+        start(FeatureLevel.LEVEL_5);
+        String pool = pool("10.0.0.0/30", 600);
+        ApiReply first = call(ApiRequest.allocate("ann", pool, "a", true));
+        restore();
+        ApiReply onStandby = call(ApiRequest.renew(first.allocation(), pool, "b"));
+
+        assertThat(call(ApiRequest.renew(onStandby.allocation(), pool, ""))
+                        .allocation()
+                        .getGatewayId())
+                .isEqualTo("b");
+    }
+
+    /** A BNG has released ann's permanent address in the lost writes, and bob has got it over RADIUS. */
     @ParameterizedTest
-    @CsvSource({"4, false", "4, true", "5, false", "5, true"})
-    void restoredPermanentAddress_isWithheldWhileAnotherLineReportsIt(int level, boolean returnsOverRadius) {
+    @CsvSource({"4, Allocate", "4, login", "5, Allocate", "5, Offer", "5, Confirm", "5, login"})
+    void restoredPermanentAddress_isWithheldWhileAnotherLineReportsIt(int level, String request) {
         start(level);
         String pool = pool("10.0.0.0/30", 0);
         String ann = "ann@" + Isp.REALM;
         String bob = "bob@" + Isp.REALM;
-        Supplier<Reason> refusalOfAnn = () -> returnsOverRadius
-                ? radius(ann, Map.of())
-                : call(ApiRequest.allocate(ann, pool, "a")).refusal();
         cluster.await(RadiusEndpoint.putIsp(cluster.nodes().get(0), run.isp(), List.of(pool)));
-        call(ApiRequest.allocate(ann, pool, "a"));
+        ApiReply released = call(ApiRequest.allocate(ann, pool, "a"));
+        Supplier<Reason> refusalOfAnn = () -> switch (request) {
+            case "Allocate" -> call(ApiRequest.allocate(ann, pool, "a")).refusal();
+            case "Offer" -> call(ApiRequest.offer(ann, pool, "a")).refusal();
+            case "Confirm" ->
+                call(ApiRequest.confirm(released.allocation(), pool, "a", false))
+                        .refusal();
+            default -> radius(ann, Map.of());
+        };
         restore();
         cluster.run(60_000);
         radius(bob, report("Interim-Update"));
@@ -253,8 +277,9 @@ class RestoredPoolLimitsTest {
         packet.put("NAS-Identifier", List.of("radius"));
         packet.put("Acct-Session-Id", List.of(user));
         return cluster.await(new RadiusEndpoint(run.loop(), cluster.nodes().get(0), run.isp(), "0", false)
-                .overHttp(packet, further.isEmpty(), run.loop().now())
-                .handle((reply, thrown) -> Optional.ofNullable(thrown).map(cause -> Problems.of(cause).reason())))
+                        .overHttp(packet, further.isEmpty(), run.loop().now())
+                        .handle((reply, thrown) -> Optional.ofNullable(thrown)
+                                .map(cause -> Problems.of(cause).reason())))
                 .orElse(null);
     }
 

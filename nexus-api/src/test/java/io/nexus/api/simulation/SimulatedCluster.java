@@ -90,7 +90,8 @@ final class SimulatedCluster implements AutoCloseable {
         Command bootstrap = new Command.FoundCluster(LocalCluster.plan().withFeatureLevel(featureLevel));
         await(leaders.submit(0, 1, bootstrap, LocalCluster.deadlineNanos()));
         if (featureLevel >= FeatureLevel.LEVEL_5) {
-            suspendExpiry(false); // the leaders' limits raise a segment to level 5, which ordinary RADIUS commands do not
+            suspendExpiry(
+                    false); // the leaders' limits raise a segment to level 5, which ordinary RADIUS commands do not
         }
         expireLeases();
         if (run.model().isExtended()) {

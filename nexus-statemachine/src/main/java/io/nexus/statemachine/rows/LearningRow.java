@@ -47,7 +47,19 @@ public record LearningRow(Loss loss, Phase phase, long untilMillis, List<BngProg
      * @param beganMillis the time up to which the rows are right
      */
     public record Loss(
-            long id, int incarnation, long seq, long endedMillis, long waitMillis, int earlier, long beganMillis) {}
+            long id, int incarnation, long seq, long endedMillis, long waitMillis, int earlier, long beganMillis) {
+        /** Returns this loss with a wait that lasts at least until the given time. */
+        public Loss waitingUntil(long millis) {
+            return new Loss(
+                    id,
+                    incarnation,
+                    seq,
+                    endedMillis,
+                    Math.max(waitMillis, millis - endedMillis),
+                    earlier,
+                    beganMillis);
+        }
+    }
 
     /**
      * The period in which a BNG's Interim-Updates have arrived since the loss. The pool needs 1.5 intervals of them.

@@ -5,6 +5,7 @@ import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Reclaim;
 import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolEntry;
 
@@ -26,6 +27,23 @@ record ClaimRejections(CommandScript script) {
         script.accept(new Command.ReleaseGateway(POOL, "bng-2"));
         script.accept(allocate(Identity.of("bob"), ""));
         script.reject(new Reclaim(allocate(ANN, "bng-2"), 0, script.nowMillis() / 1_000));
+        if (HighestLevels.CLUSTER >= FeatureLevel.LEVEL_5) {
+            redialOnARestoredPermanentAddress();
+        }
+    }
+
+    private void redialOnARestoredPermanentAddress() {
+        ScenarioPool pool = new ScenarioPool(script, POOL + 1, ScenarioPool.spec("10.0.0.48/29", 0));
+        pool.setLimits(ScenarioPool.SILENCE_SECONDS, 0);
+        ApiSession holder = pool.renewingSession().allocate();
+        pool.loseWrites();
+        RadiusSession other = pool.radiusSession().ofOtherUser();
+        other.bng = RadiusSession.BNG_2;
+        other.set(LineComponent.MAC, 2);
+        other.update();
+        pool.endLearning();
+        script.reject(new Command.Allocate(
+                pool.instance(), holder.holder, new byte[0], null, null, 0, new Attachment(holder.gateway, "")));
     }
 
     private static Command.Allocate allocate(Identity holder, String bng) {

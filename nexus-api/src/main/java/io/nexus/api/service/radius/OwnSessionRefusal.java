@@ -26,6 +26,9 @@ final class OwnSessionRefusal {
             return problem;
         }
         AllocationRow lease = Objects.requireNonNull(unit.lineLease());
+        if (lease.type() == AllocType.PERMANENT && lease.usage().foreignUseUntilMillis() != 0) {
+            return problem; // another line uses the address, so deleting the allocation would be the wrong remedy
+        }
         AccountingSession session = lease.usage().latestUser();
         AddressConflict.Party holder = AddressConflict.Party.holder("", lease.attachment(), session);
         String message = unit.prefix() + " is leased to this user's earlier session"

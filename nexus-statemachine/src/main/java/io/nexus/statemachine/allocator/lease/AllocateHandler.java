@@ -9,7 +9,6 @@ import io.nexus.statemachine.allocator.state.CommandDeduplicator;
 import io.nexus.statemachine.allocator.state.LeaseClaims;
 import io.nexus.statemachine.allocator.state.PoolState;
 import io.nexus.statemachine.allocator.state.Rejections;
-import io.nexus.statemachine.allocator.state.RestoredPermanentLeases;
 import io.nexus.statemachine.allocator.state.UnitState;
 import io.nexus.statemachine.command.Command.Allocate;
 import io.nexus.statemachine.command.Command.Offer;
@@ -237,9 +236,7 @@ public final class AllocateHandler {
         }
         AddressSelector.Selected selected = (AddressSelector.Selected) selection;
         if (unitState != null && unitState.isAllocated()) {
-            return makesClaim && RestoredPermanentLeases.isUsedByOtherLine(transaction, unitState)
-                    ? Rejections.reportedByOtherLine(pool, unitState.unit())
-                    : extendExisting(commandId, unitState, request);
+            return extendExisting(commandId, unitState, request);
         }
         UnitRow last = transaction.unit(pool, selected.unit()).currentRow();
         Rejected overtaken =

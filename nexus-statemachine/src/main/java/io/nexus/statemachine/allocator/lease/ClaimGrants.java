@@ -8,6 +8,7 @@ import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.LeaseClaims;
 import io.nexus.statemachine.allocator.state.PoolState;
 import io.nexus.statemachine.allocator.state.Rejections;
+import io.nexus.statemachine.allocator.state.RestoredPermanentLeases;
 import io.nexus.statemachine.allocator.state.UnitState;
 import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Outcome;
@@ -38,8 +39,12 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public record ClaimGrants(BatchTransaction transaction, RenewHandler renewHandler) {
-    /** Offers the holder's lease. An active lease does not change. */
-    void offer(UnitState lease, RequestedLease terms, Attachment at, long mac) {
+    /** Offers the holder's lease. An active lease does not change. Returns the rejection, or null. */
+    @Nullable
+    Rejected offer(UnitState lease, RequestedLease terms, Attachment at, long mac) {
+        if (RestoredPermanentLeases.isUsedByOtherLine(transaction, lease)) {
+            return Rejections.reportedByOtherLine(lease.pool(), lease.unit());
+        }
         Claims claims = claims().of(lease);
         boolean isOffer = lease.row().stage().isOffer();
         Claim earlier = claims.newest(claim -> claim.isAt(at.gateway())
@@ -59,11 +64,15 @@ public record ClaimGrants(BatchTransaction transaction, RenewHandler renewHandle
                     0, isOffer ? lease.row().expiresAtMillis() : terms.deadlineMillis(transaction.clockMillis()));
         }
         claims().write(lease, claims.without(claim -> claim.equals(earlier)).plus(next));
+        return null;
     }
 
     /** Grants the lease to a new session, unless the request was sent before another BNG's. Returns the rejection, or null. */
     @Nullable
     Rejected allocate(UnitState lease, RequestedLease terms, Attachment at, long mac) {
+        if (RestoredPermanentLeases.isUsedByOtherLine(transaction, lease)) {
+            return Rejections.reportedByOtherLine(lease.pool(), lease.unit());
+        }
         Rejected overtaken = overtaken(lease.pool(), lease.row(), at);
         if (overtaken == null) {
             begin(lease, terms, at, mac, transaction.clockMillis());
@@ -197,7 +206,8 @@ public record ClaimGrants(BatchTransaction transaction, RenewHandler renewHandle
         // The renewal of a session confirms no unused offer, neither a standby's own nor another BNG's.
         boolean namesSession = generation != 0 && claims.has(claim -> claim.mayContinue() && claim.mayKnow(generation));
         boolean isOffer = lease.row().stage().isOffer();
-        if (at.gateway().isEmpty() && ((namesSession && isOffer) || (generation != 0 && mayHideLostMove(lease, claims)))) {
+        if (at.gateway().isEmpty()
+                && ((namesSession && isOffer) || (generation != 0 && mayHideLostMove(lease, claims)))) {
             // The reclaim that follows names the session's BNG.
             return Rejections.noAllocation(lease.pool(), lease.row().holder(), null);
         }
@@ -219,8 +229,11 @@ public record ClaimGrants(BatchTransaction transaction, RenewHandler renewHandle
     /** True if the lease is that of a BNG which never renews, and may have reached the generation of a session that moved in lost writes. */
     private boolean mayHideLostMove(UnitState lease, Claims claims) {
         return transaction.rules().makesUnnamedRenewalsReclaim()
+                && transaction.call().sender() == null // the retry of a renewal with an id has no attachment either
                 && lease.pool().lostWrites().isAvoiding()
-                && claims.has(claim -> claim.mayContinue() && claim.isSynchronized());
+                && claims.has(claim -> claim.mayContinue()
+                        && claim.isSynchronized()
+                        && claim.isAt(lease.row().attachment().gateway()));
     }
 
     /** Extends the lease for its newest session, which a BNG that names itself takes over. */

@@ -167,10 +167,9 @@ public final class RenewHandler {
     @Nullable
     Rejected repeat(UnitState lease, RequestedLease terms, boolean isOffer, Attachment at, byte[] mac) {
         if (transaction.call().heardFrom(lease.pool(), at.gateway())) {
-            if (!isOffer) {
-                return grants().allocate(lease, terms, at, Claim.macOf(mac));
-            }
-            grants().offer(lease, terms, at, Claim.macOf(mac));
+            return isOffer
+                    ? grants().offer(lease, terms, at, Claim.macOf(mac))
+                    : grants().allocate(lease, terms, at, Claim.macOf(mac));
         } else if (!isOffer && lease.row().stage().isOffer() && concernsClaims(lease, at)) {
             return grants().confirm(lease, terms, at);
         } else if (!isOffer) {

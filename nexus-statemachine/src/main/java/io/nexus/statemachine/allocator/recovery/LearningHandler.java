@@ -483,6 +483,7 @@ public final class LearningHandler {
     private void listBngs(PoolState pool) {
         LearningRow row = pool.lostWrites().row();
         Map<Bng, BngProgress> bngs = new TreeMap<>();
+        Loss loss = row.loss();
         long until = row.untilMillis();
         for (BngProgress each : row.bngs()) {
             // A BNG whose restored sessions have all moved may be cut off with others that the pool has lost.
@@ -504,7 +505,9 @@ public final class LearningHandler {
                 long from = each.isSilent(now) ? now : each.firstMillis();
                 until = Math.max(until, from + each.neededMillis());
                 if (each.bng().isOnApi() && transaction.rules().outlastsLostLeases()) {
-                    until = Math.max(until, ReportingPeriods.lostLeasesEndMillis(each, row.loss().endedMillis()));
+                    // Unlike the rest of the wait, this part must not shrink when another BNG's interval is measured.
+                    loss = loss.waitingUntil(ReportingPeriods.lostLeasesEndMillis(each, loss.endedMillis()));
+                    until = Math.max(until, loss.endedMillis() + loss.waitMillis());
                 }
             }
         }
@@ -526,7 +529,7 @@ public final class LearningHandler {
                 }
             }
         }
-        learn(pool, until, List.copyOf(bngs.values()));
+        set(pool, new LearningRow(loss, Phase.LEARNING, until, List.copyOf(bngs.values())));
     }
 
     private void learn(PoolState pool, long untilMillis, List<BngProgress> bngs) {

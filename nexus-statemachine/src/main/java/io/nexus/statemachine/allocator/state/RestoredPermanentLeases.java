@@ -14,7 +14,7 @@ import io.nexus.statemachine.rows.AllocationRow;
 public final class RestoredPermanentLeases {
     private RestoredPermanentLeases() {}
 
-    /** True if the lease is permanent, its holder has not used it since the loss, and a session of another line reports its address. */
+    /** True if the lease is permanent, its holder has not used it since the loss, and a session of another line has reported its address since. */
     public static boolean isUsedByOtherLine(BatchTransaction transaction, UnitState lease) {
         AllocationRow row = lease.row();
         return row.type() == AllocType.PERMANENT
@@ -23,6 +23,8 @@ public final class RestoredPermanentLeases {
                 && any(
                         row.usage().sessions(),
                         session -> session.reportsFromOtherLine()
+                                && session.seenAtMillis()
+                                        >= lease.pool().lostWrites().endedMillis()
                                 && transaction.guard().liveness(lease.pool()).isLive(session));
     }
 }
