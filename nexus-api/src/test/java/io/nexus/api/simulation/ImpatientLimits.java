@@ -1,5 +1,6 @@
 package io.nexus.api.simulation;
 
+import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.UnitRow;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -95,11 +96,21 @@ final class ImpatientLimits implements Limits {
         return ended == null && mayBeUnlisted.contains(connection) ? Exemption.MISSED_START : ended;
     }
 
-    /** A session cannot get back an address that another login has had to take. One that Nexus has taken for ended looks like another line's if it has a new remote id. */
+    /**
+     * A session cannot get back an address that another login has had to take. One that Nexus has taken for ended looks like another
+     * line's if it has a new remote id, and the one-line policy refuses it if another line of its user name has logged in.
+     */
     @Override
     public @Nullable Exemption ofReauthentication(Connection connection, Login login, Answer answer) {
         Exemption taken = whyUnprotected(connection);
-        return taken == null && connection.changedAttributes().containsKey(Bng.REMOTE_ID)
+        boolean hasLostItsPlace = answer.refusal() == Reason.SUBSCRIBER_LIMIT
+                && run.isp().rejectsSecondLine()
+                && seen.tables().usesOf(connection).anyMatch(use -> use.whyLeaseEnded != null)
+                && seen.tables().all().stream()
+                        .anyMatch(other -> !other.line.equals(connection.line())
+                                && other.line.user().equals(connection.line().user()));
+        return taken == null
+                        && (hasLostItsPlace || connection.changedAttributes().containsKey(Bng.REMOTE_ID))
                 ? whyItSeemsEnded(connection, login.sentMillis() - run.faults().lagMillisMax())
                 : taken;
     }
