@@ -35,6 +35,9 @@ final class AddressUse {
     /** When a Stop that was no proof ended the lease in use; 0 if none has. */
     long probableEndMillis;
 
+    /** When the lease last ended for the reason {@link #whyLeaseEnded}. */
+    long leaseEndedMillis;
+
     /** Why the address has lost its lease while in use; null if it has not. */
     @Nullable
     Exemption whyLeaseEnded;

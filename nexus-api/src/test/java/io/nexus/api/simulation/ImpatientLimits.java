@@ -105,14 +105,20 @@ final class ImpatientLimits implements Limits {
         Exemption taken = whyUnprotected(connection);
         boolean hasLostItsPlace = answer.refusal() == Reason.SUBSCRIBER_LIMIT
                 && run.isp().rejectsSecondLine()
-                && seen.tables().usesOf(connection).anyMatch(use -> use.whyLeaseEnded != null)
-                && seen.tables().all().stream()
-                        .anyMatch(other -> !other.line.equals(connection.line())
-                                && other.line.user().equals(connection.line().user()));
+                && seen.tables().usesOf(connection).anyMatch(this::isReplacedByNamesake);
         return taken == null
                         && (hasLostItsPlace || connection.changedAttributes().containsKey(Bng.REMOTE_ID))
                 ? whyItSeemsEnded(connection, login.sentMillis() - run.faults().lagMillisMax())
                 : taken;
+    }
+
+    /** True if the lease has ended in use, and another line of the user name has been online since. */
+    private boolean isReplacedByNamesake(AddressUse use) {
+        return use.whyLeaseEnded != null
+                && seen.tables().all().stream()
+                        .anyMatch(other -> !other.line.equals(use.line)
+                                && other.line.user().equals(use.line.user())
+                                && other.untilMillis >= use.leaseEndedMillis);
     }
 
     private @Nullable Exemption whyItMayLoseItsLease(AddressUse use) {

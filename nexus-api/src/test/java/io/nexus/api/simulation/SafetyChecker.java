@@ -115,6 +115,7 @@ final class SafetyChecker implements Observer {
                 .report(use.line + " uses " + use.address);
         if (excuse != Exemption.LEASE_PASSED_ON) {
             use.whyLeaseEnded = excuse;
+            use.leaseEndedMillis = run.loop().now();
             if (leases.latest(use.address).hasProbableEnd) {
                 use.probableEndMillis = run.loop().now();
             }
