@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Pins faults of a restored pool that feature level 5 corrects, and one that the manual states as a limit. */
 class RestoredPoolLimitsTest {
     private Run run;
+    private Outages outages;
     private SimulatedCluster cluster;
     private Repairs repairs;
     private int requests;
@@ -37,7 +38,8 @@ class RestoredPoolLimitsTest {
                 PoolSize.SMALL,
                 random -> new Model(true, false, true, Set.of(), false, false),
                 random -> Faults.NONE));
-        cluster = new SimulatedCluster(run, new Outages(run));
+        outages = new Outages(run);
+        cluster = new SimulatedCluster(run, outages);
         repairs = new Repairs(run, cluster);
     }
 
@@ -158,6 +160,22 @@ class RestoredPoolLimitsTest {
                 .isEqualTo(level == FeatureLevel.LEVEL_4 ? null : Reason.SEGMENT_RECOVERING);
         cluster.run(Duration.ofSeconds(60).toMillis());
         assertThat(call(ApiRequest.allocate("bob", pool, "b")).refusal()).isNull();
+    }
+
+    @Test
+    void outage_prolongsTheWaitForTheLostLeasesOfSuchABng() {
+        start(FeatureLevel.LEVEL_5);
+        String pool = pool("10.0.0.0/29", 600);
+        ApiReply known = call(ApiRequest.allocate("eve", pool, "a"));
+        restore();
+        call(ApiRequest.renew(known.allocation(), pool, "a"));
+        call(ApiRequest.release(known.allocation(), pool, "a", ""));
+        cluster.run(30_000);
+
+        outages.failOver(cluster.pool(pool).segment(), 580_000);
+        cluster.run(590_000);
+
+        assertThat(call(ApiRequest.allocate("bob", pool, "b")).refusal()).isEqualTo(Reason.SEGMENT_RECOVERING);
     }
 
     /** The restored lease of BNG a, which synchronizes, reaches the generation that ann's lost move to BNG b has. */

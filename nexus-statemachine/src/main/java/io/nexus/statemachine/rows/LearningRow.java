@@ -26,6 +26,9 @@ public record LearningRow(Loss loss, Phase phase, long untilMillis, List<BngProg
 
     private static final int VERSION = 1;
 
+    /** Also stores {@link Loss#leasesEndMillis}. Needs feature level 5. */
+    private static final int VERSION_WITH_LEASES_END = 2;
+
     /** The phases, in the order in which a pool passes them. The order is part of the durable format. */
     public enum Phase {
         /** Nothing shows that RADIUS uses the pool, so it serves the API. A RADIUS packet begins LEARNING. */
@@ -45,19 +48,34 @@ public record LearningRow(Loss loss, Phase phase, long untilMillis, List<BngProg
      * @param waitMillis how long all callers wait after that
      * @param earlier the number of earlier losses whose choices the pool was still avoiding
      * @param beganMillis the time up to which the rows are right
+     * @param leasesEndMillis when the lost leases of the BNGs that the pool no longer awaits have expired; 0 if there is no such BNG,
+     *     and below feature level 5
      */
     public record Loss(
-            long id, int incarnation, long seq, long endedMillis, long waitMillis, int earlier, long beganMillis) {
-        /** Returns this loss with a wait that lasts at least until the given time. */
-        public Loss waitingUntil(long millis) {
+            long id,
+            int incarnation,
+            long seq,
+            long endedMillis,
+            long waitMillis,
+            int earlier,
+            long beganMillis,
+            long leasesEndMillis) {
+        public Loss(
+                long id, int incarnation, long seq, long endedMillis, long waitMillis, int earlier, long beganMillis) {
+            this(id, incarnation, seq, endedMillis, waitMillis, earlier, beganMillis, 0);
+        }
+
+        /** Returns this loss with lost leases that last at least until the given time. */
+        public Loss withLeasesUntil(long millis) {
             return new Loss(
                     id,
                     incarnation,
                     seq,
                     endedMillis,
-                    Math.max(waitMillis, millis - endedMillis),
+                    waitMillis,
                     earlier,
-                    beganMillis);
+                    beganMillis,
+                    Math.max(leasesEndMillis, millis));
         }
     }
 
@@ -137,11 +155,14 @@ public record LearningRow(Loss loss, Phase phase, long untilMillis, List<BngProg
 
     public byte[] encode() {
         ByteWriter out = new ByteWriter()
-                .u8(VERSION)
+                .u8(loss.leasesEndMillis == 0 ? VERSION : VERSION_WITH_LEASES_END)
                 .u64(loss.id)
                 .vint31(loss.incarnation)
                 .vint(loss.seq);
         out.vint(loss.endedMillis).vint(loss.waitMillis).vint31(loss.earlier).vint(loss.beganMillis);
+        if (loss.leasesEndMillis != 0) {
+            out.vint(loss.leasesEndMillis);
+        }
         out.vint(phase.ordinal()).vint(untilMillis).vint(bngs.size());
         for (BngProgress each : bngs) {
             LeaseUsageCodec.writeBng(out, each.bng);
@@ -154,10 +175,16 @@ public record LearningRow(Loss loss, Phase phase, long untilMillis, List<BngProg
     public static LearningRow decode(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = in.u8();
-        if (version != VERSION) {
+        if (version != VERSION && version != VERSION_WITH_LEASES_END) {
             throw in.malformed("learning row has unknown version " + version);
         }
         Loss loss = new Loss(in.u64(), in.vint31(), in.vint(), in.vint(), in.vint(), in.vint31(), in.vint());
+        if (version == VERSION_WITH_LEASES_END) {
+            loss = loss.withLeasesUntil(in.vint());
+            if (loss.leasesEndMillis == 0) {
+                throw in.malformed("learning row of version 2 has no end of the lost leases");
+            }
+        }
         Phase phase = Phase.values()[in.vint(Phase.values().length - 1)];
         long untilMillis = in.vint();
         List<BngProgress> bngs = new ArrayList<>();

@@ -178,7 +178,7 @@ public final class LearningHandler {
         long until = row.untilMillis() + (wasInterrupted ? now - previousMillis : 0);
         // The wait for unknown BNGs assumed the same interval. It shrinks too, but lasts for one more at least.
         long excess = SessionLiveness.evidenceMillis(longestInterval(row.bngs()) - longestInterval(bngs));
-        long earliest = Math.max(earliestEnd(row), now + longestInterval(bngs));
+        long earliest = Math.max(Math.max(earliestEnd(row), row.loss().leasesEndMillis()), now + longestInterval(bngs));
         learn(pool, Math.min(until, Math.max(earliest, until - excess)), bngs);
     }
 
@@ -505,9 +505,8 @@ public final class LearningHandler {
                 long from = each.isSilent(now) ? now : each.firstMillis();
                 until = Math.max(until, from + each.neededMillis());
                 if (each.bng().isOnApi() && transaction.rules().outlastsLostLeases()) {
-                    // Unlike the rest of the wait, this part must not shrink when another BNG's interval is measured.
-                    loss = loss.waitingUntil(ReportingPeriods.lostLeasesEndMillis(each, loss.endedMillis()));
-                    until = Math.max(until, loss.endedMillis() + loss.waitMillis());
+                    loss = loss.withLeasesUntil(ReportingPeriods.lostLeasesEndMillis(each, loss.endedMillis()));
+                    until = Math.max(until, loss.leasesEndMillis());
                 }
             }
         }
