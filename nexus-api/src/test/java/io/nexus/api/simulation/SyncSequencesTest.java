@@ -159,6 +159,27 @@ class SyncSequencesTest {
         assertThat(newcomer()).isEqualTo(Reason.POOL_EXHAUSTED);
     }
 
+    /** In the lost writes, ann has moved from b, which renews, to a and back. Her session at a has stayed behind. */
+    @Test
+    void tableAfterARestore_doesNotDisplaceASessionThatHasReclaimedALaterGrant() {
+        call(ApiRequest.allocate("ann", pool, "b"));
+        Map<Integer, SegmentImage> backup = backUp();
+        cluster.run(10_000);
+        ApiReply stale = allocate("a");
+        cluster.run(10_000);
+        ApiReply running = call(ApiRequest.allocate("ann", pool, "b"));
+        cluster.run(10_000);
+        repairs.restore(backup);
+        ApiReply reclaimed = call(ApiRequest.reclaim(running.allocation(), "b"));
+
+        table("a", stale);
+
+        assertThat(call(ApiRequest.renew(reclaimed.allocation(), pool, "b")).refusal())
+                .isNull();
+        repairs.endLearning();
+        assertThat(table("a", stale)).extracting(SessionEnd::getReason).containsExactly("MOVED");
+    }
+
     @Test
     void standbyThatHadAnEarlierSession_keepsTheOneThatItTakesOver() {
         table("a", allocate("a"));

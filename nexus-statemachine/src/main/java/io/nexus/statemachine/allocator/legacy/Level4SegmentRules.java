@@ -93,6 +93,11 @@ class Level4SegmentRules extends SegmentRules {
     }
 
     @Override
+    public boolean ordersListedSessionsByTime() {
+        return false;
+    }
+
+    @Override
     public LostMoveMatcher lostMoves() {
         return LOST_MOVES;
     }

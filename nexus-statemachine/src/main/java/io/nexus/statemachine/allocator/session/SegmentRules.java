@@ -64,6 +64,11 @@ public class SegmentRules {
         return true;
     }
 
+    /** After lost writes, a listed session does not take the lease from one that was renewed after the listed one's grant. */
+    public boolean ordersListedSessionsByTime() {
+        return true;
+    }
+
     /** While a pool learns, a BNG's new session waits even if its request names an address. */
     public boolean delaysNamedAddresses() {
         return true;

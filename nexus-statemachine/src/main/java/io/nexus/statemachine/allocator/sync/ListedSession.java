@@ -21,6 +21,7 @@ import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.HistoryRow;
 import io.nexus.statemachine.rows.UnitRow;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -169,7 +170,17 @@ final class ListedSession {
     }
 
     private boolean mayBeNewer(Claim.Grant grant) {
-        return grant.generation() >= listed.generation() || lost.isGrantedSinceLoss(grant);
+        return grant.generation() >= listed.generation()
+                || lost.isGrantedSinceLoss(grant)
+                || isLaterInLostWrites(grant);
+    }
+
+    /** A reclaim dates its claim by the session's last renewal, but leaves it the generation of the restored lease, which may be lower. */
+    private boolean isLaterInLostWrites(Claim.Grant grant) {
+        return transaction.rules().ordersListedSessionsByTime()
+                && listed.renewedAtSeconds() != 0
+                && lost.precedesRepair(grant.atMillis())
+                && TimeUnit.MILLISECONDS.toSeconds(grant.atMillis()) > listed.renewedAtSeconds();
     }
 
     /**
