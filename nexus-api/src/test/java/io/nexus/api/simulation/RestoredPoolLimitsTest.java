@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.error.Problems;
 import io.nexus.crdt.Token;
+import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Reason;
 import java.time.Duration;
@@ -174,6 +175,24 @@ class RestoredPoolLimitsTest {
 
         outages.failOver(cluster.pool(pool).segment(), 580_000);
         cluster.run(590_000);
+
+        assertThat(call(ApiRequest.allocate("bob", pool, "b")).refusal()).isEqualTo(Reason.SEGMENT_RECOVERING);
+    }
+
+    @Test
+    void restartOfTheLearning_keepsTheWaitForTheLostLeasesOfSuchABng() {
+        start(FeatureLevel.LEVEL_5);
+        String pool = pool("10.0.0.0/29", 600);
+        ApiReply known = call(ApiRequest.allocate("eve", pool, "a"));
+        restore();
+        call(ApiRequest.renew(known.allocation(), pool, "a"));
+        call(ApiRequest.release(known.allocation(), pool, "a", ""));
+        cluster.run(70_000);
+
+        cluster.commit(
+                cluster.pool(pool).segment(),
+                new LearningCommand.Begin(cluster.pool(pool).instance(), 4711, 10_000, 0, 0));
+        cluster.run(400_000);
 
         assertThat(call(ApiRequest.allocate("bob", pool, "b")).refusal()).isEqualTo(Reason.SEGMENT_RECOVERING);
     }

@@ -119,11 +119,24 @@ public final class LearningHandler {
     }
 
     private void begin(PoolState pool, long id, long waitMillis, int earlier, long beganMillis) {
-        Loss loss = new Loss(id, transaction.incarnation(), transaction.seq(), now, waitMillis, earlier, beganMillis);
+        // A BNG that the pool has stopped awaiting is not listed again, so the wait for its lost leases has to carry
+        // over.
+        long leasesEndMillis =
+                pool.lostWrites().isLearning() ? pool.lostWrites().row().loss().leasesEndMillis() : 0;
+        Loss loss = new Loss(
+                id,
+                transaction.incarnation(),
+                transaction.seq(),
+                now,
+                waitMillis,
+                earlier,
+                beganMillis,
+                leasesEndMillis);
         state.poolsWithLosses.add(pool.instance());
         // A backup of feature level 0 has no sessions, so any of its leases may be one of RADIUS.
         long watchMillis = pool.allocated() + pool.holds().count() > 0 ? DAY_MILLIS : HOUR_MILLIS;
         boolean waits = waitMillis > 0
+                || leasesEndMillis > now
                 || !pool.bngs().all().isEmpty()
                 || isShared(pool)
                 || pool.optedIn().slowest() != null;
@@ -132,7 +145,7 @@ public final class LearningHandler {
                 new LearningRow(
                         loss,
                         waits ? Phase.LEARNING : Phase.WATCHING,
-                        now + (waits ? waitMillis : watchMillis),
+                        Math.max(now + (waits ? waitMillis : watchMillis), leasesEndMillis),
                         List.of()));
         if (waits && state.recovery.rejectionForPool(pool.instance()) == null) {
             listBngs(pool);

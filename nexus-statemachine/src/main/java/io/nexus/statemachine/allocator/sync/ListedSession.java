@@ -165,22 +165,27 @@ final class ListedSession {
         if (claims.all().isEmpty()) {
             return lost.isUnverified(target.currentRow());
         }
-        return !claims.has(
-                claim -> claim.otherHolder() == null && claim.state() != State.OFFERED && mayBeNewer(claim.grant()));
+        return !claims.has(claim -> claim.otherHolder() == null
+                && claim.state() != State.OFFERED
+                && (mayBeNewer(claim.grant()) || isLaterInLostWrites(claim)));
     }
 
     private boolean mayBeNewer(Claim.Grant grant) {
-        return grant.generation() >= listed.generation()
-                || lost.isGrantedSinceLoss(grant)
-                || isLaterInLostWrites(grant);
+        return grant.generation() >= listed.generation() || lost.isGrantedSinceLoss(grant);
     }
 
-    /** A reclaim dates its claim by the session's last renewal, but leaves it the generation of the restored lease, which may be lower. */
-    private boolean isLaterInLostWrites(Claim.Grant grant) {
+    /**
+     * A reclaim dates its claim by the session's last renewal, but leaves it the generation of the restored lease, which may be lower.
+     * The date says nothing if a table has added the claim, or if a stale session may have renewed between two losses.
+     */
+    private boolean isLaterInLostWrites(Claim claim) {
+        long grantedMillis = claim.grant().atMillis();
         return transaction.rules().ordersListedSessionsByTime()
+                && !claim.isSynchronized()
+                && lost.row().loss().earlier() == 0
                 && listed.renewedAtSeconds() != 0
-                && lost.precedesRepair(grant.atMillis())
-                && TimeUnit.MILLISECONDS.toSeconds(grant.atMillis()) > listed.renewedAtSeconds();
+                && lost.precedesRepair(grantedMillis)
+                && TimeUnit.MILLISECONDS.toSeconds(grantedMillis) > listed.renewedAtSeconds();
     }
 
     /**
