@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexus.api.service.Idempotency;
+import io.nexus.api.service.Requests;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.SessionEnd;
 import io.nexus.api.v1.SyncGatewayResponse;
@@ -178,6 +179,29 @@ class SyncSequencesTest {
                 .isNull();
         repairs.endLearning();
         assertThat(table("a", stale)).extracting(SessionEnd::getReason).containsExactly("MOVED");
+    }
+
+    /** The failed BNG's tables have ended the lease, and the exclusion prevents a new one. */
+    @Test
+    void standbyThatHadAnEarlierSession_keepsTheOneThatItTakesOver_onAnExcludedAddress() {
+        String wide = Isp.source(run, cluster, PoolSettings.DEFAULT, "wide", List.of("10.0.1.0/29"), 0, 600);
+        table("a", call(ApiRequest.allocate("ann", wide, "a", true)));
+        ApiReply running = call(ApiRequest.allocate("ann", wide, "b", true));
+        table("b", running);
+        Requests.NewPool excluding =
+                new Requests.NewPool(wide, "", 0, "", List.of(running.address()), List.of(), "", 0, Map.of());
+        SimulatedNode node = cluster.nodes().get(0);
+        cluster.await(node.pools.update(
+                new Requests.PoolChange(excluding, Set.of("exclusions")), Idempotency.NONE, node.context()));
+        table("b");
+        table("b");
+
+        processes.put("a", "after takeover");
+        cluster.run(40_000);
+
+        assertThat(table("a", running)).isEmpty();
+        assertThat(table("a", running)).isEmpty();
+        assertThat(sync("a", null).getEndList()).isEmpty();
     }
 
     @Test

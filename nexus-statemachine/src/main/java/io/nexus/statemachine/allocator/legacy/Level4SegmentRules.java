@@ -98,6 +98,11 @@ class Level4SegmentRules extends SegmentRules {
     }
 
     @Override
+    public boolean replacesClaimsOnExcludedAddresses() {
+        return false;
+    }
+
+    @Override
     public LostMoveMatcher lostMoves() {
         return LOST_MOVES;
     }

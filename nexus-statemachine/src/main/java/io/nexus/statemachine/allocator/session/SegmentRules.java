@@ -69,6 +69,11 @@ public class SegmentRules {
         return true;
     }
 
+    /** A listed session on an excluded address replaces the claim of an earlier session that had to end, so that it does not get that order. */
+    public boolean replacesClaimsOnExcludedAddresses() {
+        return true;
+    }
+
     /** While a pool learns, a BNG's new session waits even if its request names an address. */
     public boolean delaysNamedAddresses() {
         return true;

@@ -43,7 +43,10 @@ public enum TableRule {
     EARLIER_SESSION,
     /** The subscriber's lease passes to this BNG, for example because it is a standby that lists the lease's generation. */
     TAKES_LEASE,
-    /** The pool cannot give this address to anybody, so nothing changes. */
+    /**
+     * The pool cannot give this address to anybody, so the session gets no lease. If the BNG has the claim of an earlier
+     * session that had to end, the listed session replaces it.
+     */
     EXCLUDED_ADDRESS,
     /**
      * After lost writes, the subscriber's own RADIUS session has the lease as if it were a second line. It has

@@ -65,7 +65,12 @@ final class ListedSessionWriter {
             rule = session.judgeNewLease(other);
         }
         switch (rule) {
-            case ANSWER_WITHOUT_CLAIM, GRANTED_AFTER_TOKEN, RELEASED_AFTER_TOKEN, EXCLUDED_ADDRESS -> {}
+            case ANSWER_WITHOUT_CLAIM, GRANTED_AFTER_TOKEN, RELEASED_AFTER_TOKEN -> {}
+            case EXCLUDED_ADDRESS -> {
+                if (isOrderedToEnd(session.own) && transaction.rules().replacesClaimsOnExcludedAddresses()) {
+                    protect(claim(State.CONTESTED));
+                }
+            }
             case CHANGED_WITH_CLAIM -> {
                 if (own().isUnlisted()) { // only two denials in a row free an address
                     protect(own().inQuestion());
@@ -85,6 +90,11 @@ final class ListedSessionWriter {
 
     private Claim own() {
         return Objects.requireNonNull(session.own);
+    }
+
+    /** An order names only the address and the subscriber, so the BNG would apply that of an earlier session to the listed one. */
+    private static boolean isOrderedToEnd(@Nullable Claim claim) {
+        return claim != null && claim.hasToEnd() && !claim.isUnlisted();
     }
 
     /** If the claim was granted for another session, the release of that one must not free the listed one's address. */
