@@ -165,12 +165,7 @@ class RestoredPoolLimitsTest {
 
     @Test
     void outage_prolongsTheWaitForTheLostLeasesOfSuchABng() {
-        start(FeatureLevel.LEVEL_5);
-        String pool = pool("10.0.0.0/29", 600);
-        ApiReply known = call(ApiRequest.allocate("eve", pool, "a"));
-        restore();
-        call(ApiRequest.renew(known.allocation(), pool, "a"));
-        call(ApiRequest.release(known.allocation(), pool, "a", ""));
+        String pool = restoredPoolWhoseBngHasNoLeaseLeft();
         cluster.run(30_000);
 
         outages.failOver(cluster.pool(pool).segment(), 580_000);
@@ -181,12 +176,7 @@ class RestoredPoolLimitsTest {
 
     @Test
     void restartOfTheLearning_keepsTheWaitForTheLostLeasesOfSuchABng() {
-        start(FeatureLevel.LEVEL_5);
-        String pool = pool("10.0.0.0/29", 600);
-        ApiReply known = call(ApiRequest.allocate("eve", pool, "a"));
-        restore();
-        call(ApiRequest.renew(known.allocation(), pool, "a"));
-        call(ApiRequest.release(known.allocation(), pool, "a", ""));
+        String pool = restoredPoolWhoseBngHasNoLeaseLeft();
         cluster.run(70_000);
 
         cluster.commit(
@@ -195,6 +185,28 @@ class RestoredPoolLimitsTest {
         cluster.run(400_000);
 
         assertThat(call(ApiRequest.allocate("bob", pool, "b")).refusal()).isEqualTo(Reason.SEGMENT_RECOVERING);
+    }
+
+    @Test
+    void firstRadiusLogin_prolongsTheWaitForTheLostLeasesOfSuchABng() {
+        String pool = restoredPoolWhoseBngHasNoLeaseLeft();
+        cluster.await(RadiusEndpoint.putIsp(cluster.nodes().get(0), run.isp(), List.of(pool)));
+        cluster.run(580_000);
+
+        radius("ann@" + Isp.REALM, Map.of());
+        cluster.run(100_000);
+
+        assertThat(call(ApiRequest.allocate("bob", pool, "b")).refusal()).isEqualTo(Reason.SEGMENT_RECOVERING);
+    }
+
+    private String restoredPoolWhoseBngHasNoLeaseLeft() {
+        start(FeatureLevel.LEVEL_5);
+        String pool = pool("10.0.0.0/29", 600);
+        ApiReply known = call(ApiRequest.allocate("eve", pool, "a"));
+        restore();
+        call(ApiRequest.renew(known.allocation(), pool, "a"));
+        call(ApiRequest.release(known.allocation(), pool, "a", ""));
+        return pool;
     }
 
     /** The restored lease of BNG a, which synchronizes, reaches the generation that ann's lost move to BNG b has. */

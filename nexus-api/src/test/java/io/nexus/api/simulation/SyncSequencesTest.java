@@ -161,8 +161,9 @@ class SyncSequencesTest {
     }
 
     /** In the lost writes, ann has moved from b, which renews, to a and back. Her session at a has stayed behind. */
-    @Test
-    void tableAfterARestore_doesNotDisplaceASessionThatHasReclaimedALaterGrant() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void tableAfterARestore_doesNotDisplaceASessionThatHasReclaimedALaterGrant(boolean beginsToSynchronize) {
         call(ApiRequest.allocate("ann", pool, "b"));
         Map<Integer, SegmentImage> backup = backUp();
         cluster.run(10_000);
@@ -172,6 +173,9 @@ class SyncSequencesTest {
         cluster.run(10_000);
         repairs.restore(backup);
         ApiReply reclaimed = call(ApiRequest.reclaim(running.allocation(), "b"));
+        if (beginsToSynchronize) {
+            table("b", reclaimed);
+        }
 
         table("a", stale);
 

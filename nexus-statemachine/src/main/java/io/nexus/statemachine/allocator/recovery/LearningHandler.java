@@ -387,14 +387,15 @@ public final class LearningHandler {
             return;
         }
         LearningRow row = pool.lostWrites().row();
+        long fixedEndMillis = Math.max(earliestEnd(row), row.loss().leasesEndMillis());
         boolean isFirst = row.phase() == Phase.WATCHING
-                || (row.phase() == Phase.LEARNING && hasNoOwnBng(pool) && row.untilMillis() == earliestEnd(row));
+                || (row.phase() == Phase.LEARNING && hasNoOwnBng(pool) && row.untilMillis() == fixedEndMillis);
         long interval = Math.min(
                 intervalForLease(leaseSeconds),
                 Math.max(intervalForLease(leaseSecondsMin), transaction.rules().assumedIntervalMillisMax()));
         long heardAtMillis = now + SessionLiveness.evidenceMillis(interval);
         if (isFirst) {
-            learn(pool, Math.max(earliestEnd(row) + 1, heardAtMillis), awaited(row));
+            learn(pool, Math.max(fixedEndMillis + 1, heardAtMillis), awaited(row));
         }
         if (transaction.rules().learnsOnlyFromReports()) {
             noteNewcomer(pool, bng, heardAtMillis);

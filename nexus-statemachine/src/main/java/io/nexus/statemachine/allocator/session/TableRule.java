@@ -45,7 +45,7 @@ public enum TableRule {
     TAKES_LEASE,
     /**
      * The pool cannot give this address to anybody, so the session gets no lease. If the BNG has the claim of an earlier
-     * session that had to end, the listed session replaces it.
+     * session that had to end, the listed session replaces it, unless somebody else uses the address.
      */
     EXCLUDED_ADDRESS,
     /**

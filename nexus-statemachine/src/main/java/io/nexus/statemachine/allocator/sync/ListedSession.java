@@ -180,8 +180,11 @@ final class ListedSession {
      */
     private boolean isLaterInLostWrites(Claim claim) {
         long grantedMillis = claim.grant().atMillis();
+        boolean mayBeFromTable = claim.isSynchronized()
+                && claim.grant().isRepeat()
+                && !claim.grant().hasLogPosition();
         return transaction.rules().ordersListedSessionsByTime()
-                && !claim.isSynchronized()
+                && !mayBeFromTable
                 && lost.row().loss().earlier() == 0
                 && listed.renewedAtSeconds() != 0
                 && lost.precedesRepair(grantedMillis)
@@ -261,7 +264,7 @@ final class ListedSession {
     }
 
     /** True if somebody else uses the address, or may. Nobody uses an offer. */
-    private boolean isTaken() {
+    boolean isTaken() {
         if (target.isAllocated()) {
             return !isOutdated(target) && !target.isOnlyOffered();
         }

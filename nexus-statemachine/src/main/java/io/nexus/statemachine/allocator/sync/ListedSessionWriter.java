@@ -67,7 +67,9 @@ final class ListedSessionWriter {
         switch (rule) {
             case ANSWER_WITHOUT_CLAIM, GRANTED_AFTER_TOKEN, RELEASED_AFTER_TOKEN -> {}
             case EXCLUDED_ADDRESS -> {
-                if (isOrderedToEnd(session.own) && transaction.rules().replacesClaimsOnExcludedAddresses()) {
+                if (isOrderedToEnd(session.own)
+                        && !session.isTaken()
+                        && transaction.rules().replacesClaimsOnExcludedAddresses()) {
                     protect(claim(State.CONTESTED));
                 }
             }
