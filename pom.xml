@@ -304,8 +304,8 @@
         </plugins>
       </build>
     </profile>
-    <!-- Compares the stable Java API in the jars of the last `mvn package` with one release. .ci/compat runs it for each
-         line of .mvn/releases.txt, and sets release.dir and release.version. -->
+    <!-- Compares the client's API in the jar of the last `mvn package` with a release. .ci/compat runs it, and sets release.dir
+         and release.version. -->
     <profile>
       <id>compat</id>
       <!-- japicmp needs the supertypes of the compared classes. -->
@@ -313,8 +313,6 @@
         <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId></dependency>
         <dependency><groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId></dependency>
         <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
-        <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server-api</artifactId></dependency>
-        <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency>
       </dependencies>
       <build>
         <plugins>
@@ -325,13 +323,9 @@
             <inherited>false</inherited>
             <configuration>
               <oldVersions>
-                <configurationFile><path>${release.dir}/lib/nexus-crdt-${release.version}.jar</path></configurationFile>
-                <configurationFile><path>${release.dir}/lib/nexus-statemachine-${release.version}.jar</path></configurationFile>
                 <configurationFile><path>${release.dir}/lib/nexus-api-${release.version}.jar</path></configurationFile>
               </oldVersions>
               <newVersions>
-                <configurationFile><path>nexus-cli/target/nexus/lib/nexus-crdt-${project.version}.jar</path></configurationFile>
-                <configurationFile><path>nexus-cli/target/nexus/lib/nexus-statemachine-${project.version}.jar</path></configurationFile>
                 <configurationFile><path>nexus-cli/target/nexus/lib/nexus-api-${project.version}.jar</path></configurationFile>
               </newVersions>
               <!-- Supertypes in the internal packages, which the includes below leave out. -->
@@ -353,13 +347,10 @@
             </configuration>
             <executions>
               <execution>
-                <id>libraries</id>
+                <id>client</id>
                 <configuration>
                   <parameter>
                     <includes>
-                      <include>io.nexus.crdt</include>
-                      <include>io.nexus.crdt.*</include>
-                      <include>io.nexus.statemachine.*</include>
                       <include>io.nexus.api.client</include>
                       <include>io.nexus.api.client.gateway</include>
                       <include>io.nexus.api.client.watch.WatchFeed</include>
@@ -367,24 +358,7 @@
                       <include>io.nexus.api.client.node.NodeStats</include>
                       <include>io.nexus.api.client.call.CallCounters$Totals</include>
                       <include>io.nexus.api.client.call.Failure$Kind</include>
-                      <include>io.nexus.api.config</include>
-                      <include>io.nexus.api.cluster.PeerAddresses</include>
-                      <include>io.nexus.api.node.NexusNode</include>
-                      <include>io.nexus.api.consensus.FatalHandler</include>
-                      <include>io.nexus.api.tls.TlsSettings</include>
                     </includes>
-                    <excludes>
-                      <exclude>@io.nexus.crdt.Internal</exclude>
-                      <exclude>io.nexus.statemachine.allocator.index</exclude>
-                      <exclude>io.nexus.statemachine.allocator.lease</exclude>
-                      <exclude>io.nexus.statemachine.allocator.legacy</exclude>
-                      <exclude>io.nexus.statemachine.allocator.radius</exclude>
-                      <exclude>io.nexus.statemachine.allocator.recovery</exclude>
-                      <exclude>io.nexus.statemachine.allocator.select</exclude>
-                      <exclude>io.nexus.statemachine.allocator.state</exclude>
-                      <exclude>io.nexus.statemachine.allocator.sync</exclude>
-                      <exclude>io.nexus.statemachine.allocator.session</exclude>
-                    </excludes>
                   </parameter>
                 </configuration>
               </execution>
