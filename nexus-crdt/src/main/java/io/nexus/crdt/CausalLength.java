@@ -8,7 +8,6 @@ package io.nexus.crdt;
  * <p>In Nexus, an element is an address, and it is in the set while it is allocated. A length is a plain {@code int},
  * so that the allocator creates no object to advance it. {@link ElementState#join} merges two states of an element.
  */
-@Internal
 public final class CausalLength {
     private CausalLength() {}
 

@@ -7,7 +7,6 @@ package io.nexus.crdt;
  * @param seq the seq of the change set. It orders changes that keep the length, such as the renewals of a lease, and is
  *     comparable only within one incarnation of one stream.
  */
-@Internal
 public record ElementState(int length, long seq) {
     /**
      * The merge of the CLSet: returns the state with the greater length, or the later state if the lengths are equal.

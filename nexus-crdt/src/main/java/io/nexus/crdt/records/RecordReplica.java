@@ -1,7 +1,6 @@
 package io.nexus.crdt.records;
 
 import io.nexus.crdt.Digest;
-import io.nexus.crdt.Internal;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -138,7 +137,6 @@ public final class RecordReplica {
      * @param earliest the write gets at least this timestamp
      * @return null, without writing, if the record was deleted after the request
      */
-    @Internal
     public @Nullable Revision writeBackdated(String key, byte[] value, long timestamp, long earliest, long nowMillis) {
         Revision before = pending.get(key);
         if (before != null && !before.live() && before.hlc() >= timestamp) {
@@ -334,7 +332,6 @@ public final class RecordReplica {
     }
 
     /** Like {@link #collect(Set, int, long)}, but keeps the tombstones that a write backdated to {@code keepFrom} must see. */
-    @Internal
     public int collect(Set<UUID> others, int max, long keepFrom, long nowMillis) {
         boolean complete = updateStableFrontier(others);
         List<Revision> tombstones = store.tombstones(collectedUpTo, max);

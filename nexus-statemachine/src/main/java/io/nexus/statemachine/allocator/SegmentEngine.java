@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator;
 
-import io.nexus.crdt.Internal;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.allocator.index.ExpiryIndex;
 import io.nexus.statemachine.allocator.index.RecentCommands;
@@ -73,7 +72,6 @@ public final class SegmentEngine implements Engine {
     }
 
     /** Sets the listener for the session rules, before the first batch. */
-    @Internal
     public SegmentEngine withListener(RuleListener rules) {
         listener = rules;
         return this;
@@ -103,7 +101,6 @@ public final class SegmentEngine implements Engine {
 
     /* --------------- accessors for tests --------------- */
 
-    @Internal
     public @Nullable PoolState pool(int instance) {
         return state.pools.get(instance);
     }
@@ -180,7 +177,6 @@ public final class SegmentEngine implements Engine {
     }
 
     @Override
-    @Internal
     public List<Command> due(long nowMillis, int limit, ExpiryLimits configured) {
         ExpiryLimits limits = state.guard.needed(configured);
         ExpiryGuardRow guarded = state.guard.row();

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.catalogue;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.storage.RowReader;
@@ -9,7 +8,6 @@ import io.nexus.statemachine.storage.RowReader;
  * The voters per segment for nodes that do not set {@code hashring.replication}. The meta group records the number at
  * bootstrap, so a cluster that shrinks or is recovered grows back to it, and an upgraded cluster keeps three.
  */
-@Internal
 public final class DefaultReplication {
     public static final int SMALL = 3;
     public static final int LARGE = 5;

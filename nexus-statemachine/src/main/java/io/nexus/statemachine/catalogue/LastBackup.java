@@ -1,6 +1,5 @@
 package io.nexus.statemachine.catalogue;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.command.RecordBackup;
@@ -13,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * @param timeSeconds the Unix time; 0 before the first backup
  * @param alertAfterSeconds the age at which the backup raises an alert; 0 for never
  */
-@Internal
 public record LastBackup(long timeSeconds, long alertAfterSeconds) {
     private static final LastBackup NONE = new LastBackup(0, 0);
 

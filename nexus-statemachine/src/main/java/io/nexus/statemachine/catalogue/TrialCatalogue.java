@@ -1,6 +1,5 @@
 package io.nexus.statemachine.catalogue;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.command.CatalogueCommand;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.Outcome.Rejected;
@@ -15,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * A catalogue in memory that begins empty. It lets a client check pools, pool groups and ISPs against each other by the meta group's own
  * rules before it sends any of them. Each method adds one object and returns null, or returns the rejection. Single-threaded.
  */
-@Internal
 public final class TrialCatalogue {
     private final PoolIndex pools = new PoolIndex();
     private final PoolReferences references = new PoolReferences(pools, () -> FeatureLevel.HIGHEST);

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.codec;
 
-import io.nexus.crdt.Internal;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.CharacterCodingException;
@@ -141,7 +140,6 @@ public final class ByteReader {
         return value;
     }
 
-    @Internal
     public void skip(int length) {
         requireRemaining(length);
         buffer.position(buffer.position() + length);

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.codec;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AccountingSession.State;
@@ -89,7 +88,6 @@ public final class LeaseUsageCodec {
     }
 
     /** Reads a usage only as far as the line of its binding. Returns null if it has no binding. */
-    @Internal
     public static @Nullable AccessLine readBoundLine(ByteReader reader) {
         int flags = reader.vint(USAGE_FLAGS_MAX);
         if ((flags & HAS_INFERENCE) != 0) {

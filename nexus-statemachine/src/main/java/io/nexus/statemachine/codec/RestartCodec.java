@@ -1,6 +1,5 @@
 package io.nexus.statemachine.codec;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.command.QueuedRestart;
 import io.nexus.statemachine.command.SessionCommand.EndBngSessions;
 import java.util.List;
@@ -13,7 +12,6 @@ import java.util.List;
  * row:  | version | count | oldest first: part, queued at, is disproved: bool |
  * </pre>
  */
-@Internal
 public final class RestartCodec {
     private static final int VERSION = 1;
     private static final int PART_BYTES_MIN = 6;

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.codec;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.ListingStep;
 import io.nexus.statemachine.command.Outcome;
@@ -15,7 +14,6 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /** Encodes {@link SyncCommand} and its outcome. */
-@Internal
 public final class SyncCodec {
     static final int CALL = 154;
     static final int REQUEST_TABLE = 155;

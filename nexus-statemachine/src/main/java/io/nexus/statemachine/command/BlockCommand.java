@@ -1,12 +1,10 @@
 package io.nexus.statemachine.command;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Prefix;
 import org.jspecify.annotations.Nullable;
 
 /** An operator's commands for the {@linkplain io.nexus.statemachine.model.BlockLayout blocks} of a pool. None changes a lease. */
-@Internal
 public sealed interface BlockCommand extends Command.Further {
     int instance();
 

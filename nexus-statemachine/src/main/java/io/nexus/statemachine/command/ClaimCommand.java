@@ -1,13 +1,11 @@
 package io.nexus.statemachine.command;
 
-import io.nexus.crdt.Internal;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
 import org.jspecify.annotations.Nullable;
 
 /** Commands for BNGs on the API, whose use of an address a {@link io.nexus.statemachine.model.Claim} records. */
-@Internal
 public sealed interface ClaimCommand extends Command.Further {
     @Override
     default int requiredFeatureLevel() {

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.command;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.FeatureLevel;
 import java.util.List;
 
@@ -53,12 +52,11 @@ public sealed interface DedupCommand extends Command.Further {
      * @param ageMillis upper bound of the time since the first attempt was sent
      * @param callerAgeMillis the age that the caller stated, which orders its attempts; 0 if none, or below feature level 3
      */
-    record Retry(Command command, long ageMillis, @Internal long callerAgeMillis) implements DedupCommand {
+    record Retry(Command command, long ageMillis, long callerAgeMillis) implements DedupCommand {
         public Retry(Command command, long ageMillis) {
             this(command, ageMillis, 0);
         }
 
-        @Internal
         public Retry {
             if (command instanceof Retry || ageMillis < 0 || callerAgeMillis < 0) {
                 throw new IllegalArgumentException("Retry needs an age of 0 or more and cannot wrap another Retry");

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.command;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.FeatureLevel;
 
 /**
@@ -8,7 +7,6 @@ import io.nexus.statemachine.model.FeatureLevel;
  *
  * @param unit the only unit to dismiss, or {@link #ALL_UNITS}
  */
-@Internal
 public record DismissCollisions(int instance, long unit) implements Command.Further {
     public static final long ALL_UNITS = 1L << 32;
     public static final int ROWS_MAX = 1_000;

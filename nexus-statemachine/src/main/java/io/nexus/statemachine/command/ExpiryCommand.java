@@ -1,6 +1,5 @@
 package io.nexus.statemachine.command;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.FeatureLevel;
@@ -8,7 +7,6 @@ import io.nexus.statemachine.model.Heartbeat;
 import org.jspecify.annotations.Nullable;
 
 /** Commands that decide when a lease that has passed its deadline may end. */
-@Internal
 public sealed interface ExpiryCommand extends Command.Further {
     @Override
     default int requiredFeatureLevel() {

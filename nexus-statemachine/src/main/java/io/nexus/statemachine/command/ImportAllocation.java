@@ -1,6 +1,5 @@
 package io.nexus.statemachine.command;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.LeaseUsage;
 
@@ -9,7 +8,6 @@ import io.nexus.statemachine.model.LeaseUsage;
  *
  * @param isSession a running session has the address; see {@link LeaseUsage#IMPORTED_SESSION}
  */
-@Internal
 public record ImportAllocation(Command.Allocate step, boolean isSession) implements Command.Further {
     @Override
     public int requiredFeatureLevel() {

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.command;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.FeatureLevel;
 
 /**
@@ -8,7 +7,6 @@ import io.nexus.statemachine.model.FeatureLevel;
  * rejected with POOL_EXHAUSTED, so that a node can try the group's other pools first. That rejection's field has the time,
  * in milliseconds, since which the address has been suspect.
  */
-@Internal
 public record LastResort(Command command) implements Command.Further {
     public LastResort {
         if (command instanceof DedupCommand || command instanceof LastResort) {

@@ -1,11 +1,9 @@
 package io.nexus.statemachine.command;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.FeatureLevel;
 
 /** Commands for a pool that may have lost writes, because it was restored from a backup or its segment was rebuilt. */
-@Internal
 public sealed interface LearningCommand extends Command.Further {
     /** The words that tell a learning pool's rejection from the others with its reason. */
     String REFUSAL = "is learning which addresses are in use";

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.command;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.FeatureLevel;
@@ -19,7 +18,6 @@ import java.util.List;
  * @param fromUnit where SCAN continues
  * @param periodMillis how often the BNG sends a table. Unless it is 0, the step opts the BNG in, which needs feature level 5
  */
-@Internal
 public record ListingStep(
         Action action,
         int instance,

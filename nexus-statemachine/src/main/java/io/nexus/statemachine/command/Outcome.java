@@ -1,6 +1,5 @@
 package io.nexus.statemachine.command;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AddressConflict;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Bng;
@@ -23,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 /** The result of one command. Apply computes it deterministically, so it is the same on every replica. */
 public sealed interface Outcome {
     /** The result of a {@link ListingStep}. The next unit is 0 after the last page of a scan. */
-    @Internal
     record Compared(TableToken token, List<ListingStep.Finding> findings, long nextUnit) implements Outcome {
         public Compared {
             findings = List.copyOf(findings);
@@ -97,14 +95,13 @@ public sealed interface Outcome {
             List<AddressConflict> conflicts,
             boolean isLate,
             @Nullable Rejected refusal,
-            @Internal @Nullable Heartbeat heartbeat)
+            @Nullable Heartbeat heartbeat)
             implements Outcome {
         public Reported(
                 List<LeaseMatch> matches, List<AddressConflict> conflicts, boolean isLate, @Nullable Rejected refusal) {
             this(matches, conflicts, isLate, refusal, null);
         }
 
-        @Internal
         public Reported {
             matches = List.copyOf(matches);
             conflicts = List.copyOf(conflicts);
@@ -133,7 +130,6 @@ public sealed interface Outcome {
      * @param conflicts the listed sessions that this call has found on the address of another subscriber
      * @param details null below feature level 5
      */
-    @Internal
     record Synchronized(
             TableToken token,
             boolean wantsTable,

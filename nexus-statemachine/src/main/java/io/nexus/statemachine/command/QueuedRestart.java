@@ -1,6 +1,5 @@
 package io.nexus.statemachine.command;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.command.SessionCommand.EndBngSessions;
 
 /**
@@ -10,7 +9,6 @@ import io.nexus.statemachine.command.SessionCommand.EndBngSessions;
  * @param queuedAtMillis when the segment inferred that the sessions had ended
  * @param isDisproved one of the sessions in this pool has reported since
  */
-@Internal
 public record QueuedRestart(EndBngSessions rest, long queuedAtMillis, boolean isDisproved) {
     /** Returns the work from this unit on. It spares the sessions that start while it is queued, whatever the restart time is. */
     public QueuedRestart from(long unit, boolean isDoubtful) {

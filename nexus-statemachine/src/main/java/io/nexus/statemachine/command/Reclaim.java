@@ -1,6 +1,5 @@
 package io.nexus.statemachine.command;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.FeatureLevel;
 
 /**
@@ -10,7 +9,6 @@ import io.nexus.statemachine.model.FeatureLevel;
  * @param generation as in {@link Command.Renew}; it does not apply to a lost allocation
  * @param renewedAtSeconds when a cluster last granted or renewed the allocation; 0 if only an accounting table shows it
  */
-@Internal
 public record Reclaim(Command.Allocate inUse, int generation, long renewedAtSeconds) implements Command.Further {
     public Reclaim {
         if (inUse.requested() == null || generation < 0 || renewedAtSeconds < 0) {

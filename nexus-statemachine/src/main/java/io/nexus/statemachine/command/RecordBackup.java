@@ -1,6 +1,5 @@
 package io.nexus.statemachine.command;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.FeatureLevel;
 
 /**
@@ -9,7 +8,6 @@ import io.nexus.statemachine.model.FeatureLevel;
  * @param timeSeconds the Unix time by the wall clock, with which Prometheus compares it
  * @param alertAfterSeconds the age at which the last backup raises an alert; 0 for never, or {@link #UNCHANGED}
  */
-@Internal
 public record RecordBackup(long timeSeconds, long alertAfterSeconds) implements Command.Further {
     public static final long UNCHANGED = -1;
 

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.command;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.FeatureLevel;
 
 /**
@@ -9,7 +8,6 @@ import io.nexus.statemachine.model.FeatureLevel;
  *
  * @param renewedAtSeconds the time of the last renewal that the caller has read
  */
-@Internal
 public record ReleaseUnused(Command.Release step, long renewedAtSeconds) implements Command.Further {
     @Override
     public int requiredFeatureLevel() {

@@ -1,12 +1,10 @@
 package io.nexus.statemachine.command;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.model.StaticOrigin;
 
 /** Changes a {@linkplain StaticOrigin static address}. A login that requests an address makes it static by itself. */
-@Internal
 public sealed interface StaticCommand extends Command.Further {
     int instance();
 

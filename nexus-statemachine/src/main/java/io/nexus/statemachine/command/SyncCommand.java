@@ -1,6 +1,5 @@
 package io.nexus.statemachine.command;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
@@ -15,7 +14,6 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Commands for BNGs that <em>synchronize</em>: they call regularly, and state their session table when asked. */
-@Internal
 public sealed interface SyncCommand extends Command.Further
         permits SyncCommand.Call,
                 SyncCommand.OpenPoolAwaiting,

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.engine;
 
-import io.nexus.crdt.Internal;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.allocator.Belief;
 import io.nexus.statemachine.command.Batch;
@@ -44,7 +43,6 @@ public interface Engine {
     }
 
     /** Like {@link #due(long, int)}, for a cluster at feature level 2 or higher with these limits. */
-    @Internal
     default List<Command> due(long nowMillis, int limit, ExpiryLimits limits) {
         return due(nowMillis, limit);
     }

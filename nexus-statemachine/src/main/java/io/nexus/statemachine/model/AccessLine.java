@@ -1,6 +1,5 @@
 package io.nexus.statemachine.model;
 
-import io.nexus.crdt.Internal;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.stream.IntStream;
@@ -59,7 +58,6 @@ public record AccessLine(
     }
 
     /** True if any component, even NAS-Port, is known on both lines and differs. A Calling-Station-Id may be either of two components. */
-    @Internal
     public boolean differsInAnyComponent(AccessLine other) {
         long[] own = components();
         long[] others = other.components();

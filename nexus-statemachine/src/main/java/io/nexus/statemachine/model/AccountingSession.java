@@ -1,7 +1,5 @@
 package io.nexus.statemachine.model;
 
-import io.nexus.crdt.Internal;
-
 /**
  * One reason to keep a lease: a RADIUS accounting session, or a login whose session has not reported yet.
  *
@@ -23,7 +21,7 @@ public record AccountingSession(
         int links,
         long seenAtMillis,
         long expiresAtMillis,
-        @Internal SessionTiming timing) {
+        SessionTiming timing) {
     public static final int ID_BYTES_MAX = 64;
 
     /** Creates an entry without timing. */
@@ -60,7 +58,6 @@ public record AccountingSession(
         FOREIGN
     }
 
-    @Internal
     public AccountingSession {
         TextLimit.require("session id", id, ID_BYTES_MAX);
         TextLimit.require("related id", related, state == State.FOREIGN ? Ids.SUBSCRIBER_MAX : ID_BYTES_MAX);
@@ -84,7 +81,6 @@ public record AccountingSession(
     }
 
     /** True for an open or foreign session, from which further reports are due. */
-    @Internal
     public boolean isReporting() {
         return state == State.OPEN || state == State.FOREIGN;
     }
@@ -114,7 +110,6 @@ public record AccountingSession(
                 timing);
     }
 
-    @Internal
     public AccountingSession withTiming(SessionTiming next) {
         return new AccountingSession(
                 state, bng, id, related, login, attempt, links, seenAtMillis, expiresAtMillis, next);
@@ -126,19 +121,16 @@ public record AccountingSession(
     }
 
     /** True if the lease has been bound to another line than this session's. */
-    @Internal
     public boolean isDisplaced() {
         return timing.displacedLine() != null;
     }
 
     /** True if the session reports the lease's address from a line that the lease is not bound to. */
-    @Internal
     public boolean reportsFromOtherLine() {
         return state == State.FOREIGN || (state == State.OPEN && isDisplaced());
     }
 
     /** Returns the entry in the form of a foreign one, which has a user name and no line. */
-    @Internal
     public AccountingSession asForeign(String holder) {
         return state == State.FOREIGN
                 ? this

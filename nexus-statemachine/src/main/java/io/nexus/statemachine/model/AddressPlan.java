@@ -1,6 +1,5 @@
 package io.nexus.statemachine.model;
 
-import io.nexus.crdt.Internal;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -113,7 +112,6 @@ public final class AddressPlan {
     }
 
     /** Like {@link #unitCount()}, but does not compute the withheld units. */
-    @Internal
     public static long unitCount(PoolSpec spec) {
         return new AddressPlan(spec).unitCount;
     }
@@ -186,7 +184,6 @@ public final class AddressPlan {
      *
      * @param earlier null for a new pool
      */
-    @Internal
     public List<UnitRange> gainedSince(@Nullable AddressPlan earlier) {
         List<UnitRange> others = new ArrayList<>(withheld);
         if (earlier != null) {
@@ -196,7 +193,6 @@ public final class AddressPlan {
     }
 
     /** Returns the units that the pool never chooses, ascending: the withheld ones, those on request, and those of another allocator. */
-    @Internal
     public List<UnitRange> offLimits() {
         return offLimits;
     }
@@ -214,7 +210,6 @@ public final class AddressPlan {
     }
 
     /** True if the unit is one of {@link #offLimits}. */
-    @Internal
     public boolean isOffLimits(long unit) {
         return contains(offLimits, unit);
     }
@@ -313,7 +308,6 @@ public final class AddressPlan {
     }
 
     /** Returns up to {@code max} of the range's {@link #units} that are not withheld. */
-    @Internal
     public long[] allocatableUnits(AddressRange range, int max) {
         List<UnitRange> allocatableRanges = complement(withheld);
         LongStream.Builder found = LongStream.builder();
@@ -382,7 +376,6 @@ public final class AddressPlan {
     }
 
     /** Sorts the ranges, and returns them without any that overlap or touch. */
-    @Internal
     public static List<UnitRange> merged(List<UnitRange> ranges) {
         ranges.sort(Comparator.comparingLong(UnitRange::first));
         List<UnitRange> merged = new ArrayList<>();

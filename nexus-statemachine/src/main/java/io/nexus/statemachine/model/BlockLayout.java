@@ -1,6 +1,5 @@
 package io.nexus.statemachine.model;
 
-import io.nexus.crdt.Internal;
 import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  * <p>A block is identified by its first unit. {@link AddressPlan} maps aligned units to aligned prefixes, and a resize keeps
  * the unit numbers, so a resize also keeps the blocks.
  */
-@Internal
 public final class BlockLayout {
     public static final int BLOCKS_MAX = 1 << 16;
 

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.model;
 
-import io.nexus.crdt.Internal;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
@@ -38,12 +37,10 @@ public record Bng(String name, String ipv4, String ipv6, String source) implemen
     }
 
     /** Returns the BNG that calls the API with this gateway id. */
-    @Internal
     public static Bng ofApi(String gateway) {
         return new Bng(gateway, "", "", API_SOURCE);
     }
 
-    @Internal
     public boolean isOnApi() {
         return source.equals(API_SOURCE);
     }
@@ -143,7 +140,6 @@ public record Bng(String name, String ipv4, String ipv6, String source) implemen
     }
 
     /** True if the packet came from its NAS address, and that is no loopback address, which unconfigured BNGs share. */
-    @Internal
     public boolean isSentFromNasAddress() {
         return isAddressTheSource() && !source.startsWith("127.") && !source.equals("::1");
     }

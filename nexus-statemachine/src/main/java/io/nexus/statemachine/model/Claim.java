@@ -1,6 +1,5 @@
 package io.nexus.statemachine.model;
 
-import io.nexus.crdt.Internal;
 import io.nexus.crdt.Token;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -75,7 +74,6 @@ import org.jspecify.annotations.Nullable;
  * @param leaseMillis the lease time that the BNG was last granted; 0 for an offer or a permanent allocation
  * @param expiresAtMillis when the claim lapses, or has ended; {@link #NEVER} for a permanent allocation
  */
-@Internal
 public record Claim(
         State state,
         Attachment attachment,

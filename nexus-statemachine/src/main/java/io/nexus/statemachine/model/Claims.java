@@ -1,6 +1,5 @@
 package io.nexus.statemachine.model;
 
-import io.nexus.crdt.Internal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -18,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * @param isShared the lease's generation may be known to more than one session, because two BNGs have had claims on the lease at
  *     once, or because a grant has replaced the claim of an earlier session. Needs feature level 5.
  */
-@Internal
 public record Claims(
         List<Claim> all, int firstGeneration, boolean isProvisioned, boolean overridesReservation, boolean isShared) {
     /** The most claims in a row. One of them stands for any further ones. */

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.model;
 
-import io.nexus.crdt.Internal;
 import java.util.List;
 
 /**
@@ -54,23 +53,16 @@ public record Credential(
      * @param grants what the credential may write to the catalogue within these limits
      * @param gateway the only gateway id under which the credential may change leases; empty for any. It limits no pools.
      */
-    public record Limits(
-            List<String> pools,
-            List<String> spaces,
-            List<String> isps,
-            @Internal Grants grants,
-            @Internal String gateway) {
+    public record Limits(List<String> pools, List<String> spaces, List<String> isps, Grants grants, String gateway) {
         /** No limit: the credential reaches the whole cluster. */
         public static final Limits NONE = new Limits(List.of(), List.of(), List.of());
 
-        @Internal
         public Limits {
             pools = List.copyOf(pools);
             spaces = List.copyOf(spaces);
             isps = List.copyOf(isps);
         }
 
-        @Internal
         public Limits(List<String> pools, List<String> spaces, List<String> isps, Grants grants) {
             this(pools, spaces, isps, grants, "");
         }

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.model;
 
-import io.nexus.crdt.Internal;
 import java.time.Duration;
 
 /**
@@ -11,7 +10,6 @@ import java.time.Duration;
  * @param featureLevel selects the rules of expiry: 2 to 5
  * @param isSuspended silence ends no session, because a node that is out of touch may be acknowledging its reports
  */
-@Internal
 public record ExpiryLimits(long silenceMillis, long graceMillis, int featureLevel, boolean isSuspended) {
     public static final long MILLIS_MAX = Duration.ofDays(365).toMillis();
     public static final ExpiryLimits DEFAULT = new ExpiryLimits(

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.model;
 
-import io.nexus.crdt.Internal;
 import java.util.List;
 
 /**
@@ -11,7 +10,6 @@ import java.util.List;
  * @param attributes the names of the RADIUS attributes that it may set on its ISPs, besides the harmless ones
  * @param singleReplica whether it may create single-replica pools
  */
-@Internal
 public record Grants(List<String> ranges, List<String> attributes, boolean singleReplica) {
     public static final Grants NONE = new Grants(List.of(), List.of(), false);
 

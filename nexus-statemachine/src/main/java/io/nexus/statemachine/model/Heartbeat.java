@@ -1,7 +1,5 @@
 package io.nexus.statemachine.model;
 
-import io.nexus.crdt.Internal;
-
 /**
  * An Interim-Update that arrived on time. It shows that the accounting of its BNG works, so the silence of the BNG's other
  * sessions means something.
@@ -11,7 +9,6 @@ import io.nexus.crdt.Internal;
  * @param isOwnInterval that time is not the interval that the session's pool asks for
  * @param isFirst it is the session's first Interim-Update, which an event may have triggered
  */
-@Internal
 public record Heartbeat(long ageMillis, long intervalMillis, boolean isOwnInterval, boolean isFirst) {
     public Heartbeat {
         if (ageMillis < 0

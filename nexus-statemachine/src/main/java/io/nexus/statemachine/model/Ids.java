@@ -1,6 +1,5 @@
 package io.nexus.statemachine.model;
 
-import io.nexus.crdt.Internal;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -82,7 +81,6 @@ public final class Ids {
     }
 
     /** The part of the id after its last {@code @}, in lower case; empty if there is none. */
-    @Internal
     public static String realm(String id) {
         int at = id.lastIndexOf('@');
         return at < 0 ? "" : id.substring(at + 1).toLowerCase(Locale.ROOT);

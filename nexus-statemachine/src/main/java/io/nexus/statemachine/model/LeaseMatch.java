@@ -1,7 +1,5 @@
 package io.nexus.statemachine.model;
 
-import io.nexus.crdt.Internal;
-
 /**
  * A lease that an accounting report was applied to.
  *
@@ -16,12 +14,11 @@ public record LeaseMatch(
         long login,
         boolean isFirstReport,
         boolean isInUse,
-        @Internal boolean hasLoginAtBng) {
+        boolean hasLoginAtBng) {
     public LeaseMatch(
             String subscriber, LeaseUsage.Binding binding, long login, boolean isFirstReport, boolean isInUse) {
         this(subscriber, binding, login, isFirstReport, isInUse, false);
     }
 
-    @Internal
     public LeaseMatch {}
 }

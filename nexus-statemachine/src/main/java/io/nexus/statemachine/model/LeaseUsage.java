@@ -1,6 +1,5 @@
 package io.nexus.statemachine.model;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AccountingSession.State;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 public record LeaseUsage(
         @Nullable Binding binding,
         List<AccountingSession> sessions,
-        @Internal long inferredAtMillis,
-        @Internal ImportState importState,
-        @Internal Claims claims) {
+        long inferredAtMillis,
+        ImportState importState,
+        Claims claims) {
     public static final int SESSIONS_MAX = 16;
     public static final LeaseUsage NONE = new LeaseUsage(null, List.of());
 
@@ -53,7 +52,6 @@ public record LeaseUsage(
             return new Binding(line, leases, hasIpv4, leaseSecondsMin, gateway.hashCode());
         }
 
-        @Internal
         public Binding withLine(AccessLine other) {
             return new Binding(other, leases, hasIpv4, leaseSecondsMin, gatewayHash);
         }
@@ -64,7 +62,6 @@ public record LeaseUsage(
     }
 
     /** Whether the holder has requested an imported allocation. Such a request may change nothing else. Stored by ordinal. */
-    @Internal
     public enum ImportState {
         /** No import has created the allocation at feature level 3, or a binding shows its use. */
         UNTRACKED,
@@ -72,12 +69,10 @@ public record LeaseUsage(
         USED
     }
 
-    @Internal
     public LeaseUsage(@Nullable Binding binding, List<AccountingSession> sessions, long inferredAtMillis) {
         this(binding, sessions, inferredAtMillis, ImportState.UNTRACKED);
     }
 
-    @Internal
     public LeaseUsage(
             @Nullable Binding binding,
             List<AccountingSession> sessions,
@@ -90,7 +85,6 @@ public record LeaseUsage(
         this(binding, sessions, 0);
     }
 
-    @Internal
     public LeaseUsage {
         sessions = List.copyOf(sessions);
         if (sessions.size() > SESSIONS_MAX) {
@@ -99,45 +93,37 @@ public record LeaseUsage(
     }
 
     /** See {@link #IMPORTED_SESSION}. */
-    @Internal
     public boolean hasImportedSession() {
         return binding == null && inferredAtMillis == IMPORTED_SESSION.inferredAtMillis;
     }
 
-    @Internal
     public LeaseUsage withImportState(ImportState state) {
         return new LeaseUsage(binding, sessions, inferredAtMillis, state, claims);
     }
 
-    @Internal
     public LeaseUsage withClaims(Claims next) {
         return next.equals(claims) ? this : new LeaseUsage(binding, sessions, inferredAtMillis, importState, next);
     }
 
     /** Returns when the lease last dropped a session that may be up, or when an offered address became suspect; 0 if never. */
-    @Internal
     public long doubtSinceMillis() {
         return inferredAtMillis;
     }
 
-    @Internal
     public LeaseUsage inDoubtSince(long millis) {
         return new LeaseUsage(binding, sessions, millis, importState, claims);
     }
 
     /** Records that a change of the row does not verify it after lost writes. The mark is a doubt since the very end of the loss. */
-    @Internal
     public LeaseUsage markedUnverified(long lossEndedMillis) {
         return inDoubtSince(lossEndedMillis);
     }
 
-    @Internal
     public boolean isMarkedUnverified(long lossEndedMillis) {
         return inferredAtMillis == lossEndedMillis;
     }
 
     /** Removes that mark, and keeps the doubt. */
-    @Internal
     public LeaseUsage verified() {
         return inDoubtSince(inferredAtMillis - 1);
     }
@@ -148,7 +134,6 @@ public record LeaseUsage(
     }
 
     /** True if the lease lists a session of a line to which it was bound earlier. */
-    @Internal
     public boolean hasDisplacedSession() {
         for (AccountingSession session : sessions) {
             if (session.isDisplaced()) {
@@ -159,7 +144,6 @@ public record LeaseUsage(
     }
 
     /** Returns the bound line, which may be unknown, and then the lines of the displaced sessions. */
-    @Internal
     public List<AccessLine> lines() {
         List<AccessLine> lines = new ArrayList<>(1);
         lines.add(binding == null ? AccessLine.UNKNOWN : binding.line());

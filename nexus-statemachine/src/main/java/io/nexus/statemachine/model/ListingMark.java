@@ -1,12 +1,9 @@
 package io.nexus.statemachine.model;
 
-import io.nexus.crdt.Internal;
-
 /**
  * A <em>mark</em> says that a RADIUS BNG's session listing has shown the address. It keeps the lease or the suspect address from
  * other lines, even in a full pool. The row stores it as an INHERITED session with an attempt number. Needs feature level 4.
  */
-@Internal
 public final class ListingMark {
     private static final long OF_HOLDER = 1;
     private static final long OF_ANY_LINE = 2;

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.model;
 
-import io.nexus.crdt.Internal;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -55,7 +54,6 @@ public final class Macs {
     }
 
     /** Returns whether the text has the usual form, {@code aa:bb:cc:dd:ee:ff} in either case. */
-    @Internal
     public static boolean hasColonForm(String text) {
         if (text.length() != TEXT_LENGTH_MAX) {
             return false;

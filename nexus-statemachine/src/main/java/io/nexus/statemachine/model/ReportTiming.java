@@ -1,6 +1,5 @@
 package io.nexus.statemachine.model;
 
-import io.nexus.crdt.Internal;
 import java.time.Duration;
 
 /**
@@ -14,7 +13,6 @@ import java.time.Duration;
  * @param isCopy an AAA server has copied the packet, so its source is not the BNG's; false at feature level 2
  * @param names empty at feature level 2
  */
-@Internal
 public record ReportTiming(
         long ageMillis,
         long eventMillis,

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.model;
 
-import io.nexus.crdt.Internal;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -10,7 +9,6 @@ import java.nio.charset.StandardCharsets;
  * <p>A value is empty if it is unknown, or if the lease has it anyway. For example, the lease of {@code ann@isp.example} stores
  * the name {@code ann@ISP.example}, but not its holder's.
  */
-@Internal
 public record SentNames(String sessionId, String userName) {
     public static final int OCTETS_MAX = 253;
     public static final SentNames NONE = new SentNames("", "");

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.model;
 
-import io.nexus.crdt.Internal;
 import java.util.EnumSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +27,7 @@ public record SessionReport(
         int links,
         long beganAtMillis,
         long sessionKey,
-        @Internal @Nullable ReportTiming timing) {
+        @Nullable ReportTiming timing) {
     /** Creates a report of feature level 1. */
     public SessionReport(
             Set<Flag> flags,
@@ -79,7 +78,6 @@ public record SessionReport(
         HAS_LOGIN_AT_BNG
     }
 
-    @Internal
     public SessionReport {
         flags = Set.copyOf(flags);
         TextLimit.require("user name", subscriber, Ids.SUBSCRIBER_MAX);
@@ -111,25 +109,21 @@ public record SessionReport(
     }
 
     /** Returns a report that keeps a lease, but does not take a waiting login without a session id for its own. */
-    @Internal
     public SessionReport withoutLoginClaim() {
         return continued();
     }
 
     /** False after {@link #withoutLoginClaim}. */
-    @Internal
     public boolean mayClaimLogin() {
         return !is(Flag.CONTINUED);
     }
 
     /** Returns a Stop that ends its session, but does not prove that no other session of the line uses the address. */
-    @Internal
     public SessionReport withoutProofOfEnd() {
         return continued();
     }
 
     /** False after {@link #withoutProofOfEnd}.  */
-    @Internal
     public boolean mayProveEnd() {
         return !is(Flag.CONTINUED);
     }
@@ -153,7 +147,6 @@ public record SessionReport(
     }
 
     /** The same report, as if its packet had no user name. */
-    @Internal
     public SessionReport unnamed() {
         return new SessionReport(
                 flags, "", bng, line, attachment, sessionId, parentId, login, links, beganAtMillis, sessionKey, timing);

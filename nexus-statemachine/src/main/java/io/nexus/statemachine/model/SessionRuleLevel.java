@@ -1,12 +1,9 @@
 package io.nexus.statemachine.model;
 
-import io.nexus.crdt.Internal;
-
 /**
  * The {@link FeatureLevel} that a login or report carries, which selects its rules. A cluster at level 5 proposes the
  * logins and reports of level 4, because its only new rule is selected by {@link LoginAttempt#renewedIds}.
  */
-@Internal
 public final class SessionRuleLevel {
     /** The last level that changed the rules for all logins and reports. Each level up to it has type bytes in {@code SessionCommandCodec}. */
     public static final int NEWEST = FeatureLevel.LEVEL_4;

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.model;
 
-import io.nexus.crdt.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * @param names how the reports have spelled the session id and the user name
  * @param rollbackLine the line to which the rollback of this pending login binds the lease, or null; needs feature level 3
  */
-@Internal
 public record SessionTiming(
         long loginAtMillis,
         long clockOffsetMillis,

@@ -1,13 +1,10 @@
 package io.nexus.statemachine.model;
 
-import io.nexus.crdt.Internal;
-
 /**
  * The marks of a <em>split</em>, in which an import releases a pool's rows, deletes the pool and writes the rows to new pools.
  * A pool is <em>closed</em> while it may lack rows. The <em>marker</em> is an empty pool whose metadata names the pool being split.
  * It exists throughout, so every replica of the catalogue that lacks the addresses has the marker.
  */
-@Internal
 public final class SplitMarks {
     /** The id and the address space of the marker. A cluster therefore runs one split at a time. */
     public static final String MARKER = "nexus-import-split";

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.model;
 
-import io.nexus.crdt.Internal;
 import java.util.Arrays;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -9,7 +8,6 @@ import org.jspecify.annotations.Nullable;
  * What named a <em>static address</em>: a reservation that the AAA server's replies can move or end. The order of the
  * constants is part of the durable format.
  */
-@Internal
 public enum StaticOrigin {
     /** An Access-Accept. The reservation lapses without use. */
     REPLY,

@@ -1,14 +1,11 @@
 package io.nexus.statemachine.model;
 
-import io.nexus.crdt.Internal;
-
 /**
  * The state of one segment before a BNG read its session table. The table says nothing about later changes.
  *
  * @param epoch a random number of the BNG's row in the segment, so that no other cluster takes the token
  * @param seq with the incarnation, the last change set before the token
  */
-@Internal
 public record TableToken(long epoch, int incarnation, long seq, long atMillis) {
     public TableToken {
         if (incarnation < 0 || seq < 0 || atMillis < 0) {

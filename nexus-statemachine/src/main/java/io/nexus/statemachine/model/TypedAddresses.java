@@ -1,6 +1,5 @@
 package io.nexus.statemachine.model;
 
-import io.nexus.crdt.Internal;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -10,7 +9,6 @@ import java.util.regex.Pattern;
  * <p>Apply logic must not use this class: every replica has to accept the same texts, whatever its version. A caller
  * therefore puts the parsed value into a command, never the typed text.
  */
-@Internal
 public final class TypedAddresses {
     private static final Pattern WHITE_SPACE = Pattern.compile("[\\h\\v]+");
     /** The hyphens and dashes that word processors substitute, and the minus sign. */

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.model;
 
-import io.nexus.crdt.Internal;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -16,7 +15,6 @@ import java.util.stream.Stream;
  *     from a local pool of the BNG.
  * @param ranges these contain the addresses. Up to {@link #RANGES_MAX} are listed exactly, and more are merged into wider prefixes.
  */
-@Internal
 public record UnplacedSessions(long count, long served, List<Range> ranges) {
     public static final int RANGES_MAX = 32;
     public static final UnplacedSessions NONE = new UnplacedSessions(0, 0, List.of());

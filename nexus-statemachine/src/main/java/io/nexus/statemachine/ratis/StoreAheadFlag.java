@@ -1,6 +1,5 @@
 package io.nexus.statemachine.ratis;
 
-import io.nexus.crdt.Internal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -15,7 +14,6 @@ import java.nio.file.Path;
  * came from another node, through the feed or a pull, and entries that Ratis applies while a truncation is still on its
  * way to the disk. The flag is durable before such rows are, and is removed once the log has reached them. Thread-safe.
  */
-@Internal
 public final class StoreAheadFlag {
     private static final String NAME = "store-ahead";
 

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.ratis;
 
-import io.nexus.crdt.Internal;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.command.Batch;
 import io.nexus.statemachine.command.Command.BeginIncarnation;
@@ -121,7 +120,6 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
      * <p>It does not take the lock of {@link EngineTurns}, because {@link #reinitialize} must not wait. If a pull replaces
      * the rows meanwhile, the updater thread discards the loaded state.
      */
-    @Internal
     public void preload() {
         if (rows.position() != null && !installing() && !stopped()) {
             applier.ensureLoaded();

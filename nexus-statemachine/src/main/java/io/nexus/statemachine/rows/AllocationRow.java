@@ -1,7 +1,6 @@
 package io.nexus.statemachine.rows;
 
 import io.nexus.crdt.CausalLength;
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.codec.LeaseUsageCodec;
@@ -180,36 +179,30 @@ public record AllocationRow(
     }
 
     @Override
-    @Internal
     public Claims claims() {
         return usage.claims();
     }
 
     /** True if this lease may exist on an address that is reserved for the claimant. */
-    @Internal
     public boolean mayHaveAddressOf(Claimant claimant) {
         return claimant.is(holder(), mac()) || claims().overridesReservation();
     }
 
     /** True if the lease has no deadline because its BNG synchronizes. */
-    @Internal
     public boolean isSynchronized() {
         return expiresAtMillis == Claim.SYNCHRONIZED && !claims().isNone();
     }
 
-    @Internal
     public AllocationRow withDeadline(long millis) {
         return new LeaseBuilder(this)
                 .expiresAt(Math.max(millis, renewedAtMillis))
                 .build();
     }
 
-    @Internal
     public AllocationRow withClaims(Claims next) {
         return with(causalLength, usage.withClaims(next), incarnation, seq);
     }
 
-    @Internal
     public AllocationRow with(int generation, LeaseUsage next, int changeIncarnation, long changeSeq) {
         return new LeaseBuilder(this)
                 .generation(generation)

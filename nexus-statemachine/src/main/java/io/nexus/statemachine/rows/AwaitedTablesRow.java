@@ -1,6 +1,5 @@
 package io.nexus.statemachine.rows;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.model.Attachment;
@@ -20,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param units the units that wait, ascending
  */
-@Internal
 public record AwaitedTablesRow(List<UnitRange> units, List<Awaited> bngs) {
     public static final AwaitedTablesRow NONE = new AwaitedTablesRow(List.of(), List.of());
 

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.rows;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.model.BlockLayout;
@@ -18,7 +17,6 @@ import io.nexus.statemachine.model.BlockLayout;
  * @param ownLeases the leases in the block that have the BNG's gateway id; 0 after a release
  * @param otherLeases the other leases in the block; 0 after a release
  */
-@Internal
 public record BlockRow(String gateway, long releasedAtMillis, long ownLeases, long otherLeases) {
     private static final int VERSION = 1;
 

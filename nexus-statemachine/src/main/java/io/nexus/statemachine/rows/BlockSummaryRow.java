@@ -1,6 +1,5 @@
 package io.nexus.statemachine.rows;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.storage.RowReader;
@@ -16,7 +15,6 @@ import io.nexus.statemachine.storage.RowReader;
  *     then binds no block, and no block may be published for routing.
  * @param outsideLeases the leases outside their BNG's blocks, which each need a host route
  */
-@Internal
 public record BlockSummaryRow(long pausedUntilMillis, long boundBlocks, long outsideLeases) {
     public static final BlockSummaryRow NONE = new BlockSummaryRow(0, 0, 0);
 

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.rows;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.model.SessionTiming;
@@ -18,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * @param isCopied the BNG's source address is that of an AAA server which copies its reports
  * @param disprovedAtMillis when a session last reported after Nexus had taken it for ended; 0 if none has
  */
-@Internal
 public record BngPaths(List<Path> all, long unmeasured, boolean isCopied, long disprovedAtMillis) {
     /** Silence does not count against the sessions of further paths. */
     public static final int PATHS_MAX = 32;

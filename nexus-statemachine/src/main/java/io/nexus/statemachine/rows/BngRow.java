@@ -1,7 +1,6 @@
 package io.nexus.statemachine.rows;
 
 import io.nexus.crdt.Digest;
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.codec.LeaseUsageCodec;
@@ -34,7 +33,6 @@ import org.jspecify.annotations.Nullable;
  * @param requestedMillis the Acct-Interim-Interval that fits the pool's lease time
  * @param observedMillis the latest regular time between two reports of one session; 0 if unknown
  */
-@Internal
 public record BngRow(
         Bng bng,
         @Nullable Bng alias,

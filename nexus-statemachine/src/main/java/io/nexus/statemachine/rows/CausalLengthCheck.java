@@ -1,7 +1,6 @@
 package io.nexus.statemachine.rows;
 
 import io.nexus.crdt.ElementState;
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.codec.MalformedBytes;
 import io.nexus.statemachine.storage.RowUpdate;
 import java.util.ArrayList;
@@ -15,7 +14,6 @@ import java.util.List;
  * <p>Only a row that replaces another row is checked. A deletion cannot lower a length, and a free address has no row
  * that could tell its last length.
  */
-@Internal
 public final class CausalLengthCheck {
     private CausalLengthCheck() {}
 

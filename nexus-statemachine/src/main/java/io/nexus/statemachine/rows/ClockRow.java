@@ -1,6 +1,5 @@
 package io.nexus.statemachine.rows;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
 import java.time.Duration;
@@ -20,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * @param offsetMillis the wall time minus the log's time, as a leader last reported it; 0 while the two agree
  * @param steps the latest steps, oldest first
  */
-@Internal
 public record ClockRow(long offsetMillis, List<Step> steps) {
     public static final ClockRow NONE = new ClockRow(0, List.of());
 

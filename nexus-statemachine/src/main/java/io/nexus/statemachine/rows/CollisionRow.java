@@ -1,6 +1,5 @@
 package io.nexus.statemachine.rows;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
 import java.nio.ByteBuffer;
@@ -12,7 +11,6 @@ import java.nio.ByteBuffer;
  * @param lostSubscriber the subscriber whose allocation was lost, and who may still use the address
  * @param holder the subscriber that held the address when the collision was found
  */
-@Internal
 public record CollisionRow(long unit, String lostSubscriber, String holder, long foundAtMillis) {
     private static final int VERSION = 1;
 

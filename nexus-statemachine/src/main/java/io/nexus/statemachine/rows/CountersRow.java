@@ -1,7 +1,6 @@
 package io.nexus.statemachine.rows;
 
 import io.nexus.crdt.CausalLength;
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
 import java.util.Arrays;
@@ -41,7 +40,7 @@ public record CountersRow(
         int crossed,
         long leaving,
         long suspect,
-        @Internal long waiting) {
+        long waiting) {
     private static final int VERSION = 2;
     private static final int CROSSED_MAX = 100;
 
@@ -61,7 +60,6 @@ public record CountersRow(
         this(floor, cursor, allocated, size, resting, crossed, leaving, suspect, 0);
     }
 
-    @Internal
     public CountersRow {
         if (floor < 0 || CausalLength.isPresent(floor)) {
             throw new IllegalArgumentException("the floor of causal lengths must be even: " + floor);

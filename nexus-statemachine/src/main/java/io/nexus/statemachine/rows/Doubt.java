@@ -1,6 +1,5 @@
 package io.nexus.statemachine.rows;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.ListingMark;
 import java.util.ArrayList;
@@ -8,7 +7,6 @@ import java.util.Comparator;
 import java.util.List;
 
 /** A period for which the history may be wrong or incomplete. The end is exclusive. */
-@Internal
 public record Doubt(Kind kind, long fromMillis, long toMillis) {
     /** The end of a period that still lasts. */
     public static final long OPEN = Long.MAX_VALUE;

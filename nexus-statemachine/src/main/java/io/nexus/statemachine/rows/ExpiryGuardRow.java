@@ -1,6 +1,5 @@
 package io.nexus.statemachine.rows;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.model.ExpiryLimits;
@@ -22,7 +21,6 @@ import io.nexus.statemachine.model.FeatureLevel;
  * @param unheardSinceMillis when the latest <em>unheard period</em> began, in which a node may have acknowledged reports that the
  *     segment never got; 0 if there was none. It is an outage or a suspension, or several that are less than the silence limit apart.
  */
-@Internal
 public record ExpiryGuardRow(
         ExpiryLimits limits,
         long outageBeganMillis,

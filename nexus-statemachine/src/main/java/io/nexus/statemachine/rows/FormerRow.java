@@ -1,7 +1,6 @@
 package io.nexus.statemachine.rows;
 
 import io.nexus.crdt.CausalLength;
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.model.Claim;
@@ -44,8 +43,8 @@ public record FormerRow(
         long endedAtMillis,
         long heldMillis,
         long restMillis,
-        @Internal @Nullable Suspicion suspicion,
-        @Internal boolean isDecline)
+        @Nullable Suspicion suspicion,
+        boolean isDecline)
         implements UnitRow {
     private static final int IS_DECLINE = 0x04;
     private static final int HAS_DUID = 0x08;
@@ -66,7 +65,6 @@ public record FormerRow(
         DECLINED;
 
         /** True for a quarantine that keeps the unit from everybody, whatever its cause. */
-        @Internal
         public boolean isStrictQuarantine() {
             return this == DECLINED;
         }
@@ -90,7 +88,6 @@ public record FormerRow(
         this(kind, owner, causalLength, incarnation, seq, endedAtMillis, heldMillis, restMillis, null);
     }
 
-    @Internal
     public FormerRow(
             Kind kind,
             Identity owner,
@@ -104,7 +101,6 @@ public record FormerRow(
         this(kind, owner, causalLength, incarnation, seq, endedAtMillis, heldMillis, restMillis, suspicion, false);
     }
 
-    @Internal
     public FormerRow {
         if (isDecline && kind != Kind.DECLINED) {
             throw new IllegalArgumentException("a former allocation has a decline that contradicts its kind");
@@ -121,7 +117,6 @@ public record FormerRow(
     }
 
     /** Returns false if the unit is in quarantine for this subscriber, or suspect other than by a release or Stop of the subscriber's lease. */
-    @Internal
     public boolean isReadyFor(String subscriber) {
         if (suspicion != null) {
             return (suspicion.isFromRelease() || awaitsUnknownSession())
@@ -131,14 +126,12 @@ public record FormerRow(
     }
 
     /** Returns this quarantine with another length, or as that of a decline. */
-    @Internal
     public FormerRow withQuarantine(long millis, boolean isOfDecline) {
         return new FormerRow(
                 kind, owner, causalLength, incarnation, seq, endedAtMillis, heldMillis, millis, suspicion, isOfDecline);
     }
 
     /** Returns this quarantine with another beginning and length. */
-    @Internal
     public FormerRow restartedAt(long nowMillis, long millis) {
         return new FormerRow(kind, owner, causalLength, incarnation, seq, nowMillis, 0, millis, suspicion, isDecline);
     }
@@ -149,7 +142,6 @@ public record FormerRow(
     }
 
     /** True until the hold and the quarantine have ended, however long the unit is suspect. */
-    @Internal
     public boolean isHeldOrQuarantined(long nowMillis) {
         return nowMillis < saturatedAdd(heldUntilMillis(), restMillis);
     }
@@ -161,7 +153,6 @@ public record FormerRow(
     }
 
     /** True if the unit is suspect only because its last Stop was no proof. */
-    @Internal
     public boolean awaitsUnknownSession() {
         return suspicion != null
                 && suspicion.isFromUnprovenStop()
@@ -170,7 +161,6 @@ public record FormerRow(
     }
 
     /** Returns when an Expire command has to look at the row. The suspicion after a Stop may end before the hold. */
-    @Internal
     public long dueAtMillis() {
         return awaitsUnknownSession()
                 ? saturatedAdd(endedAtMillis, Objects.requireNonNull(suspicion).millis())
@@ -178,7 +168,6 @@ public record FormerRow(
     }
 
     /** Returns the time from which a pool without another address may give this suspect one to another line. */
-    @Internal
     public long reusableAtMillis() {
         Suspicion known = Objects.requireNonNull(suspicion);
         if (claims().has(Claim::isSynchronized)) {
@@ -193,14 +182,12 @@ public record FormerRow(
         return Math.max(known.reservedMillis(), known.listedUntilMillis() - endedAtMillis);
     }
 
-    @Internal
     public FormerRow withSuspicion(Suspicion next) {
         return new FormerRow(
                 Kind.RESTING, owner, causalLength, incarnation, seq, endedAtMillis, heldMillis, restMillis, next);
     }
 
     /** Returns the hold that a suspect row would be after a proven end. */
-    @Internal
     public FormerRow withoutSuspicion() {
         Kind hold = Objects.requireNonNull(suspicion).hasStrictHold() ? Kind.KEPT : Kind.YIELDING;
         return new FormerRow(hold, owner, causalLength, incarnation, seq, endedAtMillis, heldMillis, restMillis);

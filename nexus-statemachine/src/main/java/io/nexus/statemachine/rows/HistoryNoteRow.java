@@ -1,6 +1,5 @@
 package io.nexus.statemachine.rows;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.model.EndReason;
@@ -15,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * doubts about all its addresses. A unit's notes are keyed by their end, and may overlap. Needs feature level 3. The fields
  * are stored in their order, after a version.
  */
-@Internal
 public record HistoryNoteRow(List<Doubt> doubts, @Nullable Session session) {
     public static final int DOUBTS_MAX = 64;
 

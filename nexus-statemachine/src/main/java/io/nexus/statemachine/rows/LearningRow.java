@@ -1,6 +1,5 @@
 package io.nexus.statemachine.rows;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.codec.LeaseUsageCodec;
@@ -16,7 +15,6 @@ import java.util.List;
  * @param untilMillis the earliest end of the phase; the BNGs may prolong LEARNING. {@link Long#MAX_VALUE} if it has no end.
  * @param bngs the BNGs with sessions in the pool, newcomers, and those that synchronize; empty after LEARNING
  */
-@Internal
 public record LearningRow(Loss loss, Phase phase, long untilMillis, List<BngProgress> bngs) {
     /** The pool follows this many BNGs. If it has more, these stand for the rest. */
     public static final int BNGS_MAX = 1_024;

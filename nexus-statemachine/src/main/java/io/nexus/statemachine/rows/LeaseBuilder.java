@@ -1,6 +1,5 @@
 package io.nexus.statemachine.rows;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Identity;
@@ -8,7 +7,6 @@ import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.Stage;
 
 /** Builds an {@link AllocationRow} by naming its parts, because seven of the row's components are numbers that are easy to swap. */
-@Internal
 public final class LeaseBuilder {
     private static final byte[] NO_MAC = new byte[0];
 

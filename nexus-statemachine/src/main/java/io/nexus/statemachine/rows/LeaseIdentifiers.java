@@ -1,6 +1,5 @@
 package io.nexus.statemachine.rows;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.LeaseUsageCodec;
 import io.nexus.statemachine.codec.MalformedBytes;
@@ -14,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * Compares the <em>identifiers</em> of two encoded {@link UnitRow}s without decoding their texts or sessions. The
  * identifiers are the holder, the MAC address, the attachment and the access line. Pure.
  */
-@Internal
 public final class LeaseIdentifiers {
     private LeaseIdentifiers() {}
 

@@ -1,7 +1,6 @@
 package io.nexus.statemachine.rows;
 
 import io.nexus.crdt.Digest;
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Attachment;
@@ -24,7 +23,6 @@ import java.util.stream.LongStream;
  * <p>The keys are never stored. They decide which rows of a crowded name a command of feature level 2 sees, so they must be
  * the same in every release that has that level.
  */
-@Internal
 public final class LineKeys {
     private enum Kind {
         IDENTITY,

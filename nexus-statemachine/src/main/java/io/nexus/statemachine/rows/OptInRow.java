@@ -1,6 +1,5 @@
 package io.nexus.statemachine.rows;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.codec.LeaseUsageCodec;
@@ -25,7 +24,6 @@ import io.nexus.statemachine.model.ListingMark;
  * @param skipped the number of listings since the last table that said nothing about the pool
  * @param skippedAtMillis when the last of those was applied; 0 if there is none
  */
-@Internal
 public record OptInRow(
         String label,
         Bng bng,

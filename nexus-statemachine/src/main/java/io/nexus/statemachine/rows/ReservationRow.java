@@ -1,6 +1,5 @@
 package io.nexus.statemachine.rows;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.model.Claimant;
@@ -23,16 +22,12 @@ import org.jspecify.annotations.Nullable;
  * @param usedMillis when a static address was last used, to within an hour
  */
 public record ReservationRow(
-        Claimant claimant,
-        long sinceMillis,
-        @Internal @Nullable StaticOrigin origin,
-        @Internal long usedMillis) {
+        Claimant claimant, long sinceMillis, @Nullable StaticOrigin origin, long usedMillis) {
     private static final int VERSION_WITHOUT_SINCE = 1;
     private static final int VERSION = 2;
     private static final int VERSION_STATIC = 3;
     private static final int NAME_BYTES_MAX = 512;
 
-    @Internal
     public ReservationRow {}
 
     /** Creates a reservation that never moves. */

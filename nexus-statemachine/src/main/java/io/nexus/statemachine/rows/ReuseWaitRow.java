@@ -1,6 +1,5 @@
 package io.nexus.statemachine.rows;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
 
@@ -15,7 +14,6 @@ import io.nexus.statemachine.codec.ByteWriter;
  * @param sinceMillis when the last lease ended, or when a table last showed the address
  * @param subscriber the only subscriber who may be using the address; empty if that is unknown
  */
-@Internal
 public record ReuseWaitRow(long sinceMillis, String subscriber) {
     private static final int VERSION = 1;
 

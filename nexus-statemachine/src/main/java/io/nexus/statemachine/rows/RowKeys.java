@@ -1,6 +1,5 @@
 package io.nexus.statemachine.rows;
 
-import io.nexus.crdt.Internal;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -220,13 +219,11 @@ public final class RowKeys {
         return ofInstance(LEARNING, instance, INSTANCE_KEY_BYTES);
     }
 
-    @Internal
     public static byte[] awaitedTables(int instance) {
         return ofInstance(AWAITED_TABLES, instance, INSTANCE_KEY_BYTES);
     }
 
     /** Returns the key of an {@link OptInRow}. With an empty label, it is the key prefix of all such rows of the pool instance. */
-    @Internal
     public static byte[] optIn(int instance, String label) {
         byte[] text = label.getBytes(StandardCharsets.UTF_8);
         byte[] key = ofInstance(OPT_IN, instance, INSTANCE_KEY_BYTES + text.length);
@@ -234,14 +231,12 @@ public final class RowKeys {
         return key;
     }
 
-    @Internal
     public static byte[] reuseWait(int instance, long unit) {
         byte[] key = allocation(instance, unit);
         key[0] = REUSE_WAIT;
         return key;
     }
 
-    @Internal
     public static byte[] reuseWaitsOf(int instance) {
         return ofInstance(REUSE_WAIT, instance, INSTANCE_KEY_BYTES);
     }

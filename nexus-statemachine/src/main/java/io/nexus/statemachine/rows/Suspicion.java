@@ -1,6 +1,5 @@
 package io.nexus.statemachine.rows;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.codec.LeaseUsageCodec;
@@ -23,7 +22,6 @@ import io.nexus.statemachine.model.SessionTiming;
  * @param hasStrictHold the pool or the lease promises the address to its holder for the hold time
  * @param queuedMillis how long the lease outlasted the inference, because the restart was queued
  */
-@Internal
 public record Suspicion(
         Cause cause,
         Bng bng,

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.rows;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.codec.SyncCodec;
@@ -22,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * @param current the table that is under way, or else the last one
  * @param complete the last table that was complete; null if none was
  */
-@Internal
 public record SyncRow(
         Key key,
         Caller caller,

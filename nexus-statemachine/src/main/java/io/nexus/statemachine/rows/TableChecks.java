@@ -1,6 +1,5 @@
 package io.nexus.statemachine.rows;
 
-import io.nexus.crdt.Internal;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -13,7 +12,6 @@ import org.roaringbitmap.RoaringBitmap;
  * @param denial the last change set in which a table or an answer has denied a session for the first time
  * @param previous the complete table before the last one; null if there is none
  */
-@Internal
 public record TableChecks(
         RoaringBitmap pools,
         long askedAtMillis,

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.rows;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.codec.SyncCodec;
@@ -17,7 +16,6 @@ import org.roaringbitmap.RoaringBitmap;
  * @param unplaced the sessions that the node could give to no pool, so all segments have the same counts. Its ranges also
  *     contain the excluded addresses.
  */
-@Internal
 public record TableContent(RoaringBitmap pools, long process, long agreed, long excluded, UnplacedSessions unplaced) {
     public static final TableContent NONE = new TableContent(new RoaringBitmap(), 0, 0, 0, UnplacedSessions.NONE);
 

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.rows;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
 import java.util.NavigableMap;
@@ -19,7 +18,6 @@ import org.roaringbitmap.RoaringBitmap;
  *     BNG also claims for another subscriber
  * @param units by pool instance. The page does not speak for a pool without an entry.
  */
-@Internal
 public record TablePageRow(int digest, RoaringBitmap pending, NavigableMap<Integer, RoaringBitmap> units) {
     private static final int VERSION = 1;
 

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.rows;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.model.Claims;
 import io.nexus.statemachine.model.Identity;
@@ -59,13 +58,11 @@ public sealed interface UnitRow permits AllocationRow, FormerRow {
     int causalLength();
 
     /** Returns null unless the unit is suspect. */
-    @Internal
     default @Nullable Suspicion suspicion() {
         return null;
     }
 
     /** Returns the claims of the lease, or of the one that has left the address suspect. */
-    @Internal
     default Claims claims() {
         Suspicion suspicion = suspicion();
         return suspicion == null ? Claims.NONE : suspicion.lease().claims();
@@ -89,7 +86,6 @@ public sealed interface UnitRow permits AllocationRow, FormerRow {
     }
 
     /** Decodes only the causal length. Both forms store it after the fields that identify the holder. */
-    @Internal
     static int causalLengthOf(byte[] value) {
         ByteReader in = afterVersion(value);
         int flags = in.u8();

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.storage;
 
-import io.nexus.crdt.Internal;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,7 +22,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reads the intact segments of a store that has a corrupt file. It changes no data in that store. Not thread-safe. */
-@Internal
 public final class CorruptStoreReader implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CorruptStoreReader.class);
     private static final int OPEN_FILES_MAX = 512;

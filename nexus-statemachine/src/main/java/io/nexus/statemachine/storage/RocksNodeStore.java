@@ -1,6 +1,5 @@
 package io.nexus.statemachine.storage;
 
-import io.nexus.crdt.Internal;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.model.Invariant;
 import java.nio.ByteBuffer;
@@ -104,7 +103,6 @@ public final class RocksNodeStore implements NodeStore {
     }
 
     /** Reads all table files, and throws {@link StorageFailure} if one is corrupt. */
-    @Internal
     public void verifyChecksums() {
         columns.enter();
         try {

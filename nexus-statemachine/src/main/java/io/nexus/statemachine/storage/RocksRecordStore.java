@@ -1,6 +1,5 @@
 package io.nexus.statemachine.storage;
 
-import io.nexus.crdt.Internal;
 import io.nexus.crdt.records.Conflict;
 import io.nexus.crdt.records.RecordBatch;
 import io.nexus.crdt.records.RecordSnapshot;
@@ -75,7 +74,6 @@ public final class RocksRecordStore implements RecordDisk {
     }
 
     /** Reads all table files, and throws {@link StorageFailure} if one is corrupt. */
-    @Internal
     public void verifyChecksums() {
         RocksDB db = database.enter();
         try {

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.storage;
 
-import io.nexus.crdt.Internal;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.RowChange;
 import io.nexus.crdt.Step;
@@ -52,7 +51,6 @@ public interface SegmentStore extends Rows {
      * Like {@link #commitStep(Step)}, and then passes the changed rows with their previous values to the listener. A store
      * that reads those values anyway overrides this.
      */
-    @Internal
     default Position commitStep(Step step, CommitListener listener) {
         List<RowUpdate> updates = step.changes().stream()
                 .map(change -> new RowUpdate(change.key(), get(change.key()), change.value()))

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.index;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.BlockLayout;
 import io.nexus.statemachine.model.Invariant;
 import io.nexus.statemachine.model.UnitRange;
@@ -24,7 +23,6 @@ import java.util.function.LongPredicate;
  * a change of a binding therefore take logarithmic time. Only a pool with lost writes searches for the newest
  * hold, which visits each of the BNG's blocks. The unbound blocks count as one BNG with an empty gateway id. Single-threaded.
  */
-@Internal
 public final class BlockHoldIndex {
     private final BlockLayout layout;
     // These three maps are never iterated. A block's key is its number.

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.index;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.BlockLayout;
 import io.nexus.statemachine.rows.BlockRow;
 import java.util.Comparator;
@@ -17,7 +16,6 @@ import org.roaringbitmap.RoaringBitmap;
  * Orders the {@linkplain BlockLayout blocks} of a pool that have free units, so that no login scans the pool. The index
  * derives from the block rows and the pool's bitmap. Single-threaded.
  */
-@Internal
 public final class BlockIndex {
     private static final int NUMBER_BITS = 16;
     private static final int NUMBER_MASK = (1 << NUMBER_BITS) - 1;

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.index;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AccountingSession.State;
 import io.nexus.statemachine.model.Bng;
@@ -19,7 +18,6 @@ import org.roaringbitmap.PeekableIntIterator;
 import org.roaringbitmap.RoaringBitmap;
 
 /** The units of one pool that have a session or a claim at each BNG. Derived from the rows; single-threaded. */
-@Internal
 public final class BngIndex {
     private static final long UNIT_MAX = 0xffff_ffffL;
 

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.index;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.session.ClaimLiveness;
 import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.AllocType;
@@ -18,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /** The units of one pool on which each BNG on the API has a {@link Claim}. Derived from the rows; single-threaded. */
-@Internal
 public final class ClaimIndex {
     private static final OfBng EMPTY = new OfBng();
 

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.index;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.model.Invariant;
 import java.util.ArrayList;
@@ -23,7 +22,6 @@ import org.roaringbitmap.RoaringBitmap;
  *
  * <p>Thread-safe. No method blocks for longer than it takes to collect one slice of due units.
  */
-@Internal
 public final class ExpiryIndex {
     public static final long BUCKET_MILLIS = 1_000;
 

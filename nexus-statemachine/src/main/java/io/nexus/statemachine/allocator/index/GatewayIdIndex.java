@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.index;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.Invariant;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.CutoffsRow;
@@ -19,7 +18,6 @@ import org.roaringbitmap.RoaringBitmap;
  * all updated yet. The index is derived from the rows and takes about two bytes per unit and a few hundred per BNG.
  * Single-threaded.
  */
-@Internal
 public final class GatewayIdIndex {
     /** The most pending cutoffs in one pool. A release that needs another is rejected as OVERLOADED. */
     public static final int CUTOFFS_MAX = 256;

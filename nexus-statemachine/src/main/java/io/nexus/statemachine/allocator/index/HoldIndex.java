@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.index;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Invariant;
@@ -21,7 +20,6 @@ import org.roaringbitmap.RoaringBitmap;
  * Indexes the units of a pool that are on hold or quarantined, in the order in which the pool reuses them when it has
  * no free unit. Single-threaded.
  */
-@Internal
 public final class HoldIndex {
     private final RoaringBitmap units = new RoaringBitmap();
     private final ReuseQueue yielding = new ReuseQueue();

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.index;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.model.Invariant;
 import io.nexus.statemachine.rows.RecentRow;
@@ -13,7 +12,6 @@ import java.util.Deque;
  * per id. The state depends only on those rows, so a restarted replica evicts the same ids as the others.
  * Single-threaded.
  */
-@Internal
 public final class RecentCommands {
     /** The minimum time for which an id is kept, by the state machine's clock, unless there are too many ids. */
     public static final long RETENTION_MILLIS = DedupCommand.WINDOW_MILLIS_MAX;

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.index;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Invariant;
@@ -17,7 +16,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Indexes a pool's reservations by unit and by claimant. An empty index costs nothing. Single-threaded. */
-@Internal
 public final class ReservationIndex {
     /** The most reservations in one pool. The limit exists because all of them are in memory. */
     public static final int RESERVATIONS_MAX = 65_536;

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.index;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.rows.ReuseWaitRow;
 import java.util.Collection;
 import java.util.Collections;
@@ -14,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /** Indexes the {@link ReuseWaitRow}s of one pool by unit, age and subscriber. Single-threaded. */
-@Internal
 public final class ReuseWaitIndex {
     private final RoaringBitmap units = new RoaringBitmap();
     private final Map<Long, ReuseWaitRow> rows = new HashMap<>(); // never iterated

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.index;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.Invariant;
 import io.nexus.statemachine.model.UnitRange;
@@ -13,7 +12,6 @@ import org.roaringbitmap.RoaringBitmap;
  * <p>A summary of the full chunks makes a search cost the same in an empty and in a nearly full pool: it examines at
  * most two chunks of 65,536 units. Single-threaded.
  */
-@Internal
 public final class UnitBitmap {
     /** Stands for no unit, for example as the result of {@link #nextFree} in a full pool. */
     public static final long NONE = -1;

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.index;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AccountingSession.State;
 import io.nexus.statemachine.model.UnitRange;
@@ -18,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * as a /40 in a pool of /56 prefixes. Such a prefix may have too many units to lease each. The session leases the first ones,
  * and its entries in those leases keep the whole prefix from other lines. Derived from the rows; single-threaded.
  */
-@Internal
 public final class WidePrefixIndex {
     /** By the bits that a prefix spans, widest first, and then by its units shifted right: the number of its leases. */
     private final Map<Integer, Map<Long, Integer>> leases = new TreeMap<>(Comparator.reverseOrder());

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.lease;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.index.UnitBitmap;
 import io.nexus.statemachine.allocator.select.AddressSelector;
 import io.nexus.statemachine.allocator.select.SuspectSelector;
@@ -37,7 +36,6 @@ import org.jspecify.annotations.Nullable;
  * Applies Allocate and Offer commands. An offer becomes an allocation through any command that shows that the
  * subscriber uses the address: Confirm, Allocate or Renew. An instance lives for one batch.
  */
-@Internal
 public final class AllocateHandler {
     private final BatchTransaction transaction;
     private final SuspectSelector suspectSelector;

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.lease;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.index.BlockIndex;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.PoolState;
@@ -27,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  * announce the same prefix, so a block that a BNG may still announce goes to no other BNG and to no other pool. An instance
  * lives for one batch.
  */
-@Internal
 public final class BlockHandler {
     private static final long MILLIS_PER_MINUTE = 60_000;
 

@@ -1,7 +1,6 @@
 package io.nexus.statemachine.allocator.lease;
 
 import io.nexus.crdt.Digest;
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.index.GatewayIdIndex;
 import io.nexus.statemachine.allocator.index.UnitBitmap;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
@@ -48,7 +47,6 @@ import org.roaringbitmap.RoaringBitmap;
  * must spare leases that were renewed since. It reads a bounded number of rows and returns the unit at which the caller
  * continues.
  */
-@Internal
 public final class BngReleaseHandler {
     /** The most rows that a batch changes, about half a megabyte of change set. It examines at most twice as many. */
     public static final int ROWS_PER_BATCH = 4_096;

@@ -2,7 +2,6 @@ package io.nexus.statemachine.allocator.lease;
 
 import static io.nexus.statemachine.allocator.session.Loops.filter;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.session.GrantRule;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.LeaseClaims;
@@ -37,7 +36,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A BNG with a displaced or disconnected claim gets the lease only for a new session, by Offer or Allocate.
  */
-@Internal
 public record ClaimGrants(BatchTransaction transaction, RenewHandler renewHandler) {
     /** Offers the holder's lease. An active lease does not change. Returns the rejection, or null. */
     @Nullable

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.lease;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.index.BngIndex;
 import io.nexus.statemachine.allocator.session.ClaimLiveness;
 import io.nexus.statemachine.allocator.session.ReleaseRule;
@@ -40,7 +39,6 @@ import org.jspecify.annotations.Nullable;
  *   <li>The lease ends, and its other claims leave the address suspect.
  * </ol>
  */
-@Internal
 public record ClaimReleases(BatchTransaction transaction) {
     /** What a BNG's release has done to a lease. */
     enum Result {

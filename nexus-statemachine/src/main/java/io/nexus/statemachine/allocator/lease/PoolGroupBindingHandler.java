@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.lease;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.index.UnitBitmap;
 import io.nexus.statemachine.allocator.select.SuspectSelector;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
@@ -54,7 +53,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An instance lives for one batch.
  */
-@Internal
 public final class PoolGroupBindingHandler {
     /** The lifetime of an offer to a returning subscriber. The offer must be claimed and confirmed within this time. */
     private static final long RETURN_OFFER_SECONDS = 30;

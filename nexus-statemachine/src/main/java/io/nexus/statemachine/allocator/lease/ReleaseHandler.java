@@ -1,7 +1,6 @@
 package io.nexus.statemachine.allocator.lease;
 
 import io.nexus.crdt.Digest;
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.session.ClaimLiveness;
 import io.nexus.statemachine.allocator.session.EndEvidence;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
@@ -45,7 +44,6 @@ import org.roaringbitmap.RoaringBitmap;
  * Applies Release, Decline and Expire. The id of every release is recorded, even if it found no allocation, so that a
  * late duplicate cannot free an address that the subscriber got afterwards. An instance lives for one batch.
  */
-@Internal
 public final class ReleaseHandler {
     private static final byte[] NOTHING = new byte[0];
     /** Fingerprint suffixes for a command that was rejected for its generation, and for a decline. */

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.lease;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.CommandDeduplicator;
 import io.nexus.statemachine.allocator.state.PoolState;
@@ -28,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  * the deadline again. The attachment is applied only once, because the subscriber may have moved before the duplicate
  * arrives. An instance lives for one batch.
  */
-@Internal
 public final class RenewHandler {
     private final BatchTransaction transaction;
     private final CommandDeduplicator deduplicator;

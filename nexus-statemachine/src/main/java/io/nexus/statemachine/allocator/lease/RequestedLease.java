@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.lease;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Attachment;
@@ -17,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * @param ttlMillis the lease time; 0 if and only if the type is PERMANENT
  * @param isByDefault the type is PERMANENT only because neither the request nor the pool gives a lease time
  */
-@Internal
 public record RequestedLease(AllocType type, long ttlMillis, boolean isByDefault) {
     private static final long MILLIS_PER_SECOND = 1_000;
 

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.lease;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.index.ReservationIndex;
 import io.nexus.statemachine.allocator.index.UnitBitmap;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
@@ -29,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Applies Reserve and Unreserve. Both are idempotent, so their ids are not recorded. An instance lives for one batch.
  */
-@Internal
 public final class ReserveHandler {
     private static final byte[] NO_MAC = {};
     private static final long MILLIS_PER_SECOND = 1_000;

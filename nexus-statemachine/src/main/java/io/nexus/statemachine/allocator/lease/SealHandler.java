@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.lease;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.index.ExpiryIndex;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.CommandDeduplicator;
@@ -19,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * recorded, so that a late duplicate cannot seal a pool after the caller was told that it stays. An instance lives for
  * one batch.
  */
-@Internal
 public final class SealHandler {
     private final BatchTransaction transaction;
     private final CommandDeduplicator deduplicator;

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.lease;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.CommandDeduplicator;
 import io.nexus.statemachine.allocator.state.PoolState;
@@ -29,7 +28,6 @@ import org.roaringbitmap.RoaringBitmap;
  * shrinks, its address plan withholds all units outside the remaining range: their holders keep and renew them, but
  * none is newly allocated. An instance lives for one batch.
  */
-@Internal
 public final class ShrinkHandler {
     private final BatchTransaction transaction;
     private final CommandDeduplicator deduplicator;

@@ -1,12 +1,10 @@
 package io.nexus.statemachine.allocator.legacy;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.rows.ExpiryGuardRow;
 
 /** Below feature level 2, the deadline alone ends a session. */
-@Internal
 public final class ClockLiveness extends Level3Liveness {
     public ClockLiveness(long nowMillis) {
         super(nowMillis, new ExpiryGuardRow(ExpiryLimits.DEFAULT), bng -> null);

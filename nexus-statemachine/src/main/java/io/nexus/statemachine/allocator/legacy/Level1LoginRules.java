@@ -3,7 +3,6 @@ package io.nexus.statemachine.allocator.legacy;
 import static io.nexus.statemachine.allocator.session.Loops.all;
 import static io.nexus.statemachine.allocator.session.Loops.any;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.session.LineMatcher;
 import io.nexus.statemachine.allocator.session.LineRule;
 import io.nexus.statemachine.allocator.session.SessionList;
@@ -16,7 +15,6 @@ import io.nexus.statemachine.rows.AllocationRow;
 import java.util.List;
 
 /** What feature level 1 does differently from level 2 with a login. */
-@Internal
 public final class Level1LoginRules extends Level2LoginRules {
     public Level1LoginRules(LoginAttempt login, Attachment attachment) {
         super(new LineMatcher(login, attachment) {

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.legacy;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.session.SessionLiveness;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Bng;
@@ -12,7 +11,6 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** At feature level 3, every lapsed login puts its lease in doubt, and the expiry of a lease without sessions is proof. */
-@Internal
 public class Level3Liveness extends SessionLiveness {
 
     Level3Liveness(long nowMillis, ExpiryGuardRow guard, Function<Bng, @Nullable BngRow> bngs) {

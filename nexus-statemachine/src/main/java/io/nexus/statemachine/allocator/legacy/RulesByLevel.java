@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.legacy;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.session.LineMatcher;
 import io.nexus.statemachine.allocator.session.LoginRules;
 import io.nexus.statemachine.allocator.session.ReportMatcher;
@@ -19,7 +18,6 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Selects the rules of the feature level at which a command was proposed. */
-@Internal
 public final class RulesByLevel {
     private static final SegmentRules LEVEL_1 = new Level1SegmentRules();
     private static final SegmentRules LEVEL_2 = new Level2SegmentRules();

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.radius;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.lease.AllocateHandler;
 import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.allocator.session.ReportRules;
@@ -33,7 +32,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Allocates an address that accounting shows in use although it has no lease. Lives for one batch. */
-@Internal
 public record AddressReclaimer(BatchTransaction transaction, AllocateHandler allocateHandler) {
     /** The rejections that reported use overrides: the address is in use already, so its hold or quarantine ends. */
     private static final Set<Reason> OVERRIDDEN =

@@ -3,7 +3,6 @@ package io.nexus.statemachine.allocator.radius;
 import static io.nexus.statemachine.allocator.session.Loops.any;
 import static io.nexus.statemachine.allocator.session.Loops.filter;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.index.BngIndex;
 import io.nexus.statemachine.allocator.index.UnitBitmap;
 import io.nexus.statemachine.allocator.lease.BngReleaseHandler;
@@ -42,7 +41,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Ends the sessions of a BNG that sent Accounting-On or Accounting-Off. Lives for one batch. */
-@Internal
 public final class BngRestartHandler {
     /** Bounds the size of a batch's change set, and how long other requests wait behind it. */
     private static final int UNITS_PER_BATCH = 1_024;

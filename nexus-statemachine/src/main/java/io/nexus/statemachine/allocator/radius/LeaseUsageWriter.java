@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.radius;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.session.UnboundLeases;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.CommandDeduplicator;
@@ -21,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes changed sessions into a lease's row, and ends the lease when its last session is gone. Lives for one batch.
  */
-@Internal
 public record LeaseUsageWriter(BatchTransaction transaction, CommandDeduplicator deduplicator) {
     void write(UnitState lease, LeaseUsage usage) {
         write(lease, usage, 0);

@@ -3,7 +3,6 @@ package io.nexus.statemachine.allocator.radius;
 import static io.nexus.statemachine.allocator.session.Loops.any;
 import static io.nexus.statemachine.allocator.session.Loops.filter;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.lease.BngReleaseHandler;
 import io.nexus.statemachine.allocator.legacy.RulesByLevel;
 import io.nexus.statemachine.allocator.recovery.LearningHandler;
@@ -63,7 +62,6 @@ import org.jspecify.annotations.Nullable;
  * Applies RADIUS logins and their rollback. It reads the user name's leases, lets the {@link LoginRules} decide, and only
  * then allocates and records the login. Lives for one batch.
  */
-@Internal
 public final class LoginHandler {
 
     private final Map<Integer, PoolState> pools;

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.radius;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.index.WidePrefixIndex;
 import io.nexus.statemachine.allocator.lease.BngReleaseHandler;
 import io.nexus.statemachine.allocator.lease.RenewHandler;
@@ -70,7 +69,6 @@ import org.jspecify.annotations.Nullable;
  *   <li>Otherwise two lines use the address. The lease lists the reporting session as foreign, which keeps a third line out.
  * </ol>
  */
-@Internal
 public final class ReportHandler {
 
     private final Context context;

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.radius;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.lease.ReserveHandler;
 import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
@@ -28,7 +27,6 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Applies a {@link StaticCommand}. It never ends a lease that a session uses, or an allocation of the API. Lives for one command. */
-@Internal
 public record StaticHandler(BatchTransaction transaction, ReserveHandler reserveHandler, LeaseUsageWriter writer) {
     public Outcome apply(long commandId, StaticCommand command, @Nullable PoolState pool) {
         if (pool == null) {

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.radius;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.state.StaticReservations;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.StaticCommand;
@@ -18,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * Proposes the end of static addresses that have lapsed. It scans one slice of the reservations a minute, and the
  * {@link StaticHandler} checks each again. Any thread may call it.
  */
-@Internal
 public final class StaticSweeper {
     private static final int ROWS_PER_SLICE = 1_024;
     private static final long PAUSE_MILLIS = 60_000;

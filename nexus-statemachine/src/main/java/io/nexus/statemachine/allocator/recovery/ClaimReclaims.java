@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.recovery;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.lease.RenewHandler;
 import io.nexus.statemachine.allocator.lease.RequestedLease;
 import io.nexus.statemachine.allocator.session.ClaimLiveness;
@@ -43,7 +42,6 @@ import org.jspecify.annotations.Nullable;
  * Applies the {@link Reclaim} of a BNG whose lease may have ended without proof, for example while the BNG was cut off. A
  * {@link ReclaimRule} decides. Lives for one command.
  */
-@Internal
 public record ClaimReclaims(
         BatchTransaction transaction,
         CommandDeduplicator deduplicator,

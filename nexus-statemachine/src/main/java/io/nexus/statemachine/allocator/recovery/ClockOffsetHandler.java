@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.recovery;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.ClockSteps;
 import io.nexus.statemachine.allocator.state.PoolState;
@@ -12,7 +11,6 @@ import io.nexus.statemachine.rows.ExpiryGuardRow;
 import java.time.Duration;
 
 /** Marks the history of every pool as misdated while the log's time differs from the wall time. Lives for one batch. */
-@Internal
 public record ClockOffsetHandler(SegmentState state, BatchTransaction transaction) {
     /** A wall clock that is further behind the log is not set, so it shows nothing about earlier entries. */
     private static final long UNSET_MILLIS = Duration.ofDays(5 * 365).toMillis();

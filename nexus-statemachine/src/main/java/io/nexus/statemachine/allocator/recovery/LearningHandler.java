@@ -4,7 +4,6 @@ import static io.nexus.statemachine.allocator.session.Loops.all;
 import static io.nexus.statemachine.allocator.session.Loops.any;
 import static io.nexus.statemachine.allocator.session.Loops.filter;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.session.LoginRules;
 import io.nexus.statemachine.allocator.session.ReportInterval;
 import io.nexus.statemachine.allocator.session.SessionLiveness;
@@ -65,7 +64,6 @@ import org.jspecify.annotations.Nullable;
  * <p>A pool of the API without a lease time stays AVOIDING, because its lost allocations never end. A pool with a shared range
  * stays LEARNING until End, because a lost write may have given further addresses to the other allocator.
  */
-@Internal
 public final class LearningHandler {
     private static final long MINUTE_MILLIS = TimeUnit.MINUTES.toMillis(1);
     private static final long HOUR_MILLIS = TimeUnit.HOURS.toMillis(1);

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.recovery;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.lease.AllocateHandler;
 import io.nexus.statemachine.allocator.lease.RenewHandler;
 import io.nexus.statemachine.allocator.lease.RequestedLease;
@@ -58,7 +57,6 @@ import org.jspecify.annotations.Nullable;
  * <p>A command without a renewal time comes from an accounting table, whose row may be stale. Its lease stays unverified, so a
  * report or a BNG's reclaim can still replace it.
  */
-@Internal
 public record ReclaimHandler(
         BatchTransaction transaction,
         CommandDeduplicator deduplicator,

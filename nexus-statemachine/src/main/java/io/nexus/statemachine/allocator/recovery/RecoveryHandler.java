@@ -5,7 +5,6 @@ import static io.nexus.statemachine.allocator.session.Loops.any;
 import static io.nexus.statemachine.allocator.session.Loops.filter;
 
 import io.nexus.crdt.CausalLength;
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.state.BatchTransaction;
 import io.nexus.statemachine.allocator.state.CollisionUpdates;
 import io.nexus.statemachine.allocator.state.CommandScope;
@@ -39,7 +38,6 @@ import org.jspecify.annotations.Nullable;
  * orphan's holder has another address by now, the orphan's address is quarantined for as long as that holder may still
  * use it.
  */
-@Internal
 public record RecoveryHandler(RecoveryProgress progress) {
     /** The longest quarantine, which applies to allocations without a deadline: one year. */
     public static final long QUARANTINE_MILLIS_MAX = 365L * 24 * 3600 * 1000;

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.recovery;
 
-import io.nexus.crdt.Internal;
 import io.nexus.crdt.RowChange;
 import io.nexus.statemachine.allocator.index.BlockIndex;
 import io.nexus.statemachine.allocator.lease.ReserveHandler;
@@ -49,7 +48,6 @@ import org.jspecify.annotations.Nullable;
  * Applies BeginRestore and RestoreRows, which restore a pool from a backup. Rows are applied in order and once each: a
  * duplicate command gets an outcome again and changes nothing. An instance lives for one batch.
  */
-@Internal
 public final class RestoreHandler {
     private static final int PERCENT_MAX = 100;
 

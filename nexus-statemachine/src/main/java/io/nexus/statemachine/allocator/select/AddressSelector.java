@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.select;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.index.ExpiryIndex;
 import io.nexus.statemachine.allocator.index.UnitBitmap;
 import io.nexus.statemachine.allocator.index.WidePrefixIndex;
@@ -58,7 +57,6 @@ import org.jspecify.annotations.Nullable;
  * also skip the <em>shared range</em>, whose addresses another allocator hands out, and the addresses that are available only on request.
  * A unit that {@linkplain ReuseWaits waits for session tables} goes to no other subscriber, whichever rule has selected it.
  */
-@Internal
 public final class AddressSelector {
     /** The number of expired leases that are examined when the pool has no other unit. Expire commands end the rest. */
     public static final int EXPIRED_CANDIDATES_MAX = 8;

@@ -2,7 +2,6 @@ package io.nexus.statemachine.allocator.select;
 
 import static io.nexus.statemachine.allocator.session.Loops.filter;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.index.UnitBitmap;
 import io.nexus.statemachine.allocator.session.ClaimLiveness;
 import io.nexus.statemachine.allocator.session.RuleListener;
@@ -31,7 +30,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Tells the {@link AddressSelector} which {@linkplain SuspectAddresses suspect addresses} the current command may take. */
-@Internal
 public final class SuspectSelector {
     /** The number of the oldest probable ends among which a request looks for one in its BNG's blocks. */
     private static final int BLOCK_CANDIDATES_MAX = 256;

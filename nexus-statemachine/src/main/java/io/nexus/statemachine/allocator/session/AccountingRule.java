@@ -1,9 +1,6 @@
 package io.nexus.statemachine.allocator.session;
 
-import io.nexus.crdt.Internal;
-
 /** What a report does to a lease of its session's line. {@code ReportHandler} tries the rules in this order. */
-@Internal
 public enum AccountingRule {
     /** The Stop is that of an earlier session with the same id, so it changes nothing. */
     STOP_OF_EARLIER_LOGIN,

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.session;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.Prefix;
 
 /**
@@ -10,6 +9,5 @@ import io.nexus.statemachine.model.Prefix;
  * @param instance the pool's instance, because a later pool may reuse its id
  * @param atMillis the state machine's clock
  */
-@Internal
 public record ClaimDecision(
         Enum<?> rule, int instance, Prefix address, String subscriber, String gateway, long atMillis) {}

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.session;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.rows.BngRow;
@@ -21,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * @param bngs returns the pool's row for a BNG
  * @param deadlines returns a claim's deadline, with the time that it gets back from clock steps
  */
-@Internal
 public record ClaimLiveness(
         long nowMillis, long silenceMillis, Function<Bng, @Nullable BngRow> bngs, ToLongFunction<Claim> deadlines) {
     /** Stands in for the lease time of a permanent allocation. */

@@ -1,12 +1,9 @@
 package io.nexus.statemachine.allocator.session;
 
-import io.nexus.crdt.Internal;
-
 /**
  * Whether a report shows the use of an address that only its Class attribute names. The question arises after lost writes, which may
  * have had the session's lease. {@code ForgottenSessions} tries the rules in this order.
  */
-@Internal
 public enum ClassRule {
     /** The Stop is that of a session which the address's lease lists as another line's. */
     STOP_OF_FOREIGN_SESSION(true),

@@ -3,7 +3,6 @@ package io.nexus.statemachine.allocator.session;
 import static io.nexus.statemachine.allocator.session.Loops.all;
 import static io.nexus.statemachine.allocator.session.Loops.any;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AccountingSession.State;
@@ -29,7 +28,6 @@ import java.util.Objects;
  *
  * <p>Only a login of feature level 3 displaces a session, so the rules need no check of the level.
  */
-@Internal
 public final class DisplacedSessions {
     private static final Comparator<AccountingSession> PRECEDENCE = Comparator.comparing(
                     (AccountingSession session) -> session.state() == State.OPEN)

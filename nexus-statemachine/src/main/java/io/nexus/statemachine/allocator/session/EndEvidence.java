@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.session;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.LeaseUsage;
@@ -14,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * <em>suspect</em>: a session may still use it, so it is given out last. Among those, a <em>probable</em> end goes
  * before an <em>inferred</em> one. If several claims remain, the last constant that applies decides. Pure.
  */
-@Internal
 public enum EndEvidence {
     /** No session can still use the address. */
     PROOF(null),

@@ -1,12 +1,9 @@
 package io.nexus.statemachine.allocator.session;
 
-import io.nexus.crdt.Internal;
-
 /**
  * What a new session means for the claims on a lease that its subscriber already has. {@code ClaimGrants} chooses among the first three
  * rules for a session on the API, and {@code LeaseClaims} among the rest for one on RADIUS.
  */
-@Internal
 public enum GrantRule {
     /** The BNG already has the subscriber's newest session. The generation stays, and the grant counts as a repeat. */
     REDIAL,

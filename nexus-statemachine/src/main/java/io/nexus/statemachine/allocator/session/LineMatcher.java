@@ -6,7 +6,6 @@ import static io.nexus.statemachine.allocator.session.Loops.filter;
 import static io.nexus.statemachine.model.AccessLine.agree;
 import static io.nexus.statemachine.model.AccessLine.differ;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Attachment;
@@ -40,7 +39,6 @@ import java.util.List;
  * <p>A login without proof gets a further address. A node therefore limits equal logins that never start
  * ({@code UnstartedLogins}).
  */
-@Internal
 public class LineMatcher {
     /** A BNG sends the Start of an accepted login, and its retransmissions, within this time. */
     public static final long START_MILLIS_MAX = 30_000;

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.session;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Bng;
@@ -16,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * <p>For example, a router has a session on port 100 of BNG A. It logs in on port 106 of BNG B, where it gets its static address
  * but no prefix. The rollback restores port 100, because the router's packets from A would otherwise look like another line's.
  */
-@Internal
 public final class LineMoves {
     private LineMoves() {}
 

@@ -1,9 +1,6 @@
 package io.nexus.statemachine.allocator.session;
 
-import io.nexus.crdt.Internal;
-
 /** Why a login is, or is not, on the line that uses a lease. {@link LineMatcher} tries the rules in this order. */
-@Internal
 public enum LineRule {
     /** No session uses the lease, so any line of the user name may take it. */
     UNUSED(Verdict.VACANT),

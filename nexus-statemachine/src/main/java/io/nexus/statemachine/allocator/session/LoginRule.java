@@ -1,9 +1,6 @@
 package io.nexus.statemachine.allocator.session;
 
-import io.nexus.crdt.Internal;
-
 /** What a pool does with a login. {@link LoginRules} tries the rules in this order. */
-@Internal
 public enum LoginRule {
     /** The login keeps the lease of its line. */
     REDIAL,

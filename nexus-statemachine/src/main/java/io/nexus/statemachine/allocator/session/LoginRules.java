@@ -4,7 +4,6 @@ import static io.nexus.statemachine.allocator.session.Loops.all;
 import static io.nexus.statemachine.allocator.session.Loops.any;
 import static io.nexus.statemachine.allocator.session.Loops.filter;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AllocType;
@@ -34,7 +33,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The last three lead to an ordinary allocation, which refuses a static address that another lease has.
  */
-@Internal
 public class LoginRules {
     /** The most lines of one user name in one pool, for a login that reads them all. */
     public static final int LINES_MAX = 4_096;

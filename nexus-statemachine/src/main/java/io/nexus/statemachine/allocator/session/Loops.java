@@ -1,12 +1,10 @@
 package io.nexus.statemachine.allocator.session;
 
-import io.nexus.crdt.Internal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
 /** Plain loops over the short lists of a login or report, for which a stream costs more than the work itself. */
-@Internal
 public final class Loops {
     private Loops() {}
 

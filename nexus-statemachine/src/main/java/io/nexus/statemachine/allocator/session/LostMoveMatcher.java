@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.session;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Claim;
@@ -18,7 +17,6 @@ import io.nexus.statemachine.rows.AllocationRow;
  * <p>The lease's identity does not decide this. For example, lost writes gave ann a new address and then moved her. If her RADIUS
  * session reports that address while a restored lease still has her plain identity, it gets the identity of a second line.
  */
-@Internal
 public class LostMoveMatcher {
     /** How the two sessions are related. */
     public enum Match {

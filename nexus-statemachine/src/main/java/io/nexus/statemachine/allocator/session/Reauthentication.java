@@ -6,7 +6,6 @@ import static io.nexus.statemachine.allocator.session.Loops.filter;
 import static io.nexus.statemachine.model.AccessLine.agree;
 import static io.nexus.statemachine.model.AccessLine.differ;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.LeaseUsage;
@@ -21,7 +20,6 @@ import java.util.function.Predicate;
  * <p>For example, ann logs in as session 1 and then as session 2. Another login as session 1 is SUPERSEDED, unless it shows
  * ann's circuit or device, and session 1 still seems to be up. The login as session 2 was then a late duplicate.
  */
-@Internal
 public enum Reauthentication {
     /**
      * A session, even a lapsed one, has the id or belongs to its connection, and the circuit id and all attributes but the

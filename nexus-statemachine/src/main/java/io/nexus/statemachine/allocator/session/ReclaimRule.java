@@ -1,13 +1,10 @@
 package io.nexus.statemachine.allocator.session;
 
-import io.nexus.crdt.Internal;
-
 /**
  * What a BNG's renewal with {@code in_use} gets. {@code ClaimReclaims} tries the first four rules in this order if the subscriber has
  * the lease, and otherwise the next six. If lost writes may have had the lease, no evidence is needed: {@code ReclaimHandler}
  * then decides by one of the same rules, or by one of the last two.
  */
-@Internal
 public enum ReclaimRule {
     /** Lost writes have moved the subscriber to this BNG, which becomes the owner of the restored lease. */
     MOVE_WAS_LOST,

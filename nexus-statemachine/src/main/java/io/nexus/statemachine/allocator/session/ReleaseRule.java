@@ -1,12 +1,9 @@
 package io.nexus.statemachine.allocator.session;
 
-import io.nexus.crdt.Internal;
-
 /**
  * What the release of a BNG on the API means for one claim, or for a lease on which that BNG has none. {@code BngRelease} tries the
  * rules in this order, and {@code ReleasesWithoutId} the last five. A grant is a <em>repeat</em> if an earlier session at that BNG may have had the same generation.
  */
-@Internal
 public enum ReleaseRule {
     /** The BNG has no claim, and somebody other than a BNG, such as billing, has created the lease. */
     PROVISIONED(Effect.NONE),

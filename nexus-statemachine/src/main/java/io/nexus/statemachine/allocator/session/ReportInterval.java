@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.session;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.SessionTiming;
 
@@ -13,7 +12,6 @@ import io.nexus.statemachine.model.SessionTiming;
  *
  * @param millis the time since the report from which the session's interval is measured
  */
-@Internal
 public record ReportInterval(Kind kind, long millis) {
     /** The shortest interval that RFC 2869, section 5.16, allows. */
     public static final long STANDARD_MILLIS_MIN = 60_000;

@@ -4,7 +4,6 @@ import static io.nexus.statemachine.allocator.session.Loops.all;
 import static io.nexus.statemachine.allocator.session.Loops.any;
 import static io.nexus.statemachine.allocator.session.Loops.filter;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AccountingSession.State;
@@ -31,7 +30,6 @@ import java.util.Objects;
  *   <li>(NO_PROOF).
  * </ol>
  */
-@Internal
 public class ReportMatcher {
     private static final List<ReportRule> ORDER = List.of(ReportRule.values());
     private static final long LOGIN_TO_START_MILLIS_MAX = 60_000;

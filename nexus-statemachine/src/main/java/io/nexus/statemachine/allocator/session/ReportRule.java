@@ -1,9 +1,6 @@
 package io.nexus.statemachine.allocator.session;
 
-import io.nexus.crdt.Internal;
-
 /** Why the session of a report is, or is not, on the line of a lease. The rules are tried in this order. */
-@Internal
 public enum ReportRule {
     /** After lost writes, a session at a BNG on the API has the lease, and its MAC address differs from the report's. */
     OTHER_LINE_AFTER_LOSS(false),

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.session;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.session.ReportMatcher.Reference;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
@@ -16,7 +15,6 @@ import java.util.Objects;
 import java.util.function.Function;
 
 /** Decides what a report may do to a lease that the {@link ReportMatcher} has compared it with. Pure. */
-@Internal
 public class ReportRules {
     protected final SessionReport report;
     private final ReportMatcher matcher;

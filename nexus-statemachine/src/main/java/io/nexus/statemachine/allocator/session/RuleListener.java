@@ -1,12 +1,10 @@
 package io.nexus.statemachine.allocator.session;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.rows.Suspicion;
 import org.jspecify.annotations.Nullable;
 
 /** Hears which rule decided. It runs while a command is applied, so it must not block or throw. */
-@Internal
 @FunctionalInterface
 public interface RuleListener {
     RuleListener NONE = (rule, subscriber, sessionId, address) -> {};

@@ -1,13 +1,11 @@
 package io.nexus.statemachine.allocator.session;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.rows.AllocationRow;
 
 /**
  * The rules that apply to a segment's commands whatever their own feature level. A segment's level is the highest that its
  * log has required. This class states the newest rules, and a subclass for each released level states what differs. Pure.
  */
-@Internal
 public class SegmentRules {
     private static final LostMoveMatcher LOST_MOVES = new LostMoveMatcher();
 

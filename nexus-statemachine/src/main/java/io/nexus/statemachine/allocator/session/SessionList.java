@@ -3,7 +3,6 @@ package io.nexus.statemachine.allocator.session;
 import static io.nexus.statemachine.allocator.session.Loops.any;
 import static io.nexus.statemachine.allocator.session.Loops.filter;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AccountingSession.State;
 import io.nexus.statemachine.model.LeaseUsage;
@@ -16,7 +15,6 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The sessions of one lease while a command changes them. */
-@Internal
 public final class SessionList {
     private final List<AccountingSession> sessions;
     private final SessionLiveness liveness;

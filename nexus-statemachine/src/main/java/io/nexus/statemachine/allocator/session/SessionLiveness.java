@@ -3,7 +3,6 @@ package io.nexus.statemachine.allocator.session;
 import static io.nexus.statemachine.allocator.session.Loops.any;
 import static io.nexus.statemachine.allocator.session.Loops.filter;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.ExpiryLimits;
@@ -34,7 +33,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>No session lapses while a node is out of touch, or for a lease time afterwards.
  */
-@Internal
 public class SessionLiveness {
     public static final int REPORTS_PER_LEASE = 3;
 

@@ -2,7 +2,6 @@ package io.nexus.statemachine.allocator.session;
 
 import static io.nexus.statemachine.allocator.session.Loops.filter;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AccountingSession.State;
@@ -26,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  * Stop has not arrived, that login looks like a renewal. A renewal is therefore {@linkplain #isUnconfirmed unconfirmed} until
  * the session reports again.
  */
-@Internal
 public final class SessionRenewals {
     /** Puts the session that has reported last after all other sessions and waiting logins. */
     public static final Comparator<AccountingSession> RECENCY =

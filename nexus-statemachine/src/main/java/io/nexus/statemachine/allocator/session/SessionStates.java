@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.session;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AccountingSession.State;
 import io.nexus.statemachine.model.Bng;
@@ -41,7 +40,6 @@ import org.jspecify.annotations.Nullable;
  * <p>A <em>user</em> is an entry that is neither STOPPED nor FOREIGN. The lease ends with its last user, unless a STOPPED
  * entry shows that its bundle has further links. {@link SessionTracker} finds the entries that a report replaces.
  */
-@Internal
 public final class SessionStates {
     private SessionStates() {}
 

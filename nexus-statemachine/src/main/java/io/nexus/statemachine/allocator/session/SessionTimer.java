@@ -1,12 +1,10 @@
 package io.nexus.statemachine.allocator.session;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Heartbeat;
 import org.jspecify.annotations.Nullable;
 
 /** Dates one report, and learns its session's interval from it. */
-@Internal
 public interface SessionTimer {
     /** True if a Stop belongs to an earlier session with the same id. */
     boolean isOlderThanLogin(SessionTracker.Result result);

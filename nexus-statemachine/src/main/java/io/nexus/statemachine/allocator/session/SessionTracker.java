@@ -4,7 +4,6 @@ import static io.nexus.statemachine.allocator.session.Loops.all;
 import static io.nexus.statemachine.allocator.session.Loops.any;
 import static io.nexus.statemachine.allocator.session.Loops.filter;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AccountingSession.State;
 import io.nexus.statemachine.model.LeaseUsage.Binding;
@@ -22,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * lapses, but a wrong claim lets a Stop free an address that is in use. The rules therefore make no claim in a doubtful
  * case.
  */
-@Internal
 public final class SessionTracker {
     /** Covers whole-second session times and the clock difference between the RADIUS server and the Raft leader. */
     public static final long CLOCK_SLACK_MILLIS = 5_000;

@@ -1,12 +1,9 @@
 package io.nexus.statemachine.allocator.session;
 
-import io.nexus.crdt.Internal;
-
 /**
  * Whether a report replaces another line's lease of its address, because lost writes have given the address to the reporting session.
  * {@code ForgottenSessions} tries the rules in this order. With any but the last, the lease stays.
  */
-@Internal
 public enum SupersedeRule {
     /** The pool has lost no writes, or a renewal or report has shown the lease since. */
     VERIFIED_LEASE,

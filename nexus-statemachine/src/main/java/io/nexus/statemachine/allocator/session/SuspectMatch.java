@@ -1,9 +1,6 @@
 package io.nexus.statemachine.allocator.session;
 
-import io.nexus.crdt.Internal;
-
 /** How well a login matches the line that had a suspect address. */
-@Internal
 public enum SuspectMatch {
     /** The login proves the line, or the name's only line has sent a Stop and nothing differs. It gets the address first. */
     OWN_LINE,

@@ -1,12 +1,9 @@
 package io.nexus.statemachine.allocator.session;
 
-import io.nexus.crdt.Internal;
-
 /**
  * What a BNG's session table means for one session that it lists. {@code ListedSession} tries the rules in this order. The
  * table's <em>token</em> marks a time before the BNG read its sessions, so whatever happened after it may be newer than the table.
  */
-@Internal
 public enum TableRule {
     /**
      * The page only answers a question, and the BNG has no claim. None is added, because an older table that is still

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.session;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.session.ReportMatcher.Reference;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Attachment;
@@ -17,7 +16,6 @@ import java.util.Arrays;
  * Compares packets with <em>unbound</em> leases, which no login or report has tied to a line yet. An import or the API
  * created them, so they record at most a MAC address, a gateway id and a circuit id. Pure.
  */
-@Internal
 public final class UnboundLeases {
     /** The DUID types with an Ethernet address, and that hardware type (RFC 8415, sections 11.2 and 11.4). */
     private static final byte[] DUID_LLT = {0, 1, 0, 1};

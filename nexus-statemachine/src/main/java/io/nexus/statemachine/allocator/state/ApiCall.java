@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.state;
 
-import io.nexus.crdt.Internal;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Command;
@@ -11,7 +10,6 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** What the wrappers of a command say about its caller, and which BNG has turned out to have sent it. Lives for one command. */
-@Internal
 public final class ApiCall {
     /** A command that makes no claims, such as a RADIUS login or any command below feature level 4. */
     public static final ApiCall NONE = new ApiCall(null, (pool, gateway) -> false);

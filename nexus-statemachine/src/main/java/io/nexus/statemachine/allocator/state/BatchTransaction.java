@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.state;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.index.BngIndex;
 import io.nexus.statemachine.allocator.index.ExpiryIndex;
 import io.nexus.statemachine.allocator.session.RuleListener;
@@ -47,7 +46,6 @@ import org.roaringbitmap.RoaringBitmap;
  * a bitmap could show a unit as free that has a holder, or an old deadline could end a renewed lease. {@link #allocate}
  * and {@link #stored} check the unit's state, and stop the segment rather than give an address a second holder.
  */
-@Internal
 public final class BatchTransaction implements AutoCloseable {
     private final Rows rows;
     private final SubscriberSearch subscribers;

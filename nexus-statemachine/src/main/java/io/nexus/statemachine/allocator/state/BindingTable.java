@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.state;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.codec.ByteReader;
 import io.nexus.statemachine.codec.ByteWriter;
 import io.nexus.statemachine.model.Allocation;
@@ -21,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * Reads and writes the pool group rows of a home segment: group revisions and claims. Reads include the changes of the
  * current batch. An instance lives for one batch.
  */
-@Internal
 public final class BindingTable {
     private final Rows rows;
     private final Map<ByteBuffer, RowUpdate> updates = new LinkedHashMap<>();

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.state;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.index.BlockIndex;
 import io.nexus.statemachine.allocator.index.UnitBitmap;
 import io.nexus.statemachine.model.BlockLayout;
@@ -24,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  * Holds the rows of one pool's {@linkplain BlockLayout blocks}, keeps the {@link BlockIndex} in step with them, and collects
  * their changes for the end of the batch. A pool that never had a block length writes no row. Single-threaded.
  */
-@Internal
 public final class BlockTable {
     private final NavigableMap<Long, BlockRow> rows = new TreeMap<>(); // by first unit
 

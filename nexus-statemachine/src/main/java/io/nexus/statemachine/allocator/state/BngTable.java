@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.state;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.index.BngIndex;
 import io.nexus.statemachine.allocator.session.ReportInterval;
 import io.nexus.statemachine.allocator.session.SegmentRules;
@@ -33,7 +32,6 @@ import org.jspecify.annotations.Nullable;
  * <p>A row's heard period grows with each {@link Heartbeat}. It starts again after a pause of more than 1.5 intervals,
  * which is an outage, and after a session has missed two reports and then reported, which shows that reports get lost.
  */
-@Internal
 public final class BngTable {
     private final Map<Bng, BngRow> rows = new HashMap<>(); // never iterated
     private final Set<Bng> withAlias = new TreeSet<>();

@@ -2,7 +2,6 @@ package io.nexus.statemachine.allocator.state;
 
 import static io.nexus.statemachine.allocator.session.Loops.any;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.command.Envelope;
 import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.rows.AllocationRow;
@@ -22,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An instance lives as long as the engine and is single-threaded, except for {@link #leadMillis}.
  */
-@Internal
 public final class ClockSteps {
     /** The correction of an offset up to this may leave no longer a gap than an idle segment has. */
     private static final long SMALL_OFFSET_MILLIS = ExpiryGuard.IDLE_MILLIS_MAX + 10_000;

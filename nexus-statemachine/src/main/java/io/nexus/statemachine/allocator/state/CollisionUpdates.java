@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.state;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.command.DismissCollisions;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.rows.CollisionRow;
@@ -13,7 +12,6 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Collects a batch's changes to the {@linkplain CollisionRow collision rows}. An instance lives for one batch. */
-@Internal
 public final class CollisionUpdates {
     private final Rows stored;
     private final Map<byte[], RowUpdate> updates = new TreeMap<>(Arrays::compareUnsigned);

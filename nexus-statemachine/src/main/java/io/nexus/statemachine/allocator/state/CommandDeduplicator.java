@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.state;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.index.RecentCommands;
 import io.nexus.statemachine.model.Invariant;
 import io.nexus.statemachine.rows.RecentRow;
@@ -17,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * Looks up and records command ids, so that a handler can recognise a duplicate. Ids of earlier batches are in RECENT
  * rows, which are read only when an id recurs; ids of the current batch are in memory. An instance lives for one batch.
  */
-@Internal
 public final class CommandDeduplicator {
     private final Rows rows;
     private final RecentCommands recent;

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.state;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.codec.MalformedBytes;
 import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Command;
@@ -38,7 +37,6 @@ import org.jspecify.annotations.Nullable;
  * @param instance the pool instance, or {@link #NO_POOL} if the command refers to no pool or to a whole pool
  */
 @SuppressWarnings("ArrayRecordComponent")
-@Internal
 public record CommandScope(
         int instance,
         @Nullable Identity holder,

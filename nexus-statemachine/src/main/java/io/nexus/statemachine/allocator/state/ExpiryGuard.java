@@ -2,7 +2,6 @@ package io.nexus.statemachine.allocator.state;
 
 import static io.nexus.statemachine.allocator.session.Loops.filter;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.index.BngIndex;
 import io.nexus.statemachine.allocator.index.ClaimIndex;
 import io.nexus.statemachine.allocator.index.ExpiryIndex;
@@ -53,7 +52,6 @@ import org.roaringbitmap.RoaringBitmap;
  * stays costs no write: the {@link ExpiryIndex} sets it aside until the evidence changes. An instance lives as long as the
  * engine and is single-threaded, except that any thread may call {@link #row} and {@link #needed}.
  */
-@Internal
 public final class ExpiryGuard {
     /** A leader proposes the expiry of a lease well within this time. */
     private static final long PROPOSAL_MILLIS_MAX = 5_000;

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.state;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.rows.Doubt;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.HistoryNoteRow;
@@ -21,7 +20,6 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Collects a batch's changes to the {@linkplain HistoryNoteRow history notes}. Needs feature level 3. Lives for one batch. */
-@Internal
 public final class HistoryNotes {
     /** Bounds the rows that one report reads. Beyond it, an answer may name a session twice. */
     public static final int READ_MAX = 1_024;

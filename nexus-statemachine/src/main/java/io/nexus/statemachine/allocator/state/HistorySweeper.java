@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.state;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Command.ForgetHistory;
 import io.nexus.statemachine.rows.RowKeys;
@@ -17,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * the end. It only proposes ForgetHistory commands, and apply checks each row again. Any thread may call it; a slice
  * blocks for one short read.
  */
-@Internal
 public final class HistorySweeper {
     static final int ROWS_PER_SLICE = 1_024;
     public static final long PAUSE_MILLIS = 5_000;

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.state;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.command.Command.ForgetHistory;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.Outcome.Accepted;
@@ -31,7 +30,6 @@ import org.jspecify.annotations.Nullable;
  * each reservation that ends. An entry of zero duration gets no row, so no two allocations of a unit, and no two
  * reservations, have the same end time. An instance lives for one batch.
  */
-@Internal
 public final class HistoryUpdates {
     /** The most reservation entries of one batch. More end at once only when a pool is deleted or shrunk. */
     static final int RESERVATIONS_MAX = 8_192;

@@ -3,7 +3,6 @@ package io.nexus.statemachine.allocator.state;
 import static io.nexus.statemachine.allocator.session.Loops.any;
 
 import io.nexus.crdt.CausalLength;
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.index.BngIndex;
 import io.nexus.statemachine.allocator.index.ClaimIndex;
 import io.nexus.statemachine.allocator.session.ClaimDecision;
@@ -41,7 +40,6 @@ import org.jspecify.annotations.Nullable;
  * Reads and writes the {@link Claim}s of a unit, and keeps them with its address from lease to lease. A lease that ends with
  * an unsettled claim leaves a suspect address, and the next lease of that address inherits the claim. Lives for one batch.
  */
-@Internal
 public record LeaseClaims(BatchTransaction transaction) {
     public ClaimLiveness liveness(PoolState pool) {
         return new ClaimLiveness(

@@ -3,7 +3,6 @@ package io.nexus.statemachine.allocator.state;
 import static io.nexus.statemachine.allocator.session.Loops.filter;
 
 import io.nexus.crdt.CausalLength;
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.session.ClaimLiveness;
 import io.nexus.statemachine.allocator.session.SessionList;
 import io.nexus.statemachine.model.AccountingSession;
@@ -21,7 +20,6 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Writes {@linkplain ListingMark marks} into leases and suspect addresses. Lives for one batch. */
-@Internal
 public record ListingMarks(BatchTransaction transaction) {
     /** Returns the unit's lease, or the one that a suspect address remembers. */
     public static @Nullable AllocationRow leaseOf(UnitState unit) {

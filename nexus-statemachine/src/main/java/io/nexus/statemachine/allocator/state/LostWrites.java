@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.state;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Claim;
 import io.nexus.statemachine.model.LeaseUsage;
@@ -20,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * write may have replaced it: ann's restored lease may have ended, and bob may have her address now. A report or a renewal
  * since the loss verifies a lease. {@code LearningHandler} changes the phases. Single-threaded.
  */
-@Internal
 public final class LostWrites {
     private static final LearningRow NONE = new LearningRow(new Loss(0, 0, 0, 0, 0, 0, 0), Phase.OVER, 0, List.of());
 

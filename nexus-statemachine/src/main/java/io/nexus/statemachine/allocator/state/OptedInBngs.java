@@ -2,7 +2,6 @@ package io.nexus.statemachine.allocator.state;
 
 import static io.nexus.statemachine.allocator.session.Loops.filter;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.rows.OptInRow;
 import java.util.Comparator;
 import java.util.List;
@@ -11,7 +10,6 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link OptInRow}s of one pool. {@link SessionTables} changes them. Single-threaded. */
-@Internal
 public final class OptedInBngs {
     private final NavigableMap<String, OptInRow> rows = new TreeMap<>();
     private @Nullable OptInRow slowest;

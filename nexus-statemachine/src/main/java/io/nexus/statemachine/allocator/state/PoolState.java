@@ -1,7 +1,6 @@
 package io.nexus.statemachine.allocator.state;
 
 import io.nexus.crdt.CausalLength;
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.index.BngIndex;
 import io.nexus.statemachine.allocator.index.GatewayIdIndex;
 import io.nexus.statemachine.allocator.index.HoldIndex;
@@ -39,7 +38,6 @@ import org.roaringbitmap.RoaringBitmap;
  * above the generation of every ended allocation, and a new allocation gets {@code floor + 1}. A unit therefore never
  * has the same generation twice.
  */
-@Internal
 public final class PoolState {
     /** The floor at which a pool instance has used up its generations, after about a billion reallocations. */
     private static final int FLOOR_MAX = Integer.MAX_VALUE - 3;

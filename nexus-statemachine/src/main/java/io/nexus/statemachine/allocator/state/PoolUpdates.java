@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.state;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.Invariant;
 import io.nexus.statemachine.rows.PoolRow;
 import io.nexus.statemachine.rows.ReservationRow;
@@ -17,7 +16,6 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Collects a batch's changes to pool, counter, cutoff and reservation rows. An instance lives for one batch. */
-@Internal
 public final class PoolUpdates {
     private final Rows rows;
     private final Map<Integer, PoolState> touched = new TreeMap<>();

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.state;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.Outcome.Accepted;
@@ -26,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  * allocation that the lost Raft group committed and that the segment has yet to adopt. An instance lives as long as the
  * engine and is single-threaded.
  */
-@Internal
 public final class RecoveryProgress {
     /**
      * Commands that are rejected during recovery, because an orphan adopted later may lie in the units that they

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.state;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.Outcome.Rejected;
 import io.nexus.statemachine.command.SyncCommand;
@@ -19,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * Creates a segment's rejections and runs the checks that several commands share. A message names no subscriber other
  * than the caller's. Users read these messages, and replicas store them: see {@link Rejected}.
  */
-@Internal
 public final class Rejections {
     private static final int UTF8_BYTES_PER_CHAR_MAX = 3;
 

@@ -1,7 +1,6 @@
 package io.nexus.statemachine.allocator.state;
 
 import io.nexus.crdt.CausalLength;
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AllocPolicy;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.HoldPolicy;
@@ -21,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * on hold for its last holder, or in quarantine, according to the pool's {@link PoolTerms}. All methods are pure
  * functions.
  */
-@Internal
 public final class ReleasePolicy {
     private static final long MILLIS_PER_SECOND = 1_000;
 

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.state;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.codec.RestartCodec;
 import io.nexus.statemachine.command.QueuedRestart;
 import io.nexus.statemachine.model.Bng;
@@ -16,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * The acknowledged BNG restarts whose sessions a segment has not all ended yet. Each <em>part</em> concerns one BNG in one pool.
  * Single-threaded, but any thread may call {@link #isEmpty}.
  */
-@Internal
 public final class RestartQueue {
     static final int PARTS_MAX = 1_024;
 

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.state;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome.Rejected;
 import io.nexus.statemachine.model.Invariant;
@@ -22,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * neither allocates from it nor reports that a subscriber has no allocation in it. An instance lives as long as the
  * engine and is single-threaded.
  */
-@Internal
 public final class RestoreProgress {
     private final Map<Integer, Restoration> pools = new TreeMap<>(); // by instance
     private final Set<Integer> restoringPools = new HashSet<>(); // never iterated

@@ -2,7 +2,6 @@ package io.nexus.statemachine.allocator.state;
 
 import static io.nexus.statemachine.allocator.session.Loops.any;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.rows.AllocationRow;
 
@@ -10,7 +9,6 @@ import io.nexus.statemachine.rows.AllocationRow;
  * Finds a permanent lease whose address another subscriber may have got in lost writes. That subscriber's accounting replaces a
  * restored lease that expires, but never a permanent one, so the holder's next session would use the address too.
  */
-@Internal
 public final class RestoredPermanentLeases {
     private RestoredPermanentLeases() {}
 

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.state;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.index.UnitBitmap;
 import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.model.AllocType;
@@ -19,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * replayed report gives Bob the lease. The wait still names Ann, so Bob's next login gets another address. A wait does not end
  * while the address has a lease, which spares the tables from writing to it.
  */
-@Internal
 public final class ReuseWaits {
     /** The most waits that one batch ends. The first batch of each second continues. */
     private static final int ENDED_PER_BATCH = 4_096;

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.state;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.storage.RowUpdate;
 import io.nexus.statemachine.storage.Rows;
 import java.util.Arrays;
@@ -9,7 +8,6 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** One batch's changes to rows of which the engine keeps no copy, laid over the stored ones. */
-@Internal
 public final class RowOverlay {
     private final Rows rows;
     private final NavigableMap<byte[], RowUpdate> updates = new TreeMap<>(Arrays::compareUnsigned);

@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.state;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.index.ExpiryIndex;
 import io.nexus.statemachine.allocator.index.RecentCommands;
 import io.nexus.statemachine.model.Invariant;
@@ -35,7 +34,6 @@ import java.util.concurrent.ConcurrentHashMap;
  * What a segment's engine keeps in memory between batches: bitmaps, counters, deadlines and recent command ids. All of it
  * derives from the rows, so a replica that restarts or installs a snapshot decides exactly like one that kept running.
  */
-@Internal
 public final class SegmentState {
     private static final byte[] EVERYTHING = new byte[0];
 

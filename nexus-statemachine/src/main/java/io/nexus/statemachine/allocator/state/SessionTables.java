@@ -4,7 +4,6 @@ import static io.nexus.statemachine.allocator.session.Loops.any;
 import static io.nexus.statemachine.allocator.session.Loops.filter;
 import static io.nexus.statemachine.rows.OptInRow.LOGIN_MILLIS_MAX;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.OptInRow;
@@ -17,7 +16,6 @@ import java.util.function.Predicate;
  * Records which RADIUS BNGs send session tables to a pool, and up to which time those tables prove that an unlisted address is unused.
  * {@link ReuseWaits} applies that to the addresses. docs/concepts/session-tables.md numbers the rules. Lives for one batch.
  */
-@Internal
 public record SessionTables(BatchTransaction transaction, RowOverlay rows) {
     /** Opts the BNG in, or updates its settings. Returns false if the pool has reached its limit of BNGs. */
     public boolean optIn(PoolState pool, String label, Bng bng, long periodMillis) {

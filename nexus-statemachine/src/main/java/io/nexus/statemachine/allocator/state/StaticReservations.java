@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.state;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.index.ReservationIndex;
 import io.nexus.statemachine.allocator.index.UnitBitmap;
 import io.nexus.statemachine.allocator.session.ReportMatcher;
@@ -12,7 +11,6 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Updates {@linkplain StaticOrigin static addresses} as a side effect of logins, reports and releases. Lives for one batch. */
-@Internal
 public record StaticReservations(BatchTransaction transaction) {
     /** Limits how often a report rewrites the reservation. */
     private static final long USE_PRECISION_MILLIS = TimeUnit.HOURS.toMillis(1);

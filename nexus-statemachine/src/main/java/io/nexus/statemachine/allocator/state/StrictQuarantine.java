@@ -1,10 +1,8 @@
 package io.nexus.statemachine.allocator.state;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.rows.FormerRow.Kind;
 
 /** Names the causes of a quarantine that keeps a unit from everybody. A row stores them all as one kind. */
-@Internal
 public final class StrictQuarantine {
     /** The holder has found another device on the address. */
     static final Kind AFTER_DECLINE = Kind.DECLINED;

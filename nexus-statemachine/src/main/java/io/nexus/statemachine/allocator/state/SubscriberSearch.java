@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.state;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Invariant;
 import io.nexus.statemachine.rows.AllocationRow;
@@ -30,7 +29,6 @@ import org.jspecify.annotations.Nullable;
  * <p>A subscriber is <em>crowded</em> if it has more than {@link IndexRule#CROWDED_ROWS} rows, like a user name that all
  * routers share. The first search indexes it in {@link CrowdedNames}, so that a later login need not read all its rows.
  */
-@Internal
 public final class SubscriberSearch {
     private final BatchTransaction transaction;
     private final Rows.Holders holders;

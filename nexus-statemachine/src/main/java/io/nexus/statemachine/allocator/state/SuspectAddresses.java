@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.state;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.index.UnitBitmap;
 import io.nexus.statemachine.allocator.session.EndEvidence;
 import io.nexus.statemachine.allocator.session.RuleListener;
@@ -37,7 +36,6 @@ import org.roaringbitmap.RoaringBitmap;
  * silent_bng_max passes               see {@code ReleaseHandler}
  * </pre>
  */
-@Internal
 public final class SuspectAddresses {
     /** Bounds the size of a batch's change set. */
     private static final int ROWS_PER_BATCH = 1_024;

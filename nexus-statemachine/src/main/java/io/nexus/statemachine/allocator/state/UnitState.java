@@ -1,6 +1,5 @@
 package io.nexus.statemachine.allocator.state;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.model.Allocation;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Claims;
@@ -16,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of one unit during a batch: its stored row and its current row. Only {@link BatchTransaction} changes it.
  */
-@Internal
 public final class UnitState {
     private final PoolState pool;
     private final long unit;

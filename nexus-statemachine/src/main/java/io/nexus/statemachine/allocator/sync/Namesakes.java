@@ -2,7 +2,6 @@ package io.nexus.statemachine.allocator.sync;
 
 import static io.nexus.statemachine.allocator.session.Loops.filter;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.session.SegmentRules;
 import io.nexus.statemachine.allocator.state.PoolState;
 import io.nexus.statemachine.command.SyncCommand;
@@ -31,7 +30,6 @@ import org.roaringbitmap.RoaringBitmap;
  *
  * @param others the rows of the other scopes
  */
-@Internal
 public record Namesakes(SyncRow.Key caller, List<SyncRow> others) {
     /** Selects the other scopes from all rows with the caller's gateway id. */
     public static Namesakes of(SyncRow.Key caller, List<SyncRow> named) {

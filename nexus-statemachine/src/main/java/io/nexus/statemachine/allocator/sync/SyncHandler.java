@@ -4,7 +4,6 @@ import static io.nexus.statemachine.allocator.session.Loops.all;
 import static io.nexus.statemachine.allocator.session.Loops.any;
 import static io.nexus.statemachine.allocator.session.Loops.filter;
 
-import io.nexus.crdt.Internal;
 import io.nexus.statemachine.allocator.lease.BngReleaseHandler;
 import io.nexus.statemachine.allocator.lease.RenewHandler;
 import io.nexus.statemachine.allocator.recovery.LearningHandler;
@@ -49,7 +48,6 @@ import org.roaringbitmap.RoaringBitmap;
  *   <li>The answer names the sessions to end and the addresses in doubt. {@link TableSchedule} says whether it asks for the table.
  * </ol>
  */
-@Internal
 public final class SyncHandler {
     /** The most BNGs of one tenant. Each has at most one open table. */
     private static final int BNGS_MAX = LearningRow.BNGS_MAX;
