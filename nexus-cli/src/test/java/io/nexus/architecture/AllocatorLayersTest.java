@@ -19,7 +19,7 @@ class AllocatorLayersTest {
 
     /** Each package may use only itself and those before it. The last is the allocator's own. */
     private static final List<String> LAYERS =
-            List.of("session", "legacy", "index", "state", "select", "lease", "recovery", "sync", "radius", "");
+            List.of("session", "replay", "index", "state", "select", "lease", "recovery", "sync", "radius", "");
 
     private static final Pattern LAYER_USE = Pattern.compile("statemachine\\.allocator\\.([a-z]*)");
 
@@ -88,7 +88,7 @@ class AllocatorLayersTest {
                         "level == 1",
                         "3 <= report.requiredFeatureLevel()",
                         "switch (level) {",
-                        "import legacy.Level2LoginRules;",
+                        "import replay.Level2LoginRules;",
                         "transaction.guard().row() != null"))
                 .allMatch(LEVEL_TEST.asPredicate());
     }
@@ -96,7 +96,7 @@ class AllocatorLayersTest {
     private static List<String> levelTesters(Path root) throws IOException {
         List<String> names = new ArrayList<>();
         for (Path file : sources(root)) {
-            if (!name(file.getParent()).matches("legacy|level\\d")
+            if (!name(file.getParent()).matches("replay|level\\d")
                     && LEVEL_TEST.matcher(code(file)).find()) {
                 names.add(name(file));
             }

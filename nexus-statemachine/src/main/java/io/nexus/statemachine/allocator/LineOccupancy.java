@@ -1,7 +1,7 @@
 package io.nexus.statemachine.allocator;
 
-import io.nexus.statemachine.allocator.legacy.ClockLiveness;
-import io.nexus.statemachine.allocator.legacy.Level1LoginRules;
+import io.nexus.statemachine.allocator.replay.ClockLiveness;
+import io.nexus.statemachine.allocator.replay.Level1LoginRules;
 import io.nexus.statemachine.allocator.session.LineRule;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.LoginAttempt;

@@ -3,7 +3,7 @@
  * answers a question quickly, and neither decides a command nor writes a row. An index also keeps its units in order: {@code HoldIndex}
  * sorts the held and suspect addresses for reuse.
  *
- * <p>It may use {@code session} and {@code legacy}.
+ * <p>It may use {@code session} and {@code replay}.
  */
 @NullMarked
 package io.nexus.statemachine.allocator.index;

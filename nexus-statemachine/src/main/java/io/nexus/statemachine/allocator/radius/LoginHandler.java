@@ -4,8 +4,8 @@ import static io.nexus.statemachine.allocator.session.Loops.any;
 import static io.nexus.statemachine.allocator.session.Loops.filter;
 
 import io.nexus.statemachine.allocator.lease.BngReleaseHandler;
-import io.nexus.statemachine.allocator.legacy.RulesByLevel;
 import io.nexus.statemachine.allocator.recovery.LearningHandler;
+import io.nexus.statemachine.allocator.replay.RulesByLevel;
 import io.nexus.statemachine.allocator.select.SuspectSelector;
 import io.nexus.statemachine.allocator.session.DisplacedSessions;
 import io.nexus.statemachine.allocator.session.LineMoves;

@@ -1,7 +1,7 @@
 package io.nexus.statemachine.allocator.radius;
 
 import io.nexus.statemachine.allocator.index.RecentCommands;
-import io.nexus.statemachine.allocator.legacy.RulesByLevel;
+import io.nexus.statemachine.allocator.replay.RulesByLevel;
 import io.nexus.statemachine.allocator.session.EndEvidence;
 import io.nexus.statemachine.allocator.session.LineMatcher;
 import io.nexus.statemachine.allocator.session.ReportMatcher.Reference;

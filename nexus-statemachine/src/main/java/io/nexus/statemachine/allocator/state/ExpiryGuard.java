@@ -5,7 +5,7 @@ import static io.nexus.statemachine.allocator.session.Loops.filter;
 import io.nexus.statemachine.allocator.index.BngIndex;
 import io.nexus.statemachine.allocator.index.ClaimIndex;
 import io.nexus.statemachine.allocator.index.ExpiryIndex;
-import io.nexus.statemachine.allocator.legacy.RulesByLevel;
+import io.nexus.statemachine.allocator.replay.RulesByLevel;
 import io.nexus.statemachine.allocator.session.SegmentRules;
 import io.nexus.statemachine.allocator.session.SessionLiveness;
 import io.nexus.statemachine.command.ClaimCommand;

@@ -3,7 +3,7 @@
  * holds for every command belongs here: when a lease may expire, what its end leaves behind, its history, and the texts
  * of rejections.
  *
- * <p>It may use {@code session}, {@code legacy} and {@code index}.
+ * <p>It may use {@code session}, {@code replay} and {@code index}.
  */
 @NullMarked
 package io.nexus.statemachine.allocator.state;

@@ -5,7 +5,7 @@ import io.nexus.api.service.radius.level2.Level2LoginPlan;
 import io.nexus.api.service.radius.plan.LoginPlan;
 import io.nexus.api.service.radius.session.LeaseSource;
 import io.nexus.api.service.read.StoredUnit;
-import io.nexus.statemachine.allocator.legacy.ClockLiveness;
+import io.nexus.statemachine.allocator.replay.ClockLiveness;
 import io.nexus.statemachine.allocator.session.SessionLiveness;
 import io.nexus.statemachine.model.Identity;
 import java.util.List;

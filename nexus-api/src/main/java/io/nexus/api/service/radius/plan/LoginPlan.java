@@ -15,7 +15,7 @@ import io.nexus.api.service.radius.packet.Subscriber;
 import io.nexus.api.service.radius.session.LeaseSource;
 import io.nexus.api.service.radius.session.SessionLogic.Policy;
 import io.nexus.api.service.read.StoredUnit;
-import io.nexus.statemachine.allocator.legacy.RulesByLevel;
+import io.nexus.statemachine.allocator.replay.RulesByLevel;
 import io.nexus.statemachine.allocator.session.LineRule;
 import io.nexus.statemachine.allocator.session.LoginRules;
 import io.nexus.statemachine.allocator.session.RuleListener;

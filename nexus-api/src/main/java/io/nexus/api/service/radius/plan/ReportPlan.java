@@ -10,7 +10,7 @@ import io.nexus.api.service.radius.packet.ReportedAddresses;
 import io.nexus.api.service.radius.packet.Subscriber;
 import io.nexus.api.service.radius.session.RadiusLease;
 import io.nexus.api.service.read.StoredUnit;
-import io.nexus.statemachine.allocator.legacy.RulesByLevel;
+import io.nexus.statemachine.allocator.replay.RulesByLevel;
 import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.command.SessionCommand.Report;
 import io.nexus.statemachine.model.AccessLine;

@@ -2,7 +2,7 @@ package io.nexus.api.service.radius.session;
 
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.allocation.LineLeaseService;
-import io.nexus.statemachine.allocator.legacy.RulesByLevel;
+import io.nexus.statemachine.allocator.replay.RulesByLevel;
 import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Heartbeat;

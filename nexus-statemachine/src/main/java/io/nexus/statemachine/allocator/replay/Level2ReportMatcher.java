@@ -1,4 +1,4 @@
-package io.nexus.statemachine.allocator.legacy;
+package io.nexus.statemachine.allocator.replay;
 
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;

@@ -1,4 +1,4 @@
-package io.nexus.statemachine.allocator.legacy;
+package io.nexus.statemachine.allocator.replay;
 
 /** What a segment at feature level 2 does differently from level 3. */
 class Level2SegmentRules extends Level3SegmentRules {

@@ -5,6 +5,6 @@
  * <p>It may use {@code session}.
  */
 @NullMarked
-package io.nexus.statemachine.allocator.legacy;
+package io.nexus.statemachine.allocator.replay;
 
 import org.jspecify.annotations.NullMarked;

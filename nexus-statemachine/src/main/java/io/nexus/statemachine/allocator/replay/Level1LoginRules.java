@@ -1,4 +1,4 @@
-package io.nexus.statemachine.allocator.legacy;
+package io.nexus.statemachine.allocator.replay;
 
 import static io.nexus.statemachine.allocator.session.Loops.all;
 import static io.nexus.statemachine.allocator.session.Loops.any;

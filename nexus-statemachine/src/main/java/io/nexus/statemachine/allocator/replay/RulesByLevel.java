@@ -1,4 +1,4 @@
-package io.nexus.statemachine.allocator.legacy;
+package io.nexus.statemachine.allocator.replay;
 
 import io.nexus.statemachine.allocator.session.LineMatcher;
 import io.nexus.statemachine.allocator.session.LoginRules;

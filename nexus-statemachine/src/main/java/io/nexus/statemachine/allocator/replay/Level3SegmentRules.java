@@ -1,4 +1,4 @@
-package io.nexus.statemachine.allocator.legacy;
+package io.nexus.statemachine.allocator.replay;
 
 /** What a segment at feature level 3 does differently. */
 class Level3SegmentRules extends Level4SegmentRules {
