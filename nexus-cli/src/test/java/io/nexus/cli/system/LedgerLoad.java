@@ -40,6 +40,7 @@ final class LedgerLoad implements AutoCloseable {
 
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
     private final AtomicLong sessions = new AtomicLong();
+    private final LongestCall longestCall = new LongestCall();
     private final ReadWriteLock pause = new ReentrantReadWriteLock(true);
     private final List<Thread> callers = new ArrayList<>();
     private volatile ClientSecurity security;
@@ -105,32 +106,29 @@ final class LedgerLoad implements AutoCloseable {
                 .build();
         String ip;
         if (number % 2 == 0) {
-            ip = client.allocate(request).join().getIp();
+            ip = longestCall.join(client.allocate(request)).getIp();
         } else {
-            ip = client.offer(request).join().getIp();
-            client.confirm(ConfirmRequest.newBuilder()
-                            .setSubscriberId(session.subscriber)
-                            .setPoolId(session.pool)
-                            .setGatewayId("bng-1")
-                            .setTtlSeconds(3600)
-                            .build())
-                    .join();
+            ip = longestCall.join(client.offer(request)).getIp();
+            longestCall.join(client.confirm(ConfirmRequest.newBuilder()
+                    .setSubscriberId(session.subscriber)
+                    .setPoolId(session.pool)
+                    .setGatewayId("bng-1")
+                    .setTtlSeconds(3600)
+                    .build()));
         }
         ledger.put(session, ip);
-        client.renew(RenewRequest.newBuilder()
-                        .setSubscriberId(session.subscriber)
-                        .setPoolId(session.pool)
-                        .setGatewayId("bng-2")
-                        .setTtlSeconds(7200)
-                        .build())
-                .join();
-        assertThat(lookUp(client, session).join()).isEqualTo(ip);
+        longestCall.join(client.renew(RenewRequest.newBuilder()
+                .setSubscriberId(session.subscriber)
+                .setPoolId(session.pool)
+                .setGatewayId("bng-2")
+                .setTtlSeconds(7200)
+                .build()));
+        assertThat(longestCall.join(lookUp(client, session))).isEqualTo(ip);
         if (number % 3 == 0) {
-            client.release(ReleaseRequest.newBuilder()
-                            .setSubscriberId(session.subscriber)
-                            .setPoolId(session.pool)
-                            .build())
-                    .join();
+            longestCall.join(client.release(ReleaseRequest.newBuilder()
+                    .setSubscriberId(session.subscriber)
+                    .setPoolId(session.pool)
+                    .build()));
             ledger.put(session, "");
         }
     }
@@ -186,6 +184,10 @@ final class LedgerLoad implements AutoCloseable {
                         .isEqualTo(ledger.get(session)));
             }
         }
+    }
+
+    LongestCall longestCall() {
+        return longestCall;
     }
 
     long sessions() {

@@ -40,6 +40,7 @@ final class RadiusLoad implements AutoCloseable {
     private final Thread thread = new Thread(this::run, "radius-load");
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
     private final AtomicLong rounds = new AtomicLong();
+    private final LongestCall longestCall = new LongestCall();
     private final Lock pause = new ReentrantLock(true);
     private volatile boolean stopped;
     private volatile boolean throttled;
@@ -92,7 +93,9 @@ final class RadiusLoad implements AutoCloseable {
     }
 
     private Session logIn(int line, int number) throws IOException, InterruptedException {
+        long startNanos = System.nanoTime();
         RadiusTransport.Accept accept = transport.logIn(attributes(line, number));
+        longestCall.recordSince(startNanos);
         Session session = new Session(line, number, accept.address(), accept.classValue());
         assertThat(online)
                 .as("other sessions on the address of %s", session)
@@ -106,7 +109,9 @@ final class RadiusLoad implements AutoCloseable {
         attributes.put("Acct-Status-Type", type);
         attributes.put("Framed-IP-Address", session.address);
         attributes.put("Class", session.classValue);
+        long startNanos = System.nanoTime();
         transport.report(attributes);
+        longestCall.recordSince(startNanos);
     }
 
     private Map<String, String> attributes(int line, int number) {
@@ -127,6 +132,14 @@ final class RadiusLoad implements AutoCloseable {
 
     private String user(int line) {
         return name + "-" + line / 2;
+    }
+
+    String name() {
+        return name;
+    }
+
+    LongestCall longestCall() {
+        return longestCall;
     }
 
     /** Waits for this many more rounds; fails if any packet has failed so far. */

@@ -127,6 +127,7 @@ class UpgradeSystemTest {
         released.awaitReady(READY, text -> {});
         Operator oldCli = releasedCli("n3");
         startLoad(oldCli);
+        printLongestCalls("the start of the load");
 
         upgrade("n1");
         assertFinalizeRefused("n2", "n3");
@@ -135,6 +136,7 @@ class UpgradeSystemTest {
 
         upgrade("n2");
         upgrade("n3");
+        printLongestCalls("the upgrade of the three nodes");
         assertThat(LocalCluster.status(current.node("n1")).getWarningsList())
                 .anyMatch(warning -> warning.contains("nexus upgrade finalize"));
         changeCatalogueThrough("n2");
@@ -146,8 +148,10 @@ class UpgradeSystemTest {
         assertEqualDigests();
 
         upgrade("n2");
+        printLongestCalls("the crash and rollback of one node");
         assertThat(succeed("n2", "upgrade", "finalize")).contains("now at feature level " + FeatureLevel.HIGHEST);
         awaitLoad();
+        printLongestCalls("finalizing");
         changeCatalogueThrough("n3");
 
         assertReleasedBuildRefuses("n3");
@@ -256,6 +260,16 @@ class UpgradeSystemTest {
         }
         load.awaitSessions(SESSIONS_PER_STEP);
         radiusLoads.forEach(radius -> radius.awaitRounds(RADIUS_ROUNDS_PER_STEP));
+    }
+
+    /** The times depend on the machine's load, so the test prints them and asserts only that no call fails. */
+    private void printLongestCalls(String phase) {
+        StringBuilder times = new StringBuilder("gRPC " + load.longestCall().takeMillis() + " ms");
+        for (RadiusLoad radius : radiusLoads) {
+            times.append(", RADIUS over %s %d ms"
+                    .formatted(radius.name(), radius.longestCall().takeMillis()));
+        }
+        System.out.printf("[upgrade from %s] longest call during %s: %s%n", release, phase, times);
     }
 
     private void throttleLoad(boolean throttled) {
