@@ -23,8 +23,7 @@ public final class NexusBulk {
 
     /**
      * Releases all of a subscriber's allocations, and fails with NO_SUCH_ALLOCATION if there are none. The client does
-     * not retry after an unknown outcome, because a cluster at feature level 0 would also release allocations made
-     * since.
+     * not retry after an unknown outcome, and leaves that decision to the application.
      *
      * @param pool the pool or pool group to release in, or empty for all pools
      */

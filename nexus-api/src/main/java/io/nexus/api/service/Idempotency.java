@@ -1,17 +1,14 @@
 package io.nexus.api.service;
 
 import io.nexus.api.error.Problem;
-import io.nexus.api.raft.CommandRouter;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand;
-import io.nexus.statemachine.model.FeatureLevel;
-import io.nexus.statemachine.rows.Receipt;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The request id and retry age of one mutating call. It wraps the call's commands so that a retry has no second effect,
- * as far as the cluster's feature level allows. Immutable.
+ * The request id and retry age of one mutating call. It wraps the call's commands so that a retry has no second effect.
+ * Immutable.
  */
 public final class Idempotency {
     /** A call without a request id. Only the router's own retries of it are recognised. */
@@ -57,9 +54,9 @@ public final class Idempotency {
         return retryAgeMillis > 0;
     }
 
-    /** True if the caller gave a request id and the state machines can store receipts for it. */
-    public boolean hasReceipts(CommandRouter router) {
-        return requestId != null && router.featureLevel() >= FeatureLevel.LEVEL_1;
+    /** True if the caller gave a request id, under which the state machines store a receipt. */
+    public boolean hasReceipts() {
+        return requestId != null;
     }
 
     /**
@@ -67,29 +64,16 @@ public final class Idempotency {
      *
      * @param request the values that must be equal in a retry, of the types that {@link RequestFingerprint} knows
      */
-    public Command once(CommandRouter router, Command command, @Nullable Object... request) {
-        if (router.featureLevel() < FeatureLevel.LEVEL_1) {
-            return withAge(router, command);
-        }
-        return withAge(router, new DedupCommand.Once(command, RequestFingerprint.of(request)));
+    public Command once(Command command, @Nullable Object... request) {
+        return withAge(new DedupCommand.Once(command, RequestFingerprint.of(request)));
     }
 
-    /**
-     * Adds the age of a retry to a command. At feature level 0 the state machine cannot check it, so this method throws
-     * RETRY_EXPIRED for an age beyond the longest window.
-     */
-    public Command withAge(CommandRouter router, Command command) {
+    /** Adds the age of a retry to a command, so that the state machine can refuse a retry whose receipt it may have dropped. */
+    public Command withAge(Command command) {
         if (!isRetry()) {
             return command;
         }
         long ageMillis = retryAgeMillis + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - receivedNanos);
-        if (router.featureLevel() >= FeatureLevel.LEVEL_1) {
-            return new DedupCommand.Retry(
-                    command, ageMillis, router.featureLevel() >= FeatureLevel.LEVEL_3 ? retryAgeMillis : 0);
-        }
-        if (ageMillis >= DedupCommand.WINDOW_MILLIS_MAX) {
-            throw Outcomes.problem(Receipt.expired(ageMillis, DedupCommand.WINDOW_MILLIS_MAX));
-        }
-        return command;
+        return new DedupCommand.Retry(command, ageMillis, retryAgeMillis);
     }
 }

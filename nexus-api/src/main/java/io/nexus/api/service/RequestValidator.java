@@ -52,15 +52,8 @@ public final class RequestValidator {
         return space;
     }
 
-    /** Fails with UPGRADE_REQUIRED for a DUID that a replica at this feature level cannot store. */
-    public static Identity identity(String subscriber, String duid, int iaid, int featureLevel) {
-        Identity identity = new Identity(subscriber(subscriber), duid(duid), iaid);
-        int required = Duids.requiredFeatureLevel(identity.duid());
-        if (required > featureLevel) {
-            throw Problem.upgradeRequired("A DUID of " + identity.duid().length + " octets", required, featureLevel)
-                    .exception();
-        }
-        return identity;
+    public static Identity identity(String subscriber, String duid, int iaid) {
+        return new Identity(subscriber(subscriber), duid(duid), iaid);
     }
 
     /** Returns null if the id is empty. */

@@ -87,7 +87,7 @@ public final class Requests {
     }
 
     /**
-     * The settings of a pool that need feature level 1 or 2, as the caller wrote them.
+     * The optional settings of a pool, as the caller wrote them.
      *
      * @param range {@code first-last}; empty: none
      * @param radiusAttribute the dictionary spelling; empty: the default for the pool's length

@@ -20,7 +20,6 @@ import io.nexus.statemachine.command.RestoreCommand.PlacePool;
 import io.nexus.statemachine.command.RestoreCommand.RestoreRows;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.BlockLayout;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.LeftOut;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
@@ -30,7 +29,6 @@ import io.nexus.statemachine.rows.CountersRow;
 import io.nexus.statemachine.rows.HistoryRow;
 import io.nexus.statemachine.rows.ReservationRow;
 import io.nexus.statemachine.rows.RowKeys;
-import io.nexus.statemachine.rows.Suspicion;
 import io.nexus.statemachine.rows.UnitRow;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -134,7 +132,7 @@ public final class PoolRestorer {
      */
     public CompletableFuture<TargetPool> restorePool(
             BackupPool backupPool, Precondition precondition, Idempotency idempotency, CallContext context) {
-        long waitMillis = PoolRepairService.waitMillis(backupPool.waitSeconds(), router);
+        long waitMillis = PoolRepairService.waitMillis(backupPool.waitSeconds());
         CatalogueCalls.Call call = new CatalogueCalls(router)
                 .call(
                         "restore pool",
@@ -196,7 +194,7 @@ public final class PoolRestorer {
 
     /**
      * Tells the pool that the writes since the backup are lost. The client sends no rows before this call has succeeded,
-     * so a new pool cannot serve without it. The feature level is known by now, because this node has submitted commands.
+     * so a new pool cannot serve without it.
      */
     private CompletableFuture<TargetPool> learn(
             BackupPool source, TargetPool target, long waitMillis, CallContext context) {
@@ -206,10 +204,7 @@ public final class PoolRestorer {
         boolean isOriginal = stage != Restoration.Stage.FILLING
                 && source.origin() == originOf(clusterId.get())
                 && source.entry().instance() == pool.instance();
-        if (router.featureLevel() < FeatureLevel.LEVEL_3
-                || source.deleted()
-                || stage == Restoration.Stage.COMPLETE
-                || (isOriginal && waitMillis == 0)) {
+        if (source.deleted() || stage == Restoration.Stage.COMPLETE || (isOriginal && waitMillis == 0)) {
             return CompletableFuture.completedFuture(target);
         }
         Command begin = new LearningCommand.Begin(
@@ -234,14 +229,6 @@ public final class PoolRestorer {
      */
     public CompletableFuture<RowsResult> restoreRows(
             PoolMapping mapping, long first, List<RowChange> rows, Restoration.Stage nextStage, CallContext context) {
-        int required = router.featureLevel() == FeatureLevel.HIGHEST
-                ? FeatureLevel.BASE
-                : rows.stream().mapToInt(PoolRestorer::unstatedLevel).max().orElse(FeatureLevel.BASE);
-        if (required > router.featureLevel()) {
-            return CompletableFuture.failedFuture(
-                    Problem.upgradeRequired("This backup", required, router.featureLevel())
-                            .exception());
-        }
         PoolEntry target = mapping.target();
         RowTranslator translator = new RowTranslator(mapping.source(), target);
         rows.forEach(translator::add);
@@ -253,26 +240,6 @@ public final class PoolRestorer {
             restored.leftOut().forEach(translator::addSkipped);
             return new RowsResult(restored.restoration().entered(), translator.conflicts);
         });
-    }
-
-    /** Returns the feature level of a row that has the same version as at an earlier level, so that the command cannot state it. */
-    private static int unstatedLevel(RowChange row) {
-        try {
-            if (RowKeys.kind(row.key()) != RowKeys.ALLOCATION) {
-                return FeatureLevel.BASE;
-            }
-            UnitRow unit = UnitRow.decode(Objects.requireNonNull(row.value()));
-            Suspicion suspicion = unit.suspicion();
-            if (unit.claims().needLevel5()) {
-                return FeatureLevel.LEVEL_5;
-            }
-            boolean isOfLevel4 = suspicion != null
-                    && (suspicion.cause().compareTo(Suspicion.Cause.RELEASED) > 0
-                            || suspicion.lease().usage().requiredFeatureLevel() > FeatureLevel.LEVEL_3);
-            return isOfLevel4 ? FeatureLevel.LEVEL_4 : FeatureLevel.BASE;
-        } catch (RuntimeException e) {
-            return FeatureLevel.BASE; // the segment reports an unreadable row
-        }
     }
 
     /** Translates a batch of rows to the instance and units of the target pool, and collects the conflicts. */

@@ -23,7 +23,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs inside a BNG and keeps subscribers online while the cluster is unreachable. From feature level 4, prefer
+ * Runs inside a BNG and keeps subscribers online while the cluster is unreachable. Prefer
  * {@link #synchronizing}, whose leases need no renewals. The constructors create a gateway that renews each lease:
  *
  * <ul>

@@ -18,10 +18,7 @@ public final class NodeLink {
     private static final int MAX_RESPONSE_BYTES = 16 << 20;
 
     private static final long IDLE_TIMEOUT_MINUTES = 5;
-    /**
-     * Older nodes reject more frequent pings. Attempts have their own deadlines, so keepalive only clears dead
-     * connections.
-     */
+    /** Attempts have their own deadlines, so keepalive only clears dead connections, and rare pings are enough. */
     private static final long KEEPALIVE_SECONDS = 35;
 
     private static final long KEEPALIVE_TIMEOUT_SECONDS = 5;

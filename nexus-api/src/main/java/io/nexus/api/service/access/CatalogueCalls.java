@@ -25,7 +25,7 @@ public record CatalogueCalls(CommandRouter router) {
     public Call call(
             String kind, String subject, Idempotency idempotency, CallContext context, @Nullable Object... request) {
         long commandId = context.ids().of(kind, subject, idempotency.requestId());
-        return command -> router.submit(META_SEGMENT, commandId, idempotency.once(router, command, request), context);
+        return command -> router.submit(META_SEGMENT, commandId, idempotency.once(command, request), context);
     }
 
     /**

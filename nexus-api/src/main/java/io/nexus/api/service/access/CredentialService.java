@@ -20,7 +20,6 @@ import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.CredentialRules;
 import io.nexus.statemachine.model.Expiry;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.FieldProblem;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -136,19 +135,6 @@ public final class CredentialService {
     }
 
     private CompletableFuture<Change> submit(CatalogueCalls.Call call, CredentialCommand command, CallContext context) {
-        int level = catalogue.router().featureLevel();
-        // A node that has not joined reports level 0, but its router fails with NODE_STARTING, which clients retry.
-        boolean hasJoined = !replicaFreshness.cluster().plan().clusterId().isEmpty();
-        if (hasJoined && level < command.requiredFeatureLevel()) {
-            String feature = switch (command.requiredFeatureLevel()) {
-                case FeatureLevel.LEVEL_1 -> "Storing a credential";
-                case FeatureLevel.LEVEL_4 -> "A credential with --bng";
-                case FeatureLevel.LEVEL_5 -> "A credential with the role listing";
-                default -> "A credential with --range, --allow-attribute or --allow-single-replica";
-            };
-            throw Problem.upgradeRequired(feature, command.requiredFeatureLevel(), level)
-                    .exception();
-        }
         return call.submit(command).thenCompose(result -> {
             Outcome.CredentialAccepted accepted = (Outcome.CredentialAccepted) Outcomes.accepted(result);
             CompletableFuture<List<String>> unconfirmed = command instanceof CreateCredential

@@ -11,7 +11,6 @@ import io.nexus.api.v1.DismissCollisionsResponse;
 import io.nexus.statemachine.command.DismissCollisions;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AddressText;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.PoolEntry;
 import java.util.concurrent.CompletableFuture;
 
@@ -22,10 +21,6 @@ public record CollisionService(CommandRouter router) {
         String poolId = RequestValidator.pool("pool_id", request.getPoolId());
         if (request.getAll() != request.getIp().isEmpty()) {
             throw Problem.field("ip", "Name an address, or else set all.").exception();
-        }
-        if (router.featureLevel() < FeatureLevel.LEVEL_3) {
-            throw Problem.upgradeRequired("Dismissing a collision", FeatureLevel.LEVEL_3, router.featureLevel())
-                    .exception();
         }
         return new PoolCommands(router)
                 .submitOnce(

@@ -82,7 +82,6 @@ public final class AllocationService {
     private static final Set<Reason> ALLOCATION_GONE =
             Set.of(Reason.NO_SUCH_ALLOCATION, Reason.GENERATION_CHANGED, Reason.REQUEST_ID_REUSED);
 
-    private final CommandRouter router;
     private final TargetPins pins;
     private final PoolCommands commands;
     private final PoolGroupLookups lookups;
@@ -108,7 +107,6 @@ public final class AllocationService {
             Lookups lookups,
             Meters meters,
             ToLongFunction<String> silentLeasesByPool) {
-        this.router = router;
         this.pins = new TargetPins(router);
         this.commands = new PoolCommands(router);
         this.lookups = new PoolGroupLookups(lookups);
@@ -191,8 +189,7 @@ public final class AllocationService {
         return silentLeases
                 .explain(
                         request.getPoolId(),
-                        guarded(() -> allocate(
-                                AllocationSpec.of(request, isOffer, router.featureLevel(), context.scope()), context)),
+                        guarded(() -> allocate(AllocationSpec.of(request, isOffer, context.scope()), context)),
                         context)
                 .thenApply(granted -> granted.requestedAs(request.getSubscriberId()))
                 .whenComplete((granted, thrown) -> {
@@ -238,20 +235,18 @@ public final class AllocationService {
     /** A home segment keeps one set of receipts for all its pool groups, so their ids cover the group and identity. */
     private long commandId(AllocationSpec spec, boolean isPoolGroup, CallContext context) {
         String requestId = spec.idempotency().requestId();
-        return isPoolGroup && spec.idempotency().hasReceipts(router)
+        return isPoolGroup && spec.idempotency().hasReceipts()
                 ? context.ids().ofAllocation(spec.kind(), spec.poolId(), spec.holder(), requestId)
                 : context.ids().of(spec.kind(), spec.holder().subscriber(), requestId);
     }
 
     public CompletableFuture<Renewed> confirm(ConfirmRequest request, CallContext context) {
-        return guarded(() -> renew(RenewalSpec.of(request, router.featureLevel(), context.scope()), context));
+        return guarded(() -> renew(RenewalSpec.of(request, context.scope()), context));
     }
 
     public CompletableFuture<Renewed> renew(RenewRequest request, CallContext context) {
         return reclaimConflicts.observe(
-                request,
-                guarded(() -> renew(RenewalSpec.of(request, router.featureLevel(), context.scope()), context)),
-                context);
+                request, guarded(() -> renew(RenewalSpec.of(request, context.scope()), context)), context);
     }
 
     private CompletableFuture<Renewed> renew(RenewalSpec spec, CallContext context) {
@@ -267,7 +262,7 @@ public final class AllocationService {
                 .thenCompose(holder -> context.resolveGroup(poolId)
                         .thenCompose(group -> group.isPresent() && spec.inUse() == null
                                 ? groupCalls.renew(group.get(), holder, spec, commandId, context)
-                                : spec.inUse() != null && spec.hasClaims()
+                                : spec.inUse() != null
                                         ? new PoolGroupReclaim(groupAccess, holder, spec, spec.inUse(), context)
                                                 .submit(group.orElse(null), commandId)
                                         : commands.submitOnce(
@@ -282,7 +277,7 @@ public final class AllocationService {
 
     public CompletableFuture<Released> release(ReleaseRequest request, CallContext context) {
         return guarded(() -> {
-            ReleaseSpec spec = ReleaseSpec.of(request, false, router.featureLevel(), context);
+            ReleaseSpec spec = ReleaseSpec.of(request, false, context);
             context.scope().requireGateway(spec.bng());
             String subscriber = spec.identity().subscriber();
             boolean namesOneLease = spec.generation() != 0
@@ -338,7 +333,7 @@ public final class AllocationService {
     public CompletableFuture<Released> decline(ReleaseRequest request, CallContext context) {
         return guarded(() -> {
             context.scope().requireGateway(request.getGatewayId());
-            return release(ReleaseSpec.of(request, true, router.featureLevel(), context), context);
+            return release(ReleaseSpec.of(request, true, context), context);
         });
     }
 
@@ -416,7 +411,7 @@ public final class AllocationService {
                                                         allocation.holder(),
                                                         idempotency.requestId()),
                                         idempotency,
-                                        pool -> ReleaseSpec.commandFor(allocation, router.featureLevel(), context),
+                                        pool -> ReleaseSpec.commandFor(allocation, context),
                                         context)))
                                 .toList()))
                         .thenApply(all -> released(all, subscriber)));

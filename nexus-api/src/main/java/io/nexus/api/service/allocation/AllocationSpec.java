@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * @param login the RADIUS login that each command is checked against and recorded for; null for an API call
  * @param isImport the command is an {@link ImportAllocation}
  * @param importsSession a running session uses the imported address
- * @param caller null unless the request comes from a BNG on the API, at feature level 4
+ * @param caller null unless the request comes from a BNG on the API
  */
 @SuppressWarnings("ArrayRecordComponent")
 record AllocationSpec(
@@ -59,12 +59,11 @@ record AllocationSpec(
     private static final long PROVISIONAL_OFFER_SECONDS = 30;
 
     /** Throws a {@code ProblemException} for the first invalid field. Clients can observe the order of the checks. */
-    static AllocationSpec of(AllocateRequest request, boolean isOffer, int featureLevel, Scope scope) {
+    static AllocationSpec of(AllocateRequest request, boolean isOffer, Scope scope) {
         AllocType type = RequestValidator.type(request.getAllocType());
         long ttl = request.getTtlSeconds();
         return new AllocationSpec(
-                RequestValidator.identity(
-                        request.getSubscriberId(), request.getDuid(), request.getIaid(), featureLevel),
+                RequestValidator.identity(request.getSubscriberId(), request.getDuid(), request.getIaid()),
                 RequestValidator.pool("pool_id", request.getPoolId()),
                 RequestValidator.mac(request.getMac()),
                 request.getIp(),
@@ -76,17 +75,14 @@ record AllocationSpec(
                 Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
                 null,
                 (request.getImported() || request.getRunningSession())
-                        && !request.getIp().isEmpty()
-                        && featureLevel >= FeatureLevel.LEVEL_3,
+                        && !request.getIp().isEmpty(),
                 request.getRunningSession(),
-                !request.getGatewayId().isEmpty() && featureLevel >= FeatureLevel.LEVEL_4
-                        ? callerOf(scope, request.getSynchronizes(), featureLevel)
-                        : null);
+                request.getGatewayId().isEmpty() ? null : callerOf(scope, request.getSynchronizes()));
     }
 
     /** Describes the sender of a request for an address, or of a renewal. */
-    static ClaimCommand.Caller callerOf(Scope scope, boolean synchronizes, int featureLevel) {
-        ClaimCommand.Caller caller = ClaimCommand.Caller.of(scope.tenant(), synchronizes, featureLevel);
+    static ClaimCommand.Caller callerOf(Scope scope, boolean synchronizes) {
+        ClaimCommand.Caller caller = new ClaimCommand.Caller(scope.tenant(), synchronizes, FeatureLevel.LEVEL_5);
         return scope.isBound() ? caller.withBoundKey() : caller;
     }
 

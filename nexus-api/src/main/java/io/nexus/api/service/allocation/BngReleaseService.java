@@ -47,7 +47,6 @@ public final class BngReleaseService {
     /** The number of pools that one call releases concurrently in a segment, or in a pool group. */
     private static final int IN_FLIGHT_MAX = 16;
 
-    private final CommandRouter router;
     private final TargetPins pins;
     private final PoolCommands commands;
     private final InstantSource clock;
@@ -55,7 +54,7 @@ public final class BngReleaseService {
 
     /** @param clock the lease clock */
     public BngReleaseService(CommandRouter router, ReplicaFreshness replicas, InstantSource clock) {
-        this.router = router;
+
         this.replicas = replicas;
         this.clock = clock;
         this.pins = new TargetPins(router);
@@ -266,10 +265,8 @@ public final class BngReleaseService {
         /** A segment that has just been restored may not know its level yet, so the command carries it. */
         private Command releaseOfAll(PoolEntry pool) {
             Command release = new ReleaseGateway(pool.instance(), bngId);
-            return router.featureLevel() >= FeatureLevel.LEVEL_4
-                    ? new ClaimCommand.Call(
-                            release, new ClaimCommand.Caller(context.scope().tenant(), false))
-                    : release;
+            return new ClaimCommand.Call(
+                    release, new ClaimCommand.Caller(context.scope().tenant(), false, FeatureLevel.LEVEL_4));
         }
 
         /**

@@ -39,11 +39,8 @@ public final class DryRunService {
     /** Returns one result for a pool, or one for each pool of a pool group in the order that an allocate tries them. */
     public CompletableFuture<List<DryRunResult>> predict(ExplainRequest request, CallContext context) {
         return Futures.guarded(() -> {
-            Identity identity = RequestValidator.identity(
-                    request.getSubscriberId(),
-                    request.getDuid(),
-                    request.getIaid(),
-                    access.router().featureLevel());
+            Identity identity =
+                    RequestValidator.identity(request.getSubscriberId(), request.getDuid(), request.getIaid());
             String poolId = RequestValidator.pool("pool_id", request.getPoolId());
             byte[] mac = RequestValidator.mac(request.getMac());
             int length = RequestValidator.prefixLength(request.getPrefixLength());

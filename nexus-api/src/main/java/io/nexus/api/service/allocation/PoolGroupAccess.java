@@ -15,7 +15,6 @@ import io.nexus.statemachine.command.SeatCommand.ClaimSeat;
 import io.nexus.statemachine.command.SeatCommand.GroupView;
 import io.nexus.statemachine.command.SeatCommand.Holding;
 import io.nexus.statemachine.model.Allocation;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolEntry;
@@ -149,7 +148,7 @@ public record PoolGroupAccess(PoolCommands commands, CommandRouter router, PoolG
     /** Reads the binding from the home segment, which gives the same response to every retry of the command id. */
     CompletableFuture<BindingResult> readBindingOnce(
             ResolvedGroup group, Identity holder, long commandId, Idempotency idempotency, CallContext context) {
-        Command read = idempotency.once(router, new ClaimSeat(group.view(), holder, null, null, true));
+        Command read = idempotency.once(new ClaimSeat(group.view(), holder, null, null, true));
         return submitToHome(group, commandId, read, context);
     }
 
@@ -168,12 +167,11 @@ public record PoolGroupAccess(PoolCommands commands, CommandRouter router, PoolG
     }
 
     /** True if the allocation is the bound lease, whose generation may have risen since by a move between BNGs. */
-    boolean isBound(Allocation binding, Allocation allocation) {
+    static boolean isBound(Allocation binding, Allocation allocation) {
         return binding.instance() == allocation.instance()
                 && binding.prefix().equals(allocation.prefix())
                 && (binding.generation() == allocation.generation()
-                        || (router.featureLevel() >= FeatureLevel.LEVEL_4
-                                && binding.commandId() == allocation.commandId()
+                        || (binding.commandId() == allocation.commandId()
                                 && (binding.stage().isOffer()
                                         || binding.allocatedAtMillis() == allocation.allocatedAtMillis())));
     }

@@ -17,7 +17,6 @@ import io.nexus.statemachine.command.SeatCommand;
 import io.nexus.statemachine.command.SeatCommand.LeaveSeat;
 import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.Allocation;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
@@ -134,7 +133,7 @@ final class PoolGroupAllocator {
         this.pools = List.of();
         this.spec = spec;
         this.context = context;
-        this.isPinning = spec.idempotency().hasReceipts(access.router());
+        this.isPinning = spec.idempotency().hasReceipts();
         this.commandId = commandId;
     }
 
@@ -228,9 +227,8 @@ final class PoolGroupAllocator {
     /** A session that may be running keeps its suspect address. After its Stop, the address counts as a hold. */
     private boolean mayContinueSuspect(PoolGroupReader.HolderState hints) {
         return firstPoolId != null
-                && (access.router().featureLevel() < FeatureLevel.LEVEL_4
-                        || hints.reclaimablePools().stream()
-                                .noneMatch(pool -> pool.spec().id().equals(firstPoolId)));
+                && hints.reclaimablePools().stream()
+                        .noneMatch(pool -> pool.spec().id().equals(firstPoolId));
     }
 
     private CompletableFuture<Granted> checkReservations(PoolGroupReader.HolderState hints) {
@@ -238,8 +236,7 @@ final class PoolGroupAllocator {
         if (reservations.units().isEmpty()
                 || !hints.allocations().isEmpty()
                 || mayContinueSuspect(hints)
-                || !spec.acceptsAnyAddress()
-                || access.router().featureLevel() < FeatureLevel.LEVEL_3) {
+                || !spec.acceptsAnyAddress()) {
             return checkHints(hints);
         }
         return access.reader()
@@ -392,8 +389,8 @@ final class PoolGroupAllocator {
      */
     private Command deduplicated(Command command, Object... subject) {
         return isPinning
-                ? spec.idempotency().once(access.router(), command, subject)
-                : spec.idempotency().withAge(access.router(), command);
+                ? spec.idempotency().once(command, subject)
+                : spec.idempotency().withAge(command);
     }
 
     /** Moves on to the next command id, because the pinned allocation has ended and the step had no effect. */
@@ -407,10 +404,10 @@ final class PoolGroupAllocator {
 
     private CompletableFuture<Granted> onClaimConfirmed(Allocation binding, PoolCommands.Result result) {
         Allocation current = result.accepted().allocations().get(0);
-        // A restore can change the generation as a move does. Only the count of a level-4 segment tells the two apart.
+        // A restore can change the generation as a move does. Only the outcome's count tells the two apart.
         boolean hasMoved = (spec.makesClaim() || result.isReplay())
                 && result.accepted().count() == 0
-                && access.isBound(binding, current);
+                && PoolGroupAccess.isBound(binding, current);
         if (!hasMoved && !SeatCommand.Holding.of(current).equals(SeatCommand.Holding.of(binding))) {
             unpin();
             Allocation offered = recordCreated(result);
@@ -452,7 +449,7 @@ final class PoolGroupAllocator {
                         return start(); // the expected claim was removed concurrently
                     }
                     Allocation binding = response.binding().get();
-                    return access.isBound(binding, offered)
+                    return PoolGroupAccess.isBound(binding, offered)
                             ? confirmClaim(binding)
                             : withdrawOffer(offered).thenCompose(withdrawn -> useBinding(binding));
                 },

@@ -65,9 +65,7 @@ final class PoolGroupCalls {
                     spec.type(),
                     spec.ttlSeconds(),
                     spec.attachment());
-            return spec.hasClaims() && !spec.attachment().gateway().isEmpty()
-                    ? new ClaimCommand.Call(keep, spec.caller())
-                    : keep;
+            return spec.attachment().gateway().isEmpty() ? keep : new ClaimCommand.Call(keep, spec.caller());
         };
         CallIds ids = new CallIds(spec.idempotency(), commandId, CommandIds.after(commandId), false);
         return apply(group, holder, ids, factory, context);

@@ -104,7 +104,7 @@ record PoolGroupReclaim(
         return in.state().allocations().stream().filter(lease -> {
             PoolEntry pool = context.directory().byInstance(lease.instance());
             return (pool != null && pool.segment() == in.group().home())
-                    || (bound != null && access.isBound(bound, lease));
+                    || (bound != null && PoolGroupAccess.isBound(bound, lease));
         });
     }
 
@@ -119,7 +119,7 @@ record PoolGroupReclaim(
                 ? in.state().allocations().isEmpty()
                 : bound.instance() == lease.instance()
                         && bound.generation() < lease.generation()
-                        && !access.isBound(bound, lease);
+                        && !PoolGroupAccess.isBound(bound, lease);
         if (!isOutdated
                 || result.isReplay()
                 || result.pool().segment() == in.group().home()) {

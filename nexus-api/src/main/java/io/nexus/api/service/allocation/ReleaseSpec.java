@@ -10,7 +10,6 @@ import io.nexus.statemachine.command.ClaimCommand;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.ReleaseUnused;
 import io.nexus.statemachine.model.Allocation;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
@@ -26,8 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param bng the caller's BNG, whose request must not end an allocation that has moved to another BNG; empty for any
  * @param unusedSince the time for a {@link ReleaseUnused}; 0 for an ordinary release
  * @param token the token of the grant that the caller releases; null for none
- * @param featureLevel the level of the cluster
- * @param withBngRole the caller if its credential has the role {@code bng} and the cluster is at feature level 5; otherwise null
+ * @param withBngRole the caller if its credential has the role {@code bng}; otherwise null
  */
 record ReleaseSpec(
         Identity identity,
@@ -39,39 +37,37 @@ record ReleaseSpec(
         long unusedSince,
         Idempotency idempotency,
         @Nullable Token token,
-        int featureLevel,
+
         ClaimCommand.@Nullable Caller withBngRole) {
     /** Throws a {@code ProblemException} for the first invalid field. */
-    static ReleaseSpec of(ReleaseRequest request, boolean isDecline, int featureLevel, CallContext context) {
+    static ReleaseSpec of(ReleaseRequest request, boolean isDecline, CallContext context) {
         return new ReleaseSpec(
-                RequestValidator.identity(
-                        request.getSubscriberId(), request.getDuid(), request.getIaid(), featureLevel),
+                RequestValidator.identity(request.getSubscriberId(), request.getDuid(), request.getIaid()),
                 RequestValidator.pool("pool_id", request.getPoolId()),
                 isDecline,
                 request.getIp(),
                 RequestValidator.generation(request.getGeneration()),
                 RequestValidator.bngId(request.getGatewayId()),
-                featureLevel >= FeatureLevel.LEVEL_3 ? request.getUnusedSince() : 0,
+                request.getUnusedSince(),
                 Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
                 request.getToken().isEmpty()
                         ? null
                         : Token.decode(request.getToken())
                                 .orElseThrow(() -> Problem.field("token", "The value is not the token of a response.")
                                         .exception()),
-                featureLevel,
-                withBngRole(featureLevel, context));
+                withBngRole(context));
     }
 
-    private static ClaimCommand.@Nullable Caller withBngRole(int featureLevel, CallContext context) {
-        return featureLevel >= FeatureLevel.LEVEL_5 && context.hasBngRole()
+    private static ClaimCommand.@Nullable Caller withBngRole(CallContext context) {
+        return context.hasBngRole()
                 ? ClaimCommand.Caller.withBngRole(context.scope().tenant())
                 : null;
     }
 
     /** Builds the command for an allocation that the node has found, and whose generation the caller has therefore not stated. */
-    static Command commandFor(Allocation found, int featureLevel, CallContext context) {
+    static Command commandFor(Allocation found, CallContext context) {
         Command release = new Command.Release(found.instance(), found.holder(), found.prefix(), found.generation());
-        ClaimCommand.Caller caller = withBngRole(featureLevel, context);
+        ClaimCommand.Caller caller = withBngRole(context);
         return caller == null ? release : new ClaimCommand.Call(release, true, null, caller);
     }
 
@@ -102,10 +98,10 @@ record ReleaseSpec(
         boolean isChosenByGroup = !poolId.equals(pool.spec().id()) && prefix == null;
         boolean hasBindingGeneration = expected != generation;
         boolean needsOwnToken = isChosenByGroup && token != null && (!isDecline || hasOtherToken) && !bng.isEmpty();
-        if (featureLevel >= FeatureLevel.LEVEL_5 && needsOwnToken) {
+        if (needsOwnToken) {
             return ClaimCommand.Call.throughGroup(step, hasBindingGeneration, hasOtherToken ? null : token);
         }
-        return featureLevel >= FeatureLevel.LEVEL_4 && (isDecline || !bng.isEmpty() || hasBindingGeneration)
+        return isDecline || !bng.isEmpty() || hasBindingGeneration
                 ? new ClaimCommand.Call(step, hasBindingGeneration, hasOtherToken ? null : token)
                 : step;
     }

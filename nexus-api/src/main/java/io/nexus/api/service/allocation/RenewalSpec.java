@@ -12,7 +12,6 @@ import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Reclaim;
 import io.nexus.statemachine.model.AllocType;
 import io.nexus.statemachine.model.Attachment;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolRules;
@@ -29,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  * @param ttlSeconds 0 for the pool's default
  * @param generation the allocation generation that a renewal expects; 0 for any
  * @param inUse the allocation to create again if the pool has lost it; null for none
- * @param hasClaims the cluster is at feature level 4
  */
 record RenewalSpec(
         Identity identity,
@@ -42,13 +40,12 @@ record RenewalSpec(
         Attachment attachment,
         Idempotency idempotency,
         @Nullable Allocation inUse,
-        boolean hasClaims,
+
         ClaimCommand.Caller caller) {
-    static RenewalSpec of(ConfirmRequest request, int featureLevel, Scope scope) {
+    static RenewalSpec of(ConfirmRequest request, Scope scope) {
         AllocType type = RequestValidator.type(request.getAllocType());
         return new RenewalSpec(
-                RequestValidator.identity(
-                        request.getSubscriberId(), request.getDuid(), request.getIaid(), featureLevel),
+                RequestValidator.identity(request.getSubscriberId(), request.getDuid(), request.getIaid()),
                 RequestValidator.pool("pool_id", request.getPoolId()),
                 true,
                 request.getIp(),
@@ -58,14 +55,12 @@ record RenewalSpec(
                 RequestValidator.attachment(request.getGatewayId(), request.getCircuitId()),
                 Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
                 null,
-                featureLevel >= FeatureLevel.LEVEL_4,
-                AllocationSpec.callerOf(scope, request.getSynchronizes(), featureLevel));
+                AllocationSpec.callerOf(scope, request.getSynchronizes()));
     }
 
-    static RenewalSpec of(RenewRequest request, int featureLevel, Scope scope) {
+    static RenewalSpec of(RenewRequest request, Scope scope) {
         return new RenewalSpec(
-                RequestValidator.identity(
-                        request.getSubscriberId(), request.getDuid(), request.getIaid(), featureLevel),
+                RequestValidator.identity(request.getSubscriberId(), request.getDuid(), request.getIaid()),
                 RequestValidator.pool("pool_id", request.getPoolId()),
                 false,
                 "",
@@ -74,9 +69,8 @@ record RenewalSpec(
                 RequestValidator.generation(request.getGeneration()),
                 RequestValidator.attachment(request.getGatewayId(), request.getCircuitId()),
                 Idempotency.of(request.getRequestId(), request.getRetryAgeMs()),
-                request.hasInUse() && featureLevel >= FeatureLevel.LEVEL_3 ? request.getInUse() : null,
-                featureLevel >= FeatureLevel.LEVEL_4,
-                AllocationSpec.callerOf(scope, false, featureLevel));
+                request.hasInUse() ? request.getInUse() : null,
+                AllocationSpec.callerOf(scope, false));
     }
 
     /** The kind of request. It is hashed into the command id, so it must never change. */
@@ -93,10 +87,7 @@ record RenewalSpec(
     Command command(PoolEntry pool, Identity holder, int defaultGeneration) {
         Command step = step(pool, holder, defaultGeneration);
         boolean hasBindingGeneration = generation == 0 && defaultGeneration != 0;
-        return hasClaims
-                        && (inUse != null
-                                || hasBindingGeneration
-                                || !attachment.gateway().isEmpty())
+        return inUse != null || hasBindingGeneration || !attachment.gateway().isEmpty()
                 ? new ClaimCommand.Call(step, hasBindingGeneration, null, caller)
                 : step;
     }

@@ -88,7 +88,7 @@ final class StaticRelease {
                 found -> router.submit(segment, firstCommandId, probe, context)
                         .thenApply(known -> new Pin(
                                 known.outcome() instanceof Outcome.Pinned ? List.of() : List.copyOf(found.keySet())))
-                        .thenCompose(pin -> router.submit(segment, pinId, idempotency.once(router, pin), context))
+                        .thenCompose(pin -> router.submit(segment, pinId, idempotency.once(pin), context))
                         .thenApply(result -> ((Outcome.Pinned) Outcomes.accepted(result)).targets()));
     }
 

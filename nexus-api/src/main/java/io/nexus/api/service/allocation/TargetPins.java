@@ -127,14 +127,14 @@ public record TargetPins(CommandRouter router) {
             List<Long> values,
             Supplier<CompletableFuture<List<Long>>> ifSkipped,
             CallContext context) {
-        if (!idempotency.hasReceipts(router)) {
+        if (!idempotency.hasReceipts()) {
             return CompletableFuture.completedFuture(values);
         }
         return Futures.either(
                 router.submit(
                         segment,
                         commandId,
-                        idempotency.once(router, new DedupCommand.Pin(values)),
+                        idempotency.once(new DedupCommand.Pin(values)),
                         context.withDeadline(deadline(idempotency, context.deadlineNanos()))),
                 result -> CompletableFuture.completedFuture(((Outcome.Pinned) Outcomes.accepted(result)).targets()),
                 problem -> maySkip(idempotency, problem)

@@ -29,7 +29,7 @@ public record BngEvidence(
         boolean isRecentlyDisproved,
         long copied,
         long direct) {
-    /** The evidence below feature level 3. */
+    /** The evidence of a BNG that has no RADIUS sessions. */
     public static final BngEvidence NONE = new BngEvidence(List.of(), 0, 0, false, 0, 0);
 
     private static final long RECENT_MILLIS = Duration.ofHours(1).toMillis();

@@ -2,7 +2,6 @@ package io.nexus.api.service.bng;
 
 import static io.nexus.api.common.concurrent.Futures.guarded;
 
-import io.nexus.api.error.Problem;
 import io.nexus.api.service.Requests;
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.access.Scope;
@@ -100,11 +99,6 @@ public final class BngQueryService {
 
     private Listing listing(
             String nameOrAddress, int limit, Map<Integer, ReadPosition> positions, CallContext context) {
-        int level = featureLevel.getAsInt();
-        if (level < FeatureLevel.LEVEL_2) {
-            throw Problem.upgradeRequired("The list of BNGs", FeatureLevel.LEVEL_2, level)
-                    .exception();
-        }
         boolean isSearch = !nameOrAddress.isEmpty();
         List<PoolEntry> pools = context.directory().all();
         List<BngStatus> matches = BngSurvey.matching(

@@ -62,8 +62,8 @@ final class GatewayIdSurvey {
     }
 
     /**
-     * Returns the scope whose calls keep the row's claims. A row records no scope below feature level 5, or before its first call
-     * after a restore. It then counts for a caller that reaches its pool, or else for any other user of the id.
+     * Returns the scope whose calls keep the row's claims. A row records no scope before its first call after a restore or
+     * after the upgrade to feature level 5. It then counts for a caller that reaches its pool, or else for any other user of the id.
      */
     private long tenantOf(Row row) {
         List<Long> recorded = row.value().onApi().tenants();

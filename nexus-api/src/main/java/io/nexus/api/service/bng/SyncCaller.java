@@ -10,7 +10,7 @@ import org.roaringbitmap.RoaringBitmap;
 /**
  * The {@code SyncGateway} calls with one gateway id and one scope, summed over the segments.
  *
- * @param pools the instances of the pools that a call has reached in the last 30 seconds; empty below feature level 5
+ * @param pools the instances of the pools that a call has reached in the last 30 seconds
  * @param sinceMillis the earliest time at which the rows show a call
  */
 record SyncCaller(SyncRow.Key key, SyncStatus status, RoaringBitmap pools, long sinceMillis) {

@@ -45,7 +45,7 @@ public final class UnattributedReleases {
                 + " leases of BNGs were released without a gateway_id in the last " + PERIOD.toHours()
                 + " hours, and Nexus could not tell whether their sessions had ended. Each address stays suspect for up to"
                 + " leases.silent_bng_max, so new sessions get addresses outside their BNG's blocks. If BNGs send"
-                + " these releases, let them send their gateway_id. From feature level 5, a credential with the role"
+                + " these releases, let them send their gateway_id. A credential with the role"
                 + " bng and the lease's generation are usually enough."));
     }
 }

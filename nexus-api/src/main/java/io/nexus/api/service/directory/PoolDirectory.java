@@ -116,7 +116,7 @@ public interface PoolDirectory {
         return PoolForecast.UNKNOWN;
     }
 
-    /** Returns the BNGs that have RADIUS sessions in the pool, in no particular order. Empty below feature level 2. */
+    /** Returns the BNGs that have RADIUS sessions in the pool, in no particular order.  */
     default List<BngRow> bngsIn(int instance) {
         return List.of();
     }

@@ -1,7 +1,6 @@
 package io.nexus.api.service.events;
 
 import io.grpc.Channel;
-import io.grpc.Status;
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.peer.RpcFailureText;
@@ -69,12 +68,7 @@ public final class JournalCollector {
                 .thenApply(entries -> entries.getNodeId().equals(node.nodeId())
                         ? new Answer(node.name(), entries, "")
                         : new Answer(node.name(), null, "another node answers at its address"))
-                .exceptionally(thrown -> new Answer(
-                        node.name(),
-                        null,
-                        Status.fromThrowable(thrown).getCode() == Status.Code.UNIMPLEMENTED
-                                ? "its version records none"
-                                : RpcFailureText.text(thrown)));
+                .exceptionally(thrown -> new Answer(node.name(), null, RpcFailureText.text(thrown)));
     }
 
     private static Journals sort(List<Answer> answers) {

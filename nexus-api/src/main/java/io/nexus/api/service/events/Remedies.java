@@ -51,7 +51,8 @@ final class Remedies {
                     "NODE_STOPPING" -> with(refusal, "Check the cluster if retries fail too.", "nexus doctor");
             case "UNAUTHENTICATED", "PERMISSION_DENIED", "RATE_LIMITED" ->
                 with(refusal, "Check the caller's credential.", "nexus key list");
-            case "UPGRADE_REQUIRED" -> with(refusal, "Finish the upgrade.", "nexus upgrade status");
+            case "UPGRADE_REQUIRED", "UPGRADE_NOT_FINALIZED" ->
+                with(refusal, "Finish the upgrade.", "nexus upgrade status");
             case RefusedRequest.UPSTREAM_REJECT ->
                 with(refusal, "Check the account and its password on the AAA server.", "");
             case RefusedRequest.UPSTREAM_TIMEOUT ->

@@ -25,8 +25,8 @@ import java.util.function.Function;
  * <p>The lookup is not atomic with the write. Two concurrent first allocations under different spellings can both
  * succeed, with different addresses. Thread-safe, never blocks.
  *
- * <p>Ids are not stored in a canonical spelling, because clients key their caches by the reported id and a node of an
- * older version would not find the row.
+ * <p>Ids are not stored in a canonical spelling, because clients key their caches by the reported id, and existing
+ * rows have the spelling that their caller used.
  */
 public final class SubscriberResolver {
 

@@ -18,7 +18,6 @@ import io.nexus.statemachine.command.BlockCommand.BindBlock;
 import io.nexus.statemachine.command.BlockCommand.ReleaseBlocks;
 import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.AddressText;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.PoolSpec;
 import io.nexus.statemachine.model.Prefix;
@@ -53,7 +52,6 @@ public final class BlockService {
 
     private static final Pattern PAGE_TOKEN = Pattern.compile("(\\d{1,10})-(\\d{1,10})");
 
-    private final CommandRouter router;
     private final PoolCommands commands;
     private final ReplicaFreshness replicas;
     private final InstantSource clock;
@@ -61,7 +59,7 @@ public final class BlockService {
 
     /** Creates the service. The executor may block on disk. */
     public BlockService(CommandRouter router, ReplicaFreshness replicas, InstantSource clock, Executor executor) {
-        this.router = router;
+
         this.commands = new PoolCommands(router);
         this.replicas = replicas;
         this.clock = clock;
@@ -283,10 +281,6 @@ public final class BlockService {
             Idempotency idempotency,
             CallContext context,
             Object... request) {
-        if (router.featureLevel() < FeatureLevel.LEVEL_2) {
-            throw Problem.upgradeRequired("A block", FeatureLevel.LEVEL_2, router.featureLevel())
-                    .exception();
-        }
         return commands.submitOnce(
                 RequestValidator.pool("pool_id", poolId),
                 context.ids().of(operation, poolId, idempotency.requestId()),

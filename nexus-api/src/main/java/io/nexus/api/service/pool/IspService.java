@@ -26,7 +26,6 @@ import io.nexus.statemachine.command.CatalogueCommand.PutIsp;
 import io.nexus.statemachine.command.CatalogueCommand.RemoveIsp;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.FieldProblem;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.IspEntry;
@@ -159,18 +158,11 @@ public final class IspService {
         }
     }
 
-    /** Below level 1 every ISP has the default policy, so an omitted policy needs no merge. */
-    private Command write(Request request, PutIsp put) {
-        int level = router.featureLevel();
-        if (put.requiredFeatureLevel() > level) {
-            throw Problem.upgradeRequired("An ISP login policy", put.requiredFeatureLevel(), level)
-                    .exception();
-        }
+    /** A request that omits a policy keeps the stored one, which only the meta group can merge without a race. */
+    private static Command write(Request request, PutIsp put) {
         boolean keepSecondLine = request.secondLine.isEmpty();
         boolean keepPartialLogin = request.partialLogin.isEmpty();
-        return level >= FeatureLevel.LEVEL_1 && (keepSecondLine || keepPartialLogin)
-                ? new MergeIsp(put, keepSecondLine, keepPartialLogin)
-                : put;
+        return keepSecondLine || keepPartialLogin ? new MergeIsp(put, keepSecondLine, keepPartialLogin) : put;
     }
 
     /**

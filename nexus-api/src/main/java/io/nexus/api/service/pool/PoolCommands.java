@@ -11,7 +11,6 @@ import io.nexus.crdt.Token;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.SyncCommand;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
 import java.util.List;
@@ -76,7 +75,7 @@ public final class PoolCommands {
             Function<PoolEntry, Command> command,
             CallContext context,
             @Nullable Object... request) {
-        return submit(poolId, commandId, pool -> idempotency.once(router, command.apply(pool), request), context);
+        return submit(poolId, commandId, pool -> idempotency.once(command.apply(pool), request), context);
     }
 
     /** Submits a command that the segment deduplicates by itself; see {@link Idempotency#withAge}. */
@@ -86,7 +85,7 @@ public final class PoolCommands {
             Idempotency idempotency,
             Function<PoolEntry, Command> command,
             CallContext context) {
-        return submit(poolId, commandId, pool -> idempotency.withAge(router, command.apply(pool)), context);
+        return submit(poolId, commandId, pool -> idempotency.withAge(command.apply(pool)), context);
     }
 
     /** Sends the pool's current definition to its segment. */
@@ -100,9 +99,7 @@ public final class PoolCommands {
 
     private CompletableFuture<Outcome> submitOpen(PoolEntry pool, CallContext context) {
         List<SyncCommand.Lister> listers = context.directory().listersOf(pool.spec());
-        Command open = listers.isEmpty() || router.featureLevel() < FeatureLevel.LEVEL_5
-                ? new Command.OpenPool(pool)
-                : new SyncCommand.OpenPoolAwaiting(pool, listers);
+        Command open = listers.isEmpty() ? new Command.OpenPool(pool) : new SyncCommand.OpenPoolAwaiting(pool, listers);
         return router.submit(pool.segment(), context.ids().next(), open, context)
                 .thenApply(result -> {
                     if (!(result.outcome() instanceof Outcome.Rejected)) {

@@ -15,7 +15,6 @@ import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.ExpiryLimits;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.rows.LearningRow;
 import java.util.concurrent.CompletableFuture;
@@ -39,14 +38,6 @@ public final class PoolRepairService {
         String poolId = RequestValidator.pool("pool_id", request.getPoolId());
         long commandId = context.ids().of("repair pool", poolId, idempotency.requestId());
         IntFunction<Command> command = command(request, commandId, context.directory());
-        int level = request.getAction().equals("release_declined")
-                        || request.getAction().equals("waive")
-                ? FeatureLevel.LEVEL_4
-                : FeatureLevel.LEVEL_3;
-        if (router.featureLevel() < level) {
-            throw Problem.upgradeRequired("This action", level, router.featureLevel())
-                    .exception();
-        }
         return new PoolCommands(router)
                 .submitOnce(
                         poolId,
@@ -64,7 +55,7 @@ public final class PoolRepairService {
     }
 
     private IntFunction<Command> command(RepairPoolRequest request, long commandId, PoolDirectory pools) {
-        long waitMillis = waitMillis(request.getWaitSeconds(), router);
+        long waitMillis = waitMillis(request.getWaitSeconds());
         if (waitMillis > 0 && !request.getAction().equals("learn")) {
             throw Problem.field("wait_seconds", "Only the action learn takes a wait.")
                     .exception();
@@ -99,14 +90,10 @@ public final class PoolRepairService {
     }
 
     /** Converts the field {@code wait_seconds}, and refuses a wait that the cluster cannot keep. */
-    public static long waitMillis(long seconds, CommandRouter router) {
+    public static long waitMillis(long seconds) {
         long millis = TimeUnit.SECONDS.toMillis(seconds);
         if (millis < 0 || millis > ExpiryLimits.MILLIS_MAX) {
             throw Problem.field("wait_seconds", "The wait must be between 0 and 365 days.")
-                    .exception();
-        }
-        if (millis > 0 && router.featureLevel() < FeatureLevel.LEVEL_3) {
-            throw Problem.upgradeRequired("A wait after lost writes", FeatureLevel.LEVEL_3, router.featureLevel())
                     .exception();
         }
         return millis;

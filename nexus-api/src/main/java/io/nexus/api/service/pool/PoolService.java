@@ -192,7 +192,6 @@ public final class PoolService {
             context.scope().requireUnclaimed(spec.id());
             PoolEntry existing = context.directory().byId(spec.id()); // repeating its definition needs no grant
             PoolGrants.require(context.scope().limits(), existing == null ? null : existing.spec(), spec);
-            requireFeatureLevel(spec);
             SplitFence.checkDefinition(spec, idempotency, context);
             return catalogue
                     .call("create pool", spec.id(), idempotency, context, request, node)
@@ -234,7 +233,7 @@ public final class PoolService {
             context.scope().requireTarget(id);
             CatalogueCalls.Call call = catalogue.call(
                     "update pool", id, idempotency, context, change.body(), new TreeSet<>(change.fields()));
-            if (!idempotency.hasReceipts(router)) {
+            if (!idempotency.hasReceipts()) {
                 return update(change, id, idempotency, call, UPDATE_ATTEMPTS_MAX, context);
             }
             // Look for a receipt first: the gateway check reserves an address before the catalogue is written.
@@ -260,7 +259,6 @@ public final class PoolService {
         return current.thenCompose(entry -> {
             PoolSpec wanted = PoolUpdateValidator.apply(entry.spec(), change);
             PoolGrants.require(context.scope().limits(), entry.spec(), wanted);
-            requireFeatureLevel(wanted);
             SplitFence.checkDefinition(wanted, idempotency, context);
             Integer required = change.ifRevision();
             if (required != null && required != entry.revision() && !wanted.equals(entry.spec())) {
@@ -279,31 +277,6 @@ public final class PoolService {
                             ? update(change, id, idempotency, call, attemptsLeft - 1, context)
                             : CompletableFuture.failedFuture(problem.exception()));
         });
-    }
-
-    /** The router would refuse the command too, but without naming the feature, and only after the gateway check. */
-    private void requireFeatureLevel(PoolSpec spec) {
-        if (spec.requiredFeatureLevel() > router.featureLevel()) {
-            throw Problem.upgradeRequired(
-                            "A pool with " + newestOption(spec), spec.requiredFeatureLevel(), router.featureLevel())
-                    .exception();
-        }
-    }
-
-    private static String newestOption(PoolSpec spec) {
-        if (spec.options().sharedRange() != null) {
-            return "a shared_range";
-        }
-        if (!spec.options().onRequest().isEmpty()) {
-            return "on_request";
-        }
-        if (spec.options().blockLength() != 0) {
-            return "a block_length";
-        }
-        if (spec.range() != null) {
-            return "a range";
-        }
-        return spec.options().allAddresses() ? "all_addresses" : "a radius_attribute";
     }
 
     public PoolRepairService repairs() {

@@ -88,7 +88,7 @@ public record AllocationFilter(
 
     /**
      * Returns a hash that is equal on every node. Page tokens carry it, so that they work only with their own filter.
-     * It omits {@link #includesSuspect}, because a node of an earlier release may serve the next page.
+     * It omits {@link #includesSuspect}, and must not change, because a node of the previous release may serve the next page.
      */
     int fingerprint() {
         return Objects.hash(poolId == null ? "" : poolId, gateway, circuit, expiringWithinSeconds)

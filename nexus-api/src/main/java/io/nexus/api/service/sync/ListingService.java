@@ -55,7 +55,7 @@ public final class ListingService {
 
     private CompletableFuture<ListingResponse> serve(ListingRequest request, Set<Action> allowed, CallContext context) {
         return Futures.guarded(() -> {
-            sync.requireReady("A session listing", context);
+            sync.requireReady(context);
             context.scope().requireGateway(SyncService.required("bng", request.getBng()));
             Parsed<Prefix> address = AddressText.parseAddress(request.getBng());
             String label = address.isOk() ? address.get().address() : request.getBng();

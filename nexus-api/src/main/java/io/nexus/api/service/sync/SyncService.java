@@ -76,7 +76,7 @@ public final class SyncService {
 
     private CompletableFuture<SyncGatewayResponse> submit(SyncGatewayRequest request, CallContext context) {
         return Futures.guarded(() -> {
-            requireReady("SyncGateway", context);
+            requireReady(context);
             String gateway = required("gateway_id", request.getGatewayId());
             context.scope().requireGateway(gateway);
             long process = Digest.of(
@@ -91,9 +91,8 @@ public final class SyncService {
                         .computeIfAbsent(pool.segment(), segment -> new ArrayList<>())
                         .add(pool.instance());
             }
-            int level = router.featureLevel() < FeatureLevel.LEVEL_5 ? FeatureLevel.LEVEL_4 : FeatureLevel.LEVEL_5;
             TablePageSpec page =
-                    request.hasTable() ? new TablePageSpec(request.getTable(), gateway, pools, level, context) : null;
+                    request.hasTable() ? new TablePageSpec(request.getTable(), gateway, pools, context) : null;
             CallContext step = context.withDeadline(Futures.partialDeadline(context.deadlineNanos(), 2))
                     .deferredBy(page == null ? GATHERING_NANOS : 0);
             Map<Integer, SyncCommand.Call> commands = new TreeMap<>();
@@ -102,7 +101,8 @@ public final class SyncService {
                 if (page == null || part != null) { // a segment that is down does not slow every page
                     commands.put(
                             segment,
-                            new SyncCommand.Call(gateway, context.scope().tenant(), process, ofSegment, part, level));
+                            new SyncCommand.Call(
+                                    gateway, context.scope().tenant(), process, ofSegment, part, FeatureLevel.LEVEL_5));
                 }
             });
             commands.values().forEach(SyncService::requireFits);
@@ -124,7 +124,7 @@ public final class SyncService {
                             .thenApply(done -> answers))
                     .thenApply(answers -> {
                         SyncGatewayResponse.Builder response = merge(answers, context);
-                        if (page != null && level == FeatureLevel.LEVEL_5) {
+                        if (page != null) {
                             response.setResult(page.results()
                                     .complete(answers.stream()
                                             .collect(Collectors.toMap(Answer::segment, Answer::outcome))));
@@ -137,7 +137,7 @@ public final class SyncService {
     /** Makes each segment with pools of the caller ask the BNG for its table. Returns false if none of them knows the BNG. */
     public CompletableFuture<Boolean> requestTable(String gateway, CallContext context) {
         return Futures.guarded(() -> {
-            requireReady("A request for a table", context);
+            requireReady(context);
             SyncCommand command = new SyncCommand.RequestTable(
                     required("gateway_id", gateway), context.scope().tenant());
             return Futures.all(context.directory().all().stream()
@@ -150,12 +150,7 @@ public final class SyncService {
         });
     }
 
-    void requireReady(String feature, CallContext context) {
-        // A node that has not joined reports level 0, but its router fails with NODE_STARTING, which clients retry.
-        if (!replicas.cluster().plan().clusterId().isEmpty() && router.featureLevel() < FeatureLevel.LEVEL_4) {
-            throw Problem.upgradeRequired(feature, FeatureLevel.LEVEL_4, router.featureLevel())
-                    .exception();
-        }
+    void requireReady(CallContext context) {
         replicas.requirePoolOrRecentCatalogue(context.directory().all());
     }
 

@@ -10,7 +10,6 @@ import io.nexus.api.v1.TablePage;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Reclaim;
 import io.nexus.statemachine.command.SyncCommand;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.Ids;
@@ -51,7 +50,7 @@ final class TablePageSpec {
      *
      * @param pools the caller's pools by their ids
      */
-    TablePageSpec(TablePage page, String gateway, Map<String, PoolEntry> pools, int featureLevel, CallContext context) {
+    TablePageSpec(TablePage page, String gateway, Map<String, PoolEntry> pools, CallContext context) {
         this.page = page;
         this.pools = pools;
         pools.values().forEach(pool -> spaces.add(pool.spec().space()));
@@ -66,13 +65,11 @@ final class TablePageSpec {
                             "An answer is one page, with the number 0 and last set. Send the whole table if it needs more.")
                     .exception();
         }
-        each("sessions", page.getSessionsList(), session -> add(session, gateway, featureLevel, context));
+        each("sessions", page.getSessionsList(), session -> add(session, gateway, context));
         each("pending", page.getPendingList(), subscriber -> keep(RequestValidator.subscriber(subscriber)));
         each("asked", page.getAskedList(), ip -> asked.add(RequestValidator.address(ip)));
         this.digest = Arrays.hashCode(page.toByteArray());
-        this.unplaced = featureLevel < FeatureLevel.LEVEL_5
-                ? UnplacedSessions.NONE
-                : new UnplacedSessions(unplacedCount, served, outside);
+        this.unplaced = new UnplacedSessions(unplacedCount, served, outside);
     }
 
     private static void requireAtMost(String field, long value, int max) {
@@ -97,9 +94,8 @@ final class TablePageSpec {
     }
 
     /** An offer, or an address outside the caller's pools, only keeps its subscriber's claims. A wrong pool id then frees nothing. */
-    private void add(Allocation session, String gateway, int featureLevel, CallContext context) {
-        Identity holder = RequestValidator.identity(
-                session.getSubscriberId(), session.getDuid(), session.getIaid(), featureLevel);
+    private void add(Allocation session, String gateway, CallContext context) {
+        Identity holder = RequestValidator.identity(session.getSubscriberId(), session.getDuid(), session.getIaid());
         Prefix address = RequestValidator.address(session.getIp());
         PoolEntry pool = pools.get(session.getPoolId());
         boolean namesKnownPool = pool != null;

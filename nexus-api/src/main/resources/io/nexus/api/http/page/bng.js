@@ -8,7 +8,7 @@ import { href } from "./navigation.js";
 import { address } from "./poollists.js";
 import { refusalsSection } from "./refusals.js";
 import { conflictTable, describe, dropTable, unreachable } from "./shadow.js";
-import { get, Refused } from "./source.js";
+import { get } from "./source.js";
 import { chip, command, facts, findLink, heading, link, note, operand, poolLink, section, table, time } from "./ui.js";
 
 /** @typedef {import("./bngs.js").Bng} Bng */
@@ -53,17 +53,12 @@ export function bngView(context) {
 }
 
 /**
- * Resolves to the BNGs with this name or address. Below feature level 2 there are none, but gateway ids still work.
+ * Resolves to the BNGs with this name or address.
  *
  * @param {string} id
  */
 function matches(id) {
-  return get(`api/v1/bngs?name_or_address=${encodeURIComponent(id)}`).catch((problem) => {
-    if (problem instanceof Refused && problem.reason === "UPGRADE_REQUIRED") {
-      return { bngs: [], as_of: [] };
-    }
-    throw problem;
-  });
+  return get(`api/v1/bngs?name_or_address=${encodeURIComponent(id)}`);
 }
 
 /**
