@@ -1,6 +1,10 @@
 /**
- * What the released feature levels do differently, as subclasses of today's rules. Old logs replay by them, so their results
- * never change. To change a rule, keep its released form here as an override; {@code RulesByLevel} selects it.
+ * The rules with which log entries of earlier feature levels are replayed, as subclasses of the current rules.
+ *
+ * <p>A node that was killed, or a follower that lags, can have entries in its log that an earlier release wrote and that
+ * it has not applied yet. It must compute the same rows from them as the replicas that applied them under that release,
+ * so the results of these classes never change. To change a rule, keep its released form here as an override, which
+ * {@code RulesByLevel} selects by the level of the entry or of its segment.
  *
  * <p>It may use {@code session}.
  */
