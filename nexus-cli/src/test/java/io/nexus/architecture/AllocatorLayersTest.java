@@ -56,15 +56,14 @@ class AllocatorLayersTest {
                         "Belief",
                         "ImportedLeases",
                         "LeaseHold",
-                        "LineOccupancy",
                         "Remains",
                         "package-info");
     }
 
-    /** ExpiryGuard stores the segment's level, and the released LineOccupancy always applies level 1. */
+    /** ExpiryGuard stores the segment's level. */
     @Test
     void allocator_leavesTheLevelToTheRules() throws IOException {
-        assertThat(levelTesters(ALLOCATOR)).containsExactlyInAnyOrder("ExpiryGuard", "LineOccupancy");
+        assertThat(levelTesters(ALLOCATOR)).containsExactly("ExpiryGuard");
     }
 
     /** See docs/design/radius.md for the reasons. DisconnectService only refuses an API command below level 4. */

@@ -31,10 +31,6 @@ public final class OwnTail {
         return origin;
     }
 
-    public synchronized long head() {
-        return head;
-    }
-
     /** Appends the write that directly follows the head. The write must already be durable. */
     public synchronized void append(Revision revision) {
         if (!revision.dot().equals(new Dot(origin, head + 1))) {

@@ -12,8 +12,6 @@ import org.jspecify.annotations.Nullable;
  * the unit numbers, so a resize also keeps the blocks.
  */
 public final class BlockLayout {
-    public static final int BLOCKS_MAX = 1 << 16;
-
     /** How long a BNG may still announce a block that has been released, or whose binding may have been lost. */
     public static final long REST_MILLIS = 3_600_000;
 

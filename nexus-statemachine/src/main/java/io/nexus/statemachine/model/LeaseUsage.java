@@ -179,11 +179,6 @@ public record LeaseUsage(
         return level;
     }
 
-    /** True if a session of the line has not reached its deadline. */
-    public boolean isInUse(long nowMillis) {
-        return isInUse(session -> !session.hasLapsed(nowMillis));
-    }
-
     /** True if a live session of the line may still use the address. */
     public boolean isInUse(Predicate<AccountingSession> isLive) {
         for (AccountingSession session : sessions) {

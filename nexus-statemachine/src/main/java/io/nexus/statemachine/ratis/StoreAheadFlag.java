@@ -6,8 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * An empty file in a Raft group's directory, which says that the store may be ahead of the group's log. It is internal
- * to Nexus and not part of the stable interface.
+ * An empty file in a Raft group's directory, which says that the store may be ahead of the group's log.
  *
  * <p>A replica normally applies only entries that it has synced. The store's position then proves that the log was
  * durable up to there, and that damage below it is not the result of a torn write. There are two exceptions: rows that
