@@ -38,7 +38,7 @@ public final class RadiusLevels {
         this.observer = new LoginObserver(counters.allocators(), counters.missingAttributes());
         this.uncommitted = new UncommittedReports(leases, pools);
         this.baseLevel = new BaseLevelLogic(allocations, lookups, pools, bngReleases, records, clock);
-        this.lines = new LineLogic(leases, lookups, pools, records, clock, counters, dropped);
+        this.lines = new SessionReports(leases, lookups, pools, records, clock, counters, dropped);
     }
 
     /** Throws UPGRADE_REQUIRED for a limited caller at level 0, which uses session records that all tenants share. */

@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * Interim-Update or Stop into a {@link SessionReport}, has a {@link ReportDelivery} take it to the pools, and updates
  * the session record. The pools' leaders decide what the report does. Thread-safe, never blocks.
  */
-final class LineLogic implements SessionLogic {
+final class SessionReports implements SessionLogic {
     private static final long MILLIS_PER_SECOND = 1_000;
     /** RADIUS integers have 32 bits. */
     private static final long INTEGER_MAX = 0xffff_ffffL;
@@ -60,7 +60,7 @@ final class LineLogic implements SessionLogic {
     private final DroppedReports dropped;
     private final ReauthenticatingBngs reauthenticating = new ReauthenticatingBngs();
 
-    LineLogic(
+    SessionReports(
             LineLeaseService leases,
             LookupService lookups,
             PoolService pools,
@@ -176,7 +176,7 @@ final class LineLogic implements SessionLogic {
         }
         if (showsOtherSession
                 || (addresses.isOnlyIpv6()
-                        && (subscriber.isCrowded() || any(subscriber.leases(), LineLogic::isIpv4)))) {
+                        && (subscriber.isCrowded() || any(subscriber.leases(), SessionReports::isIpv4)))) {
             flags.add(Flag.HAS_SIBLINGS);
         }
         return flags;
