@@ -12,7 +12,6 @@ import io.nexus.api.service.radius.packet.RestartTime;
 import io.nexus.api.transport.http.json.RadiusJson;
 import io.nexus.statemachine.codec.CommandCodec;
 import io.nexus.statemachine.command.SessionCommand;
-import io.nexus.statemachine.model.FeatureLevel;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -48,7 +47,7 @@ final class RadiusJsonFuzzer {
         } catch (ProblemException refused) {
             return;
         }
-        PacketIdentity identity = PacketIdentity.of(packet, FeatureLevel.HIGHEST);
+        PacketIdentity identity = PacketIdentity.of(packet);
         packet.timing(System.currentTimeMillis());
         assertThat(identity.attachment().isPossible()).isTrue();
         Codec.framed(CommandCodec::decode, CommandCodec::encode)

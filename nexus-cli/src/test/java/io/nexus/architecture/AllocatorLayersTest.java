@@ -66,17 +66,11 @@ class AllocatorLayersTest {
         assertThat(levelTesters(ALLOCATOR)).containsExactly("ExpiryGuard");
     }
 
-    /** See docs/design/radius.md for the reasons. DisconnectService only refuses an API command below level 4. */
+    /** LoginPlan and SessionReports stamp a login or report with the level of its rules, and LoginNumbers keeps the stored numbers of level 1. */
     @Test
     void radiusService_leavesTheLevelToTheRules() throws IOException {
         assertThat(levelTesters(RADIUS_SERVICE))
-                .containsExactlyInAnyOrder(
-                        "NodeRulesByLevel",
-                        "PacketIdentity",
-                        "LoginNumbers",
-                        "UncommittedReports",
-                        "DisconnectService",
-                        "SessionRecordCloser");
+                .containsExactlyInAnyOrder("LoginPlan", "SessionReports", "LoginNumbers");
     }
 
     @Test

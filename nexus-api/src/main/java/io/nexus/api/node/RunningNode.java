@@ -166,7 +166,6 @@ final class RunningNode implements AutoCloseable {
         base.searchIndex().pauseUnder(raft::cpuPressure);
         membership.reportEndedCredentials(base.fence()::recentlyEnded);
         membership.announceDroppedReports(base.droppedReports()::isAnyRecent);
-        base.droppedReports().watchCluster(() -> RaftSubsystem.mayMissReports(dependencies));
         // A stopping node must get no leadership either. Otherwise the ends of a broken link would hand back those that
         // it gives up.
         membership.announceLoading(() -> preloader.isLoading() || stopping);

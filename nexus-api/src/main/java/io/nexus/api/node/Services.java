@@ -220,15 +220,7 @@ final class Services implements AutoCloseable {
                 freshness);
         radiusCounters = new RadiusCounters(clock, System::nanoTime);
         radius = RadiusServices.create(
-                allocations,
-                lookups,
-                pools,
-                catalogue,
-                bngReleases,
-                records,
-                gate.clock(),
-                radiusCounters,
-                base.droppedReports());
+                allocations, lookups, pools, catalogue, records, gate.clock(), radiusCounters, base.droppedReports());
         counterCollector = new CounterCollector(
                 radiusCounters,
                 self,

@@ -57,7 +57,7 @@ final class AccountingSession {
                 && (!previousWasReliable
                         || run.random("reports of " + connection.line()).chance(0.3));
         Packet.Delivery delivery = reliable ? Packet.Delivery.RELIABLE : Packet.Delivery.UNRELIABLE;
-        if (run.model().isExtended() && !type.equals("Start") && !previousWasAnswered) {
+        if (!type.equals("Start") && !previousWasAnswered) {
             delivery = Packet.Delivery.ESSENTIAL;
         }
         previousWasReliable = reliable;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.v1.AllocType;
 import io.nexus.api.v1.Allocation;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Reason;
 import java.util.List;
 import java.util.Map;
@@ -20,10 +19,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ApiSequencesTest {
     private final Run run = new Run(new Setup(
             1,
-            FeatureLevel.HIGHEST,
             Population.IDENTIFIED,
             PoolSize.ROOMY,
-            random -> new Model(true, false, true, Set.of(), false, false),
+            random -> new Model(false, true, Set.of(), false, false),
             random -> Faults.NONE));
     private final SimulatedCluster cluster = new SimulatedCluster(run, new Outages(run));
     private final Repairs repairs = new Repairs(run, cluster);

@@ -16,15 +16,15 @@ final class ApiSimulation {
     private ApiSimulation() {}
 
     /** Every third seed has roomy pools, and every fourth loses writes. */
-    static Setup setup(long seed, int featureLevel) {
-        return setup(seed, featureLevel, seed % 3 == 0 ? PoolSize.ROOMY : PoolSize.SMALL);
+    static Setup setup(long seed) {
+        return setup(seed, seed % 3 == 0 ? PoolSize.ROOMY : PoolSize.SMALL);
     }
 
-    static Setup setup(long seed, int featureLevel, PoolSize size) {
+    static Setup setup(long seed, PoolSize size) {
         boolean losesWrites = losesWrites(seed);
         // Both of these models spare the nodes the session records of RADIUS.
-        Model model = new Model(true, !losesWrites, losesWrites, Set.of(), false, false);
-        return new Setup(seed, featureLevel, Population.IDENTIFIED, size, random -> model, Faults::random);
+        Model model = new Model(!losesWrites, losesWrites, Set.of(), false, false);
+        return new Setup(seed, Population.IDENTIFIED, size, random -> model, Faults::random);
     }
 
     static boolean losesWrites(long seed) {

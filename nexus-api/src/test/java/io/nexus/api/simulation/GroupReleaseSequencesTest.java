@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.service.Idempotency;
 import io.nexus.statemachine.model.Credential.Limits;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.PoolEntry;
 import java.util.List;
 import java.util.Set;
@@ -29,9 +28,9 @@ class GroupReleaseSequencesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"4, true", "4, false", "5, true", "5, false"})
-    void releaseOfTheLeaseInAnotherPool_doesNotFreeTheRunningSessionsAddress(int level, boolean isOneSegment) {
-        open(level, isOneSegment);
+    @CsvSource({"true", "false"})
+    void releaseOfTheLeaseInAnotherPool_doesNotFreeTheRunningSessionsAddress(boolean isOneSegment) {
+        open(isOneSegment);
         ApiReply earlier = call(ApiRequest.allocate("ann", GROUP, "a"));
         String first = earlier.allocation().getPoolId();
         setMembers(pools.stream().filter(pool -> !pool.equals(first)).toList());
@@ -44,17 +43,16 @@ class GroupReleaseSequencesTest {
 
         release(earlier);
 
-        boolean isProtected = level == FeatureLevel.LEVEL_5;
-        assertThat(newcomer(running).refusal() != null).isEqualTo(isProtected);
-        assertThat(call(ApiRequest.reclaim(running.allocation(), "a")).refusal() == null)
-                .isEqualTo(isProtected);
+        assertThat(newcomer(running).refusal()).isNotNull();
+        assertThat(call(ApiRequest.reclaim(running.allocation(), "a")).refusal())
+                .isNull();
     }
 
     /** The earlier lease has the generation that the running session's lease had before its move. */
     @ParameterizedTest
-    @CsvSource({"4, true", "4, false", "5, true", "5, false"})
-    void releaseWithAnotherGeneration_leavesTheRunningSessionItsLease(int level, boolean isOneSegment) {
-        open(level, isOneSegment);
+    @CsvSource({"true", "false"})
+    void releaseWithAnotherGeneration_leavesTheRunningSessionItsLease(boolean isOneSegment) {
+        open(isOneSegment);
         ApiReply earlier = call(ApiRequest.allocate("ann", GROUP, "a"));
         String first = earlier.allocation().getPoolId();
         setMembers(pools.stream().filter(pool -> !pool.equals(first)).toList());
@@ -70,7 +68,7 @@ class GroupReleaseSequencesTest {
     @ParameterizedTest
     @CsvSource({"true, false", "true, true", "false, false", "false, true"})
     void ordinaryRelease_freesTheAddress(boolean isOneSegment, boolean renews) {
-        open(FeatureLevel.LEVEL_5, isOneSegment);
+        open(isOneSegment);
         List<ApiReply> sessions = Stream.of("ann", "eve")
                 .map(subscriber -> call(ApiRequest.allocate(subscriber, GROUP, "a")))
                 .map(grant -> renews ? call(ApiRequest.renew(grant.allocation(), GROUP, "a")) : grant)
@@ -83,14 +81,13 @@ class GroupReleaseSequencesTest {
     }
 
     /** The seed decides the ids of the pools, and with them their segments. */
-    private void open(int level, boolean isOneSegment) {
+    private void open(boolean isOneSegment) {
         for (long seed = 1; ; seed++) {
             Run run = new Run(new Setup(
                     seed,
-                    level,
                     Population.IDENTIFIED,
                     PoolSize.SMALL,
-                    random -> new Model(true, false, true, Set.of(), false, false),
+                    random -> new Model(false, true, Set.of(), false, false),
                     random -> Faults.NONE));
             cluster = new SimulatedCluster(run, new Outages(run));
             Isp.source(

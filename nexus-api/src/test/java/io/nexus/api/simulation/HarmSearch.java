@@ -1,7 +1,7 @@
 package io.nexus.api.simulation;
 
 import io.nexus.api.simulation.Violation.Kind;
-import io.nexus.statemachine.model.FeatureLevel;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -12,19 +12,23 @@ import java.util.stream.LongStream;
  *
  * @param losesWrites the search takes only the seeds that lose writes
  */
-record HarmSearch(Fleet fleet, int featureLevel, boolean losesWrites) {
+record HarmSearch(Fleet fleet, boolean losesWrites) {
     private static final int RUNS_MAX = 1_000;
 
-    static HarmSearch at(int featureLevel) {
-        return new HarmSearch(Fleet.SYNCHRONIZING, featureLevel, false);
+    static HarmSearch ordinary() {
+        return new HarmSearch(Fleet.SYNCHRONIZING, false);
+    }
+
+    static HarmSearch with(ClientMistake mistake) {
+        return new HarmSearch(new Fleet(List.of(ApiBng.Protocol.SYNC), mistake, Set.of()), false);
     }
 
     static HarmSearch with(Variation variation) {
-        return new HarmSearch(Fleet.SYNCHRONIZING.with(Set.of(variation)), FeatureLevel.HIGHEST, false);
+        return new HarmSearch(Fleet.SYNCHRONIZING.with(Set.of(variation)), false);
     }
 
     static HarmSearch afterLoss(Variation... variations) {
-        return new HarmSearch(Fleet.SYNCHRONIZING.with(Set.of(variations)), FeatureLevel.HIGHEST, true);
+        return new HarmSearch(Fleet.SYNCHRONIZING.with(Set.of(variations)), true);
     }
 
     Optional<Long> firstSeed() {
@@ -37,7 +41,7 @@ record HarmSearch(Fleet fleet, int featureLevel, boolean losesWrites) {
     }
 
     private boolean isHarmful(long seed) {
-        Map<Kind, Integer> counts = ApiSimulation.run(ApiSimulation.setup(seed, featureLevel, PoolSize.SMALL), fleet)
+        Map<Kind, Integer> counts = ApiSimulation.run(ApiSimulation.setup(seed, PoolSize.SMALL), fleet)
                 .counts();
         return counts.containsKey(Kind.LEASE_ENDED_IN_USE) || counts.containsKey(Kind.ADDRESS_ON_TWO_LINES);
     }

@@ -1,6 +1,6 @@
 package io.nexus.api.simulation;
 
-/** A condition in the field that only the extended {@link Model} contains. */
+/** A condition in the field that a {@link Model} may contain. */
 enum Hazard {
     /** See {@link Outages}. */
     OUTAGES,
@@ -33,8 +33,8 @@ enum Hazard {
     /** The BNGs are RouterOS' DHCP servers; see {@link Vendor#DHCP}. No seed draws this hazard, and {@link DhcpSimulationTest} adds it. */
     DHCP_SERVERS;
 
-    /** True if the closed feature levels need not withstand the hazard. */
-    boolean needsLevel4() {
+    /** True if a seed draws the hazard from a random stream of its own, with the same probability in every model. */
+    boolean isIndependentOfModel() {
         return compareTo(SR_OS_ACCOUNTING) >= 0;
     }
 }

@@ -2,7 +2,6 @@ package io.nexus.api.simulation;
 
 import io.nexus.api.service.Idempotency;
 import io.nexus.api.service.Requests;
-import io.nexus.statemachine.model.FeatureLevel;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -35,16 +34,15 @@ record Isp(
     private static final int LEASE_SECONDS_MIN = 180;
 
     static Isp random(RandomStream random, Setup setup) {
-        boolean upgraded = setup.featureLevel() >= FeatureLevel.LEVEL_1; // level 0 has no login policies
         List<Integer> ttls = List.of(45, 180, 180, 300);
         return new Isp(
                 random.oneOf(setup.poolSize().ipv4Layouts),
                 random.oneOf(setup.poolSize().ipv6Layouts),
                 random.oneOf(ttls),
                 random.oneOf(ttls),
-                upgraded && random.chance(0.3),
-                upgraded && random.chance(0.4),
-                !upgraded || (setup.population() != Population.IDENTIFIED && random.chance(0.25)));
+                random.chance(0.3),
+                random.chance(0.4),
+                setup.population() != Population.IDENTIFIED && random.chance(0.25));
     }
 
     int families() {

@@ -7,7 +7,6 @@ import io.nexus.api.service.Requests;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.TablePage;
 import io.nexus.statemachine.model.Credential.Limits;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.UnitRow;
@@ -25,10 +24,9 @@ class KeySequencesTest {
 
     private final Run run = new Run(new Setup(
             1,
-            FeatureLevel.HIGHEST,
             Population.IDENTIFIED,
             PoolSize.SMALL,
-            random -> new Model(true, false, true, Set.of(), false, false),
+            random -> new Model(false, true, Set.of(), false, false),
             random -> Faults.NONE));
     private final SimulatedCluster cluster = new SimulatedCluster(run, new Outages(run));
     private final String pool =

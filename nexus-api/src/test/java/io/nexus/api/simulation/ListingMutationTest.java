@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.nexus.api.simulation.Violation.Kind;
-import io.nexus.statemachine.model.FeatureLevel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -88,7 +87,7 @@ public class ListingMutationTest {
                     .findFirst();
         }
         List<String> lines = Files.readAllLines(SCRIPTS.resolve(script));
-        return Optional.ofNullable(catchThrowable(() -> PacketScript.play(script, lines, FeatureLevel.HIGHEST)))
+        return Optional.ofNullable(catchThrowable(() -> PacketScript.play(script, lines)))
                 .map(Throwable::getMessage)
                 .filter(message -> message.contains("expected POOL_EXHAUSTED, but got 10."));
     }

@@ -1,7 +1,6 @@
 package io.nexus.api.simulation;
 
 import io.nexus.api.simulation.Violation.Category;
-import io.nexus.statemachine.model.FeatureLevel;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -22,15 +21,14 @@ final class ListingSimulation {
     private ListingSimulation() {}
 
     static Setup setup(long seed, Population population) {
-        return new Setup(
-                seed, FeatureLevel.HIGHEST, population, PoolSize.NEARLY_FULL, ListingSimulation::model, Faults::random);
+        return new Setup(seed, population, PoolSize.NEARLY_FULL, ListingSimulation::model, Faults::random);
     }
 
     private static Model model(RandomStream random) {
         Set<Hazard> hazards = new TreeSet<>(List.of(Hazard.values()));
         hazards.removeIf(hazard -> random.chance(0.7));
         return new Model(
-                /* isExtended= */ true,
+
                 /* isImpatient= */ random.chance(0.3),
                 /* hasDisasters= */ true,
                 hazards,

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import io.nexus.statemachine.model.FeatureLevel;
 import java.util.Locale;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -41,7 +40,7 @@ class ListingSimulationProperties {
                 seed -> ListingSimulation.setup(seed, population),
                 ListingSimulation::run);
 
-        System.out.println(tally.summary(FeatureLevel.HIGHEST));
+        System.out.println(tally.summary());
         tally.requirePass();
         if (range.isFixed()) {
             assertThat(tally.scenarios()).contains(ListingScenario.values()).contains(Scenario.RESTORE);

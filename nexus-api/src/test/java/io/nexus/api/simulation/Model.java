@@ -6,49 +6,41 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * What may happen in a run. The basic model has packet and command faults, redials and reboots. The extended model adds
- * {@link Hazard}s and longer sessions, and expects the session logic of feature level 2. The impatient model
- * and the disaster model extend it further; see {@link ImpatientSchedule} and {@link DisasterSchedule}.
+ * What may happen in a run. Every model has packet and command faults, redials, reboots and some {@link Hazard}s. The impatient
+ * model and the disaster model add more; see {@link ImpatientSchedule} and {@link DisasterSchedule}.
  *
  * @param queuesRestarts the segments queue every restart, as they do for a BNG with thousands of leases
  * @param hasFailovers leaders often fail just after a login, which the replicas then lack, and few BNGs send a Class attribute
  */
 record Model(
-        boolean isExtended,
-        boolean isImpatient,
-        boolean hasDisasters,
-        Set<Hazard> hazards,
-        boolean queuesRestarts,
-        boolean hasFailovers) {
-    static final Model BASIC = new Model(false, false, false, Set.of(), false, false);
+        boolean isImpatient, boolean hasDisasters, Set<Hazard> hazards, boolean queuesRestarts, boolean hasFailovers) {
+    private static final List<Hazard> DRAWN_HAZARDS = Stream.of(Hazard.values())
+            .filter(hazard -> !hazard.isIndependentOfModel())
+            .toList();
 
-    private static final List<Hazard> LEVEL_3_HAZARDS =
-            Stream.of(Hazard.values()).filter(hazard -> !hazard.needsLevel4()).toList();
-
-    static Model extended(Hazard... hazards) {
-        return new Model(true, false, false, new TreeSet<>(List.of(hazards)), false, false);
+    static Model of(Hazard... hazards) {
+        return new Model(false, false, new TreeSet<>(List.of(hazards)), false, false);
     }
 
     /** Runs differ in their hazards, because one hazard can hide the effect of another. */
     static Model random(RandomStream random) {
         double share = random.oneOf(List.of(0.25, 0.5, 0.8));
-        return extended(
-                LEVEL_3_HAZARDS.stream().filter(hazard -> random.chance(share)).toArray(Hazard[]::new));
+        return of(DRAWN_HAZARDS.stream().filter(hazard -> random.chance(share)).toArray(Hazard[]::new));
     }
 
     /** A session stays with one server, so this model has no second proxy and no detail file. */
     static Model impatient(RandomStream random) {
-        Set<Hazard> hazards = new TreeSet<>(LEVEL_3_HAZARDS);
+        Set<Hazard> hazards = new TreeSet<>(DRAWN_HAZARDS);
         hazards.removeIf(
                 hazard -> hazard == Hazard.SECOND_PROXY || hazard == Hazard.DETAIL_FILES || random.chance(0.7));
-        return new Model(true, true, false, hazards, false, false);
+        return new Model(true, false, hazards, false, false);
     }
 
     /** The disasters of this model bring their own outages. */
     static Model withDisasters(RandomStream random) {
-        Set<Hazard> hazards = new TreeSet<>(LEVEL_3_HAZARDS);
+        Set<Hazard> hazards = new TreeSet<>(DRAWN_HAZARDS);
         hazards.removeIf(hazard -> hazard == Hazard.OUTAGES || random.chance(0.8));
-        return new Model(true, false, true, hazards, false, false);
+        return new Model(false, true, hazards, false, false);
     }
 
     /** Removes the hazards that contradict the population. */
@@ -60,28 +52,28 @@ record Model(
         if (population == Population.IDENTIFIED) {
             possible.remove(Hazard.REUSED_SESSION_IDS);
         }
-        return new Model(isExtended, isImpatient, hasDisasters, possible, queuesRestarts, hasFailovers);
+        return new Model(isImpatient, hasDisasters, possible, queuesRestarts, hasFailovers);
     }
 
-    Model withLevel4Hazards(RandomStream random) {
+    Model withIndependentHazards(RandomStream random) {
         return with(Stream.of(Hazard.values())
-                .filter(hazard -> hazard.needsLevel4() && hazard != Hazard.DHCP_SERVERS && random.chance(0.3))
+                .filter(hazard -> hazard.isIndependentOfModel() && hazard != Hazard.DHCP_SERVERS && random.chance(0.3))
                 .toArray(Hazard[]::new));
     }
 
     Model with(Hazard... added) {
         Set<Hazard> all = new TreeSet<>(hazards);
         all.addAll(List.of(added));
-        return new Model(isExtended, isImpatient, hasDisasters, all, queuesRestarts, hasFailovers);
+        return new Model(isImpatient, hasDisasters, all, queuesRestarts, hasFailovers);
     }
 
     Model withQueuedRestarts() {
-        return new Model(isExtended, isImpatient, hasDisasters, hazards, true, hasFailovers);
+        return new Model(isImpatient, hasDisasters, hazards, true, hasFailovers);
     }
 
     /** Only the {@link ImpatientSchedule} has failovers. */
     Model withFailovers() {
-        return new Model(isExtended, isImpatient, hasDisasters, hazards, queuesRestarts, true);
+        return new Model(isImpatient, hasDisasters, hazards, queuesRestarts, true);
     }
 
     /** True if new subscribers replace old ones, and a rejected line waits up to two minutes. */
@@ -95,7 +87,7 @@ record Model(
 
     /** How long the lines dial. */
     int trafficMillis() {
-        return isExtended && !isImpatient ? 1_800_000 : 720_000;
+        return isImpatient ? 720_000 : 1_800_000;
     }
 
     /** A connection lasts up to one of these times. */
@@ -106,6 +98,6 @@ record Model(
         if (isImpatient) {
             return List.of(8, 100, 700, 2_500, 2_500);
         }
-        return isExtended ? List.of(1, 8, 100, 700, 2_500) : List.of(1, 8, 100, 100, 700);
+        return List.of(1, 8, 100, 700, 2_500);
     }
 }

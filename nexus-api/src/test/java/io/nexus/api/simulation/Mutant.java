@@ -25,15 +25,23 @@ record Mutant(String file, String right, String wrong) {
         assertThat(Files.readString(SOURCES.resolve(file))).containsOnlyOnce(right);
     }
 
-    /** Compiles the changed class into the directory, and calls the test's static method {@code search(String)} in a class loader that has it. */
-    Optional<?> search(Class<?> test, String argument, Path classes) throws IOException, ReflectiveOperationException {
+    /** Compiles the changed class into the directory. It keeps the changes of earlier mutants that were compiled there. */
+    void compile(Path classes) throws IOException {
         Path source = SOURCES.resolve(file);
-        Path changed = Files.writeString(
-                classes.resolve(source.getFileName()), Files.readString(source).replace(right, wrong));
+        Path changed = classes.resolve(source.getFileName());
+        Files.writeString(
+                changed,
+                Files.readString(Files.exists(changed) ? changed : source).replace(right, wrong));
         String classPath = System.getProperty("java.class.path");
         String[] options = {"-proc:none", "-cp", classPath, "-d", classes.toString(), changed.toString()};
         assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, options))
                 .isZero();
+    }
+
+    /** Compiles the changed class into the directory, and calls the test's static method {@code search(String)} in a class loader that has it. */
+    Optional<?> search(Class<?> test, String argument, Path classes) throws IOException, ReflectiveOperationException {
+        compile(classes);
+        String classPath = System.getProperty("java.class.path");
         List<URL> urls = new ArrayList<>();
         for (String entry : (classes + File.pathSeparator + classPath).split(File.pathSeparator, -1)) {
             urls.add(Path.of(entry).toUri().toURL());

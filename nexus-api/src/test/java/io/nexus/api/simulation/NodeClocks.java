@@ -7,7 +7,6 @@ import io.nexus.api.local.LocalCluster;
 import io.nexus.api.raft.TimestampSource;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.command.Command;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.storage.NodeStore;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -53,7 +52,7 @@ final class NodeClocks {
                         .mapToLong(this::loggedMillis)
                         .max()
                         .orElseThrow(),
-                () -> run.featureLevel() >= FeatureLevel.LEVEL_3);
+                () -> true);
         segments = new SegmentClocks(
                 lease,
                 nanos,
@@ -75,10 +74,8 @@ final class NodeClocks {
 
     /** The operator runs {@code nexus clock confirm}. */
     void confirm() {
-        if (run.featureLevel() >= FeatureLevel.LEVEL_3) {
-            run.trace().log(null, () -> "the operator confirms the time");
-            lease.confirm(loop.now());
-        }
+        run.trace().log(null, () -> "the operator confirms the time");
+        lease.confirm(loop.now());
     }
 
     Instant leaseTime() {

@@ -1,10 +1,8 @@
 package io.nexus.api.simulation;
 
-import io.nexus.statemachine.model.FeatureLevel;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,8 +21,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each line is a step. Its result must equal the text after the arrow, if it has one. Times are in seconds and may have a
  * fraction. The lists below show each key with its default. {@code [POOL...]} means the segments of these pools, or else all.
- * A result such as {@code => 10.0.0.2 (level 3: 10.0.0.3)} also states the one of that closed feature level, and
- * {@code (up to level 4: 10.0.0.3)} that of levels 3 and 4.
  *
  * <h2>Configuration</h2>
  *
@@ -115,34 +111,23 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 final class PacketScript implements AutoCloseable {
-    static final String UP_TO_LEVEL_4 = "(up to level 4: ";
-
-    private static final Pattern CLOSED_LEVEL_RESULT =
-            Pattern.compile("=> (.*) \\((?:level 3|up to level 4): (.*)\\)$");
-
-    private final int featureLevel;
     private final Map<String, Long> marks = new HashMap<>();
     private ScriptedCluster cluster;
     private ScriptedBngs bngs;
     private ScriptedQueries queries;
     private boolean hasExpectation;
 
-    private PacketScript(int featureLevel) {
-        this.featureLevel = featureLevel;
-    }
+    private PacketScript() {}
 
     /** Throws an AssertionError with the file and line of the first step that is invalid or has another result. */
-    static void play(String file, List<String> lines, int featureLevel) {
+    static void play(String file, List<String> lines) {
         int number = 0;
-        try (PacketScript script = new PacketScript(featureLevel)) {
+        try (PacketScript script = new PacketScript()) {
             for (String line : lines) {
                 number++;
                 String text = line.replaceFirst("#.*", "").strip();
                 if (!text.isEmpty()) {
-                    int closedLevel = text.contains(UP_TO_LEVEL_4) ? FeatureLevel.LEVEL_4 : FeatureLevel.LEVEL_3;
-                    script.check(new ScriptStep(CLOSED_LEVEL_RESULT
-                            .matcher(text)
-                            .replaceFirst(featureLevel <= closedLevel ? "=> $2" : "=> $1")));
+                    script.check(new ScriptStep(text));
                 }
             }
             script.finish();
@@ -177,7 +162,7 @@ final class PacketScript implements AutoCloseable {
         String verb = step.word();
         if (cluster == null) {
             boolean hasOptions = verb.equals("cluster");
-            cluster = new ScriptedCluster(featureLevel, hasOptions ? step : new ScriptStep(""));
+            cluster = new ScriptedCluster(hasOptions ? step : new ScriptStep(""));
             bngs = new ScriptedBngs(cluster);
             queries = new ScriptedQueries(cluster.simulated);
             if (hasOptions) {

@@ -14,7 +14,6 @@ import io.nexus.api.service.pool.IspService;
 import io.nexus.api.service.radius.LoginOptions;
 import io.nexus.api.service.radius.RadiusAccess;
 import io.nexus.api.service.radius.RadiusAccounting;
-import io.nexus.api.service.radius.RadiusLevels;
 import io.nexus.api.service.radius.RadiusServices;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.service.radius.report.RadiusCounters;
@@ -81,17 +80,10 @@ final class RadiusEndpoint {
         InstantSource clock = node.clock;
         this.node = node;
         RadiusSessions sessions = new RadiusSessions(node.records, clock);
-        RadiusLevels levels = new RadiusLevels(
-                node.allocations,
-                node.lookups,
-                node.pools,
-                node.gateways,
-                sessions,
-                clock,
-                new RadiusCounters(clock, () -> 0),
-                node.dropped);
-        access = new RadiusAccess(node.allocations, node.pools, node.catalogue, levels, loop::after);
-        accounting = new RadiusAccounting(levels);
+        RadiusCounters counters = new RadiusCounters(clock, () -> 0);
+        access = new RadiusAccess(node.allocations, node.pools, node.catalogue, sessions, counters, loop::after);
+        accounting = new RadiusAccounting(
+                node.allocations.lineLeases(), node.lookups, node.pools, sessions, clock, counters, node.dropped);
         udp = usesUdp
                 ? new UdpCaller(new ClusterDecisions(
                         new RadiusServices(access, accounting),

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.nexus.api.simulation.Violation.Kind;
-import io.nexus.statemachine.model.FeatureLevel;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -25,7 +24,7 @@ import org.slf4j.LoggerFactory;
 class RadiusSimulationProperties {
     private static final int FIXED_SEEDS = 3 * Setup.COMBINATIONS;
 
-    /** The quality violations per 1,000 logins on the fixed seeds at the newest release's level. Other kinds must have almost none. */
+    /** The quality violations per 1,000 logins on the fixed seeds in the newest release. Other kinds must have almost none. */
     private static final Map<Population, Map<Kind, Double>> RELEASED_RATES = Map.of(
             Population.IDENTIFIED, Map.of(),
             Population.ORDINARY, Map.of(Kind.ADDRESS_CHANGED, 2.9, Kind.LOGIN_REFUSED, 64.4, Kind.LEFTOVER_LEASE, 0.6),
@@ -69,15 +68,14 @@ class RadiusSimulationProperties {
     @ParameterizedTest
     @ValueSource(longs = {3_706_551, 3_702_991})
     void lineIsNotLockedOutAfterARecovery(long seed) {
-        assertThat(RadiusSimulation.run(Setup.of(seed, FeatureLevel.HIGHEST, Population.IDENTIFIED))
-                        .failures())
+        assertThat(RadiusSimulation.run(Setup.of(seed, Population.IDENTIFIED)).failures())
                 .isEmpty();
     }
 
     /** Lost writes gave a suspect address to the next subscriber on its circuit, whose reports have no user name. */
     @Test
     void historyDoesNotNameThePredecessorAfterARestore() {
-        assertThat(RadiusSimulation.run(Setup.of(121_462_822, FeatureLevel.HIGHEST, Population.IDENTIFIED))
+        assertThat(RadiusSimulation.run(Setup.of(121_462_822, Population.IDENTIFIED))
                         .failures())
                 .isEmpty();
     }
@@ -86,17 +84,16 @@ class RadiusSimulationProperties {
     @MethodSource("populations")
     void population_isSafeAndRecovers(Population population) {
         SeedRange range = SeedRange.fromProperties(FIXED_SEEDS);
-        int level = (int) SeedRange.property("nexus.level", FeatureLevel.HIGHEST, 0, FeatureLevel.HIGHEST);
 
         Tally tally = Tally.of(
                 population.name().toLowerCase(Locale.ROOT),
                 range,
-                seed -> Setup.of(seed, level, population),
+                seed -> Setup.of(seed, population),
                 RadiusSimulation::run);
 
-        System.out.println(tally.summary(level));
+        System.out.println(tally.summary());
         tally.requirePass();
-        tally.requireWithin(ExemptionCeilings.read(), level);
+        tally.requireWithin(ExemptionCeilings.read());
         if (range.isFixed()) {
             assertRatesOfTheRelease(population, tally);
         }

@@ -129,11 +129,8 @@ final class Recovery implements Observer {
         run.trace().log(null, () -> "all lines hang up");
         lines.forEach(line -> line.hangUp(line.random.chance(0.7)));
         cluster.run(Connection.STOP_BUFFER_MILLIS_MAX + Bng.DRAIN_MILLIS);
-        if (run.model().isExtended()) {
-            cluster.limitSilence(SILENCE_LIMIT_MILLIS);
-        }
-        long deadline = run.loop().now()
-                + (run.model().isExtended() ? EXPIRY_WAIT_MILLIS : run.isp().longestLeaseMillis());
+        cluster.limitSilence(SILENCE_LIMIT_MILLIS);
+        long deadline = run.loop().now() + EXPIRY_WAIT_MILLIS;
         while (leases.active().findAny().isPresent() && run.loop().now() < deadline) {
             cluster.run(60_000);
         }

@@ -3,7 +3,6 @@ package io.nexus.api.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.simulation.Violation.Kind;
-import io.nexus.statemachine.model.FeatureLevel;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -11,15 +10,12 @@ import org.junit.jupiter.api.Test;
 class ReleaseWithoutIdProperties {
     private static final int FIXED_SEEDS = 20;
 
-    /** Such a release can end the subscriber's session at another BNG, at every feature level. */
+    /** Such a release can end the subscriber's session at another BNG. */
     @Test
     void addressInUse_staysLeasedOrSuspect() {
-        int level = (int)
-                SeedRange.property("nexus.level", FeatureLevel.HIGHEST, FeatureLevel.LEVEL_4, FeatureLevel.HIGHEST);
-
         List<String> failures = SeedRange.fromProperties(FIXED_SEEDS)
                 .seeds()
-                .mapToObj(seed -> ApiSimulation.setup(seed, level))
+                .mapToObj(seed -> ApiSimulation.setup(seed))
                 .flatMap(setup -> ApiSimulation.run(setup, Fleet.RELEASING_WITHOUT_ID).failures().stream()
                         .filter(failure -> failure.kind() != Kind.RUNNING_SESSION_ENDED)
                         .map(failure -> setup.options() + " " + failure.description()))

@@ -6,7 +6,6 @@ import io.nexus.statemachine.codec.PoolEntryCodec;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.RestoreCommand;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Incarnation;
 import io.nexus.statemachine.model.Orphan;
 import io.nexus.statemachine.model.PoolEntry;
@@ -146,26 +145,22 @@ final class Repairs {
     }
 
     private void beginLearning(PoolEntry pool, SegmentImage image) {
-        if (run.featureLevel() >= FeatureLevel.LEVEL_3) {
-            byte[] earlier = image.rows().get(RowKeys.learning(pool.instance()));
-            int losses = earlier == null ? 0 : LearningRow.decode(earlier).avoidedLosses();
-            send(
-                    pool.segment(),
-                    new LearningCommand.Begin(
-                            pool.instance(),
-                            incarnation,
-                            0,
-                            losses,
-                            image.position().clockMillis()));
-        }
+        byte[] earlier = image.rows().get(RowKeys.learning(pool.instance()));
+        int losses = earlier == null ? 0 : LearningRow.decode(earlier).avoidedLosses();
+        send(
+                pool.segment(),
+                new LearningCommand.Begin(
+                        pool.instance(),
+                        incarnation,
+                        0,
+                        losses,
+                        image.position().clockMillis()));
     }
 
     /** The operator ends the wait for a BNG that does not report, for example because it has no session left. */
     void endLearning() {
-        if (run.featureLevel() >= FeatureLevel.LEVEL_3) {
-            run.trace().log(null, () -> "the operator ends the wait");
-            cluster.pools().forEach(pool -> send(pool.segment(), new LearningCommand.End(pool.instance(), false)));
-        }
+        run.trace().log(null, () -> "the operator ends the wait");
+        cluster.pools().forEach(pool -> send(pool.segment(), new LearningCommand.End(pool.instance(), false)));
     }
 
     private void send(int segment, Command command) {

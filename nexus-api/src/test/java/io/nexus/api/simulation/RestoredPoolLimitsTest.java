@@ -6,7 +6,6 @@ import io.nexus.api.error.Problems;
 import io.nexus.api.v1.ListingRequest;
 import io.nexus.crdt.Token;
 import io.nexus.statemachine.command.LearningCommand;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Reason;
 import java.time.Duration;
 import java.util.HashMap;
@@ -24,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Pins faults of a restored pool that feature level 5 corrects, and one that the manual states as a limit. */
+/** Tests late and lost calls to a restored pool, and pins one result that the manual states as a limit. */
 class RestoredPoolLimitsTest {
     private Run run;
     private Outages outages;
@@ -32,13 +31,12 @@ class RestoredPoolLimitsTest {
     private Repairs repairs;
     private int requests;
 
-    private void start(int featureLevel) {
+    private void start() {
         run = new Run(new Setup(
                 1,
-                featureLevel,
                 Population.IDENTIFIED,
                 PoolSize.SMALL,
-                random -> new Model(true, false, true, Set.of(), false, false),
+                random -> new Model(false, true, Set.of(), false, false),
                 random -> Faults.NONE));
         outages = new Outages(run);
         cluster = new SimulatedCluster(run, outages);
@@ -50,23 +48,10 @@ class RestoredPoolLimitsTest {
         cluster.close();
     }
 
-    @Test
-    void level4Limit_lateReleaseWithATokenAfterARestore_givesAwayAnAddressBeforeItsDeadline() {
-        start(FeatureLevel.LEVEL_4);
-        String pool = pool("10.0.0.0/30", 600);
-        restore();
-        repairs.endLearning();
-        cluster.run(Duration.ofHours(1).toMillis());
-
-        ApiReply running = redialAheadOfTheRelease(pool);
-
-        assertThat(call(ApiRequest.allocate("bob", pool, "b")).address()).isEqualTo(running.address());
-    }
-
     @ParameterizedTest
     @ValueSource(ints = {600, 0})
     void lateReleaseWithAToken_sparesTheNextSession_afterARestore(int ttlSeconds) {
-        start(FeatureLevel.LEVEL_5);
+        start();
         String pool = pool("10.0.0.0/30", ttlSeconds);
         restore();
         repairs.endLearning();
@@ -100,7 +85,7 @@ class RestoredPoolLimitsTest {
     @ParameterizedTest
     @EnumSource
     void lateReleaseOfALostSession_leavesTheNextSessionItsAddress(LostToken lostToken) {
-        start(FeatureLevel.LEVEL_5);
+        start();
         String pool = pool("10.0.0.0/30", 600);
         restore();
         repairs.endLearning();
@@ -117,7 +102,7 @@ class RestoredPoolLimitsTest {
 
     @Test
     void lateReleaseOfARestoredSession_leavesALostRedialItsAddress() {
-        start(FeatureLevel.LEVEL_5);
+        start();
         String pool = pool("10.0.0.0/30", 600);
         ApiReply ended = call(ApiRequest.allocate("ann", pool, "a"));
         int segment = cluster.pools().iterator().next().segment();
@@ -136,7 +121,7 @@ class RestoredPoolLimitsTest {
 
     @Test
     void lateReleaseWithAToken_sparesTheNextSession_withoutLostWrites() {
-        start(FeatureLevel.LEVEL_4);
+        start();
         String pool = pool("10.0.0.0/30", 600);
 
         redialAheadOfTheRelease(pool);
@@ -145,10 +130,9 @@ class RestoredPoolLimitsTest {
     }
 
     /** The BNG releases its only known lease just after the restore, and is then cut off with a session that the backup lacks. */
-    @ParameterizedTest
-    @ValueSource(ints = {FeatureLevel.LEVEL_4, FeatureLevel.LEVEL_5})
-    void bngWithoutALeaseLeft_isAwaitedUntilItsLostLeasesHaveExpired(int level) {
-        start(level);
+    @Test
+    void bngWithoutALeaseLeft_isAwaitedUntilItsLostLeasesHaveExpired() {
+        start();
         String pool = pool("10.0.0.0/29", 600);
         ApiReply known = call(ApiRequest.allocate("eve", pool, "a"));
         Map<Integer, SegmentImage> backup = backUp();
@@ -158,8 +142,7 @@ class RestoredPoolLimitsTest {
         call(ApiRequest.release(known.allocation(), pool, "a", ""));
 
         cluster.run(Duration.ofSeconds(560).toMillis());
-        assertThat(call(ApiRequest.allocate("bob", pool, "b")).refusal())
-                .isEqualTo(level == FeatureLevel.LEVEL_4 ? null : Reason.SEGMENT_RECOVERING);
+        assertThat(call(ApiRequest.allocate("bob", pool, "b")).refusal()).isEqualTo(Reason.SEGMENT_RECOVERING);
         cluster.run(Duration.ofSeconds(60).toMillis());
         assertThat(call(ApiRequest.allocate("bob", pool, "b")).refusal()).isNull();
     }
@@ -216,7 +199,7 @@ class RestoredPoolLimitsTest {
 
     @Test
     void tableOfARadiusBng_keepsTheWaitForTheLostLeasesOfSuchABng() {
-        start(FeatureLevel.LEVEL_5);
+        start();
         String pool = pool("10.0.0.0/29", 600);
         String user = "ann@" + Isp.REALM;
         cluster.await(RadiusEndpoint.putIsp(cluster.nodes().get(0), run.isp(), List.of(pool)));
@@ -243,7 +226,7 @@ class RestoredPoolLimitsTest {
     }
 
     private String restoredPoolWhoseBngHasNoLeaseLeft() {
-        start(FeatureLevel.LEVEL_5);
+        start();
         String pool = pool("10.0.0.0/29", 600);
         ApiReply known = call(ApiRequest.allocate("eve", pool, "a"));
         restore();
@@ -253,10 +236,9 @@ class RestoredPoolLimitsTest {
     }
 
     /** The restored lease of BNG a, which synchronizes, reaches the generation that ann's lost move to BNG b has. */
-    @ParameterizedTest
-    @ValueSource(ints = {FeatureLevel.LEVEL_4, FeatureLevel.LEVEL_5})
-    void renewalWithoutAnId_isNotTakenForThatOfABngThatSynchronizes(int level) {
-        start(level);
+    @Test
+    void renewalWithoutAnId_isNotTakenForThatOfABngThatSynchronizes() {
+        start();
         String pool = pool("10.0.0.0/30", 600);
         Map<Integer, SegmentImage> backup = backUp();
         ApiReply running = call(ApiRequest.allocate("ann", pool, "b"));
@@ -269,21 +251,17 @@ class RestoredPoolLimitsTest {
 
         ApiReply renewed = call(ApiRequest.renew(running.allocation(), pool, ""));
 
-        if (level == FeatureLevel.LEVEL_4) {
-            assertThat(renewed.allocation().getGatewayId()).isEqualTo("a");
-        } else {
-            assertThat(renewed.refusal()).isEqualTo(Reason.NO_SUCH_ALLOCATION);
-            assertThat(call(ApiRequest.reclaim(running.allocation(), ""))
-                            .allocation()
-                            .getGatewayId())
-                    .isEqualTo("b");
-        }
+        assertThat(renewed.refusal()).isEqualTo(Reason.NO_SUCH_ALLOCATION);
+        assertThat(call(ApiRequest.reclaim(running.allocation(), ""))
+                        .allocation()
+                        .getGatewayId())
+                .isEqualTo("b");
     }
 
     /** The Java client renews without an id to learn which BNG has a lease, and ends the session if that fails. */
     @Test
     void renewalWithoutAnId_succeedsAfterATakeoverFromABngThatSynchronizes() {
-        start(FeatureLevel.LEVEL_5);
+        start();
         String pool = pool("10.0.0.0/30", 600);
         ApiReply first = call(ApiRequest.allocate("ann", pool, "a", true));
         restore();
@@ -297,9 +275,9 @@ class RestoredPoolLimitsTest {
 
     /** A BNG has released ann's permanent address in the lost writes, and bob has got it over RADIUS. */
     @ParameterizedTest
-    @CsvSource({"4, Allocate", "4, login", "5, Allocate", "5, Offer", "5, Confirm", "5, login"})
-    void restoredPermanentAddress_isWithheldWhileAnotherLineReportsIt(int level, String request) {
-        start(level);
+    @CsvSource({"Allocate", "Offer", "Confirm", "login"})
+    void restoredPermanentAddress_isWithheldWhileAnotherLineReportsIt(String request) {
+        start();
         String pool = pool("10.0.0.0/30", 0);
         String ann = "ann@" + Isp.REALM;
         String bob = "bob@" + Isp.REALM;
@@ -318,7 +296,7 @@ class RestoredPoolLimitsTest {
         radius(bob, report("Interim-Update"));
         repairs.endLearning();
 
-        assertThat(refusalOfAnn.get()).isEqualTo(level == FeatureLevel.LEVEL_4 ? null : Reason.ADDRESS_TAKEN);
+        assertThat(refusalOfAnn.get()).isEqualTo(Reason.ADDRESS_TAKEN);
         radius(bob, report("Stop"));
         assertThat(refusalOfAnn.get()).isNull();
     }
@@ -337,7 +315,7 @@ class RestoredPoolLimitsTest {
      */
     @Test
     void radiusLeaseThatARenewingBngHasTakenOver_makesAPoolWithoutTtlLearnFor18Hours() {
-        start(FeatureLevel.HIGHEST);
+        start();
         String pool = pool("10.0.0.0/29", 0);
         String user = "ann@" + Isp.REALM;
         cluster.await(RadiusEndpoint.putIsp(cluster.nodes().get(0), run.isp(), List.of(pool)));

@@ -36,10 +36,6 @@ final class Run {
         this.faults = model.hasFailovers() ? drawn.withLongestLag() : drawn;
     }
 
-    int featureLevel() {
-        return setup.featureLevel();
-    }
-
     Population population() {
         return setup.population();
     }

@@ -1,7 +1,6 @@
 package io.nexus.api.simulation;
 
 import io.nexus.api.simulation.Violation.Kind;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.AllocationRow;
@@ -109,7 +108,7 @@ final class SafetyChecker implements Observer {
                         && !spare.hasSpareSince(
                                 Answer.attributeOf(use.address), run.loop().now(), cluster.reservations()));
         Exemption excuse = run.finding(Kind.LEASE_ENDED_IN_USE, use.line, use.address)
-                .unless(Exemption.LEASE_PASSED_ON, isPassedOn && run.featureLevel() >= FeatureLevel.LEVEL_2)
+                .unless(Exemption.LEASE_PASSED_ON, isPassedOn)
                 .unless(limits.ofLeaseEnd(use, row))
                 .unless(Exemption.RELEARNT_NAME, (mayHaveExpired || cause.isStop()) && isCutOffFromReports(use))
                 .report(use.line + " uses " + use.address);

@@ -6,7 +6,6 @@ import java.util.function.Function;
 /** Everything that determines a run. The two functions draw from the seed. */
 record Setup(
         long seed,
-        int featureLevel,
         Population population,
         PoolSize poolSize,
         Function<RandomStream, Model> model,
@@ -25,29 +24,18 @@ record Setup(
     /** This many consecutive seeds combine each model with each pool size, because the two counts are coprime. */
     static final int COMBINATIONS = MODELS.size() * SIZES.size();
 
-    static Setup of(long seed, int featureLevel, Population population) {
-        Setup narrow = withoutLevel4Hazards(seed, featureLevel, population);
+    static Setup of(long seed, Population population) {
         return new Setup(
                 seed,
-                featureLevel,
-                population,
-                narrow.poolSize,
-                narrow.model.andThen(model -> model.withLevel4Hazards(RandomStream.of(seed, "hazards"))),
-                narrow.faults);
-    }
-
-    static Setup withoutLevel4Hazards(long seed, int featureLevel, Population population) {
-        return new Setup(
-                seed,
-                featureLevel,
                 population,
                 SIZES.get(Math.floorMod(seed, SIZES.size())),
-                MODELS.get(Math.floorMod(seed, MODELS.size())),
+                MODELS.get(Math.floorMod(seed, MODELS.size()))
+                        .andThen(model -> model.withIndependentHazards(RandomStream.of(seed, "hazards"))),
                 Faults::random);
     }
 
     /** Returns the system properties that repeat a setup from {@link #of}. */
     String options() {
-        return "-Dnexus.level=" + featureLevel + " -Dnexus.population=" + population + " -Dseed=" + seed;
+        return "-Dnexus.population=" + population + " -Dseed=" + seed;
     }
 }

@@ -67,14 +67,12 @@ final class SimulatedCluster implements AutoCloseable {
     private boolean isDropAnnounced;
 
     SimulatedCluster(Run run, Outages outages) {
-        int featureLevel = run.featureLevel();
         this.run = run;
         this.outages = outages;
         leaders = new LocalRouter(store, LocalCluster.SEGMENTS, run.loop()::now, Runnable::run);
         leaders.compareRestarts(Integer.getInteger("nexus.restartInterval", 50));
         clocks = new NodeClocks(run, store);
         leaders.timestamps(clocks::timestamp, clocks::stamp);
-        leaders.featureLevel(featureLevel);
         leaders.listen(directory::learn);
         store.listen((position, updates) -> updates.forEach(update -> rowChanged(update.key(), update.after())));
         Lookups atLeaders = new ScanningLookups(store, directory, leaders, LocalCluster.SEGMENTS);
@@ -87,16 +85,12 @@ final class SimulatedCluster implements AutoCloseable {
             nodes.add(new SimulatedNode(run, node, leaders, directory, atLeaders, service, outages, clocks::leaseTime));
         }
         leaders.steps(step -> nodes.forEach(node -> node.replicate(step)));
-        Command bootstrap = new Command.FoundCluster(LocalCluster.plan().withFeatureLevel(featureLevel));
+        Command bootstrap = new Command.FoundCluster(LocalCluster.plan().withFeatureLevel(FeatureLevel.HIGHEST));
         await(leaders.submit(0, 1, bootstrap, LocalCluster.deadlineNanos()));
-        if (featureLevel >= FeatureLevel.LEVEL_5) {
-            suspendExpiry(
-                    false); // the leaders' limits raise a segment to level 5, which ordinary RADIUS commands do not
-        }
+        // The leaders' limits give a segment its newest rules, which ordinary RADIUS commands do not.
+        suspendExpiry(false);
         expireLeases();
-        if (run.model().isExtended()) {
-            tick();
-        }
+        tick();
     }
 
     static InMemoryNodeStore emptyStore() {
@@ -135,15 +129,13 @@ final class SimulatedCluster implements AutoCloseable {
     /** From now on, each node learns of the others' dropped reports within one heartbeat. */
     void exchangeHeartbeats() {
         isDropAnnounced = nodes.stream().anyMatch(node -> node.dropped.isAnyRecent());
-        nodes.forEach(
-                node -> node.dropped.watchCluster(() -> isNodeDown || isDropAnnounced || node.dropped.isAnyRecent()));
         suspendExpiry(isNodeDown || isDropAnnounced);
         run.loop().after(HEARTBEAT_MILLIS, null, this::exchangeHeartbeats);
     }
 
     /** The leaders suspend expiry by silence while a node is down or drops reports. */
     void suspendExpiry(boolean isSuspended) {
-        leaders.expiryLimits(limits.at(run.featureLevel(), isSuspended));
+        leaders.expiryLimits(limits.at(FeatureLevel.HIGHEST, isSuspended));
     }
 
     /** Tells the listener of each change to the row of an address. A free address has the row null. */

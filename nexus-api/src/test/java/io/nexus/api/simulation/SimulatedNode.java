@@ -111,7 +111,6 @@ final class SimulatedNode {
                 this::catchUp);
         nanoClock = () -> TimeUnit.MILLISECONDS.toNanos(run.loop().now());
         dropped = new DroppedReports(nanoClock);
-        dropped.watchCluster(() -> false); // until the cluster exchanges heartbeats
         SteadyCluster view = new SteadyCluster(
                 LocalCluster.NODE,
                 LocalCluster.plan(),

@@ -3,7 +3,6 @@ package io.nexus.api.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.simulation.Violation.Kind;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.rows.UnitRow;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +18,7 @@ class SimulationSetupTest {
     @ParameterizedTest
     @ValueSource(longs = {14, 8, 2})
     void seed_givesTheSameRunEveryTime(long seed) {
-        Setup setup = Setup.of(seed, FeatureLevel.HIGHEST, Population.AMBIGUOUS);
+        Setup setup = Setup.of(seed, Population.AMBIGUOUS);
 
         assertThat(RadiusSimulation.run(setup)).isEqualTo(RadiusSimulation.run(setup));
     }
@@ -34,13 +33,7 @@ class SimulationSetupTest {
 
     /** Returns how long each connection lasted that its line ended by itself. */
     private static Map<String, List<Long>> connectionMillisByLine(long clusterSeed) {
-        Setup setup = new Setup(
-                1,
-                FeatureLevel.HIGHEST,
-                Population.IDENTIFIED,
-                PoolSize.ROOMY,
-                random -> Model.extended(),
-                random -> Faults.NONE);
+        Setup setup = new Setup(1, Population.IDENTIFIED, PoolSize.ROOMY, random -> Model.of(), random -> Faults.NONE);
         Run run = new Run(
                 setup,
                 random -> Isp.random(random, setup),
@@ -68,7 +61,6 @@ class SimulationSetupTest {
         for (long seed = 1; seed <= 200 && !isReached; seed++) {
             Run run = new Run(new Setup(
                     seed,
-                    FeatureLevel.HIGHEST,
                     Population.ORDINARY,
                     PoolSize.ROOMY,
                     random -> Model.impatient(random).withFailovers(),
@@ -99,13 +91,8 @@ class SimulationSetupTest {
     @Test
     void nearlyFullPools_haveTwentyAddressesForNineteenLines() {
         for (long seed = 1; seed <= 12; seed++) {
-            Run run = new Run(new Setup(
-                    seed,
-                    FeatureLevel.HIGHEST,
-                    Population.ORDINARY,
-                    PoolSize.NEARLY_FULL,
-                    Model::impatient,
-                    Faults::random));
+            Run run = new Run(
+                    new Setup(seed, Population.ORDINARY, PoolSize.NEARLY_FULL, Model::impatient, Faults::random));
             try (SimulatedCluster cluster = new SimulatedCluster(run, new Outages(run))) {
                 run.isp().provision(run, cluster, PoolSettings.random(run.setupRandom()));
 
@@ -118,7 +105,7 @@ class SimulationSetupTest {
 
     @Test
     void identifiedPopulation_hasNoExemptionForLookalikes() {
-        Run run = new Run(Setup.of(1, FeatureLevel.HIGHEST, Population.IDENTIFIED));
+        Run run = new Run(Setup.of(1, Population.IDENTIFIED));
 
         run.finding(Kind.ADDRESS_ON_TWO_LINES, null, null)
                 .unless(Exemption.LOOKALIKE_LINE)

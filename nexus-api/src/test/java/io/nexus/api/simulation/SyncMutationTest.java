@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,32 +14,29 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Compiles one class of the state machine without a rule of docs/design/claims.md, and requires that the simulation then fails. */
 public class SyncMutationTest {
-    /**
-     * Replaces one expression of a source file. At feature level 5, the second denial makes up for most faults of a single table, so
-     * the rules that protect a session from one table are tested at level 4.
-     */
+    /** Replaces one expression of a source file. */
     enum Mutation {
         GRANT_REMOVES_OTHER_CLAIMS(
                 "lease/ClaimGrants.java",
                 "claims().displaced(others)",
                 "others.without(claim -> true)",
-                HarmSearch.at(5)),
+                HarmSearch.ordinary()),
         REPEAT_KEEPS_POSITION(
                 "lease/ClaimGrants.java",
                 "LeaseClaims.claimOf(lease.row(), grant)",
                 "LeaseClaims.claimOf(lease.row(), session == null ? grant : new Claim.Grant(grant.firstGeneration(), generation, session.grant().incarnation(), session.grant().seq(), grantedMillis, isRepeat))",
-                HarmSearch.at(4)),
+                HarmSearch.ordinary()),
         RELEASE_REMOVES_NEWER_CLAIM(
                 "lease/BngRelease.java",
                 "return ReleaseRule.SENT_BEFORE_GRANT;",
                 "return token != null ? ReleaseRule.PROVEN : ReleaseRule.SENT_BEFORE_GRANT;",
-                HarmSearch.at(5)),
-        TABLE_REMOVES_NEWER_CLAIM("sync/ClaimSweeper.java", "!token.precedes(claim)", "true", HarmSearch.at(4)),
+                HarmSearch.ordinary()),
+        TABLE_REMOVES_NEWER_CLAIM("sync/ClaimSweeper.java", "!token.precedes(claim)", "true", HarmSearch.ordinary()),
         TABLE_IGNORES_PENDING(
                 "sync/ClaimSweeper.java",
                 "table.pending().contains(user.subscriber().hashCode())",
                 "false",
-                HarmSearch.at(4)),
+                HarmSearch.ordinary()),
         FIRST_DENIAL_FREES(
                 "sync/ClaimSweeper.java",
                 "return claim.unlistedOnce();",
@@ -78,6 +77,10 @@ public class SyncMutationTest {
         }
     }
 
+    /** These rules protect a session from a single table. The second denial makes up for their lack, so it is removed with them. */
+    private static final Set<Mutation> MASKED_BY_SECOND_DENIAL =
+            Set.of(Mutation.REPEAT_KEEPS_POSITION, Mutation.TABLE_REMOVES_NEWER_CLAIM, Mutation.TABLE_IGNORES_PENDING);
+
     @ParameterizedTest
     @EnumSource
     void mutation_stillMatchesItsSource(Mutation mutation) throws IOException {
@@ -88,14 +91,32 @@ public class SyncMutationTest {
     @ParameterizedTest
     @EnumSource
     void serverThatBreaksARule_harmsASession(Mutation mutation, @TempDir Path classes) throws Exception {
+        if (MASKED_BY_SECOND_DENIAL.contains(mutation)) {
+            Mutation.FIRST_DENIAL_FREES.mutant.compile(classes);
+        }
+
         Optional<?> seed = mutation.mutant.search(getClass(), mutation.name(), classes);
 
         assertThat(seed).isPresent();
         System.out.println(mutation + " fails seed " + seed.orElseThrow());
     }
 
-    /** Runs in the class loader that has the changed class. */
-    public static Optional<Long> search(String mutation) {
-        return Mutation.valueOf(mutation).search.firstSeed();
+    /** The second denial makes up for most of these mistakes, so the server lacks it. */
+    @Tag("release")
+    @ParameterizedTest
+    @EnumSource
+    void bngThatBreaksARule_losesAClaim(ClientMistake mistake, @TempDir Path classes) throws Exception {
+        assertThat(Mutation.FIRST_DENIAL_FREES.mutant.search(getClass(), mistake.name(), classes))
+                .isPresent();
+    }
+
+    /** Runs in the class loader that has the changed class. The name is that of a {@link Mutation} or a {@link ClientMistake}. */
+    public static Optional<Long> search(String name) {
+        return Arrays.stream(ClientMistake.values())
+                .filter(mistake -> mistake.name().equals(name))
+                .map(HarmSearch::with)
+                .findFirst()
+                .orElseGet(() -> Mutation.valueOf(name).search)
+                .firstSeed();
     }
 }

@@ -10,7 +10,6 @@ import io.nexus.api.v1.SessionEnd;
 import io.nexus.api.v1.SyncGatewayResponse;
 import io.nexus.api.v1.TablePage;
 import io.nexus.statemachine.command.LearningCommand;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
 import java.util.HashMap;
@@ -30,10 +29,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SyncSequencesTest {
     private final Run run = new Run(new Setup(
             1,
-            FeatureLevel.HIGHEST,
             Population.IDENTIFIED,
             PoolSize.SMALL,
-            random -> new Model(true, false, true, Set.of(), false, false),
+            random -> new Model(false, true, Set.of(), false, false),
             random -> Faults.NONE));
     private final SimulatedCluster cluster = new SimulatedCluster(run, new Outages(run));
     private final Repairs repairs = new Repairs(run, cluster);

@@ -2,8 +2,6 @@ package io.nexus.api.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.api.simulation.Violation.Kind;
-import io.nexus.statemachine.model.FeatureLevel;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -11,7 +9,6 @@ import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the {@link ApiSimulation} with BNGs that synchronize, in small pools. See docs/development/api-simulation.md. */
@@ -87,31 +84,11 @@ class SyncSimulationProperties {
                 .requirePass();
     }
 
-    /** A seed gives another run when the model changes. {@link HarmSearch} then finds a new one. */
+    /** In each of these runs, a session is harmed unless the pool has the rules for its variation. */
     @ParameterizedTest
-    @CsvSource({
-        "POOL_CHANGES, 48, LEASE_ENDED_IN_USE",
-        "NAMESAKE, 6, ADDRESS_ON_TWO_LINES",
-        "NAMED_ADDRESSES, 20, ADDRESS_ON_TWO_LINES",
-        "WRONG_TABLE, 6, ADDRESS_ON_TWO_LINES"
-    })
-    void variation_harmsASessionAtLevel4_andNoneAtLevel5(Variation variation, long seed, Kind harm) {
-        Fleet fleet = Fleet.SYNCHRONIZING.with(Set.of(variation));
-
-        assertThat(ApiSimulation.run(ApiSimulation.setup(seed, FeatureLevel.LEVEL_4, PoolSize.SMALL), fleet)
-                        .counts())
-                .containsKey(harm);
-        replay(seed, fleet);
-    }
-
-    /** At feature level 5, the second denial makes up for most of these mistakes. */
-    @ParameterizedTest
-    @EnumSource
-    void bngThatBreaksARule_losesAClaim(ClientMistake mistake) {
-        Fleet fleet = new Fleet(List.of(ApiBng.Protocol.SYNC), mistake, Set.of());
-
-        assertThat(new HarmSearch(fleet, FeatureLevel.LEVEL_4, false).firstSeed())
-                .isPresent();
+    @CsvSource({"POOL_CHANGES, 48", "NAMESAKE, 6", "NAMED_ADDRESSES, 20", "WRONG_TABLE, 6"})
+    void variation_harmsNoSession(Variation variation, long seed) {
+        replay(seed, Fleet.SYNCHRONIZING.with(Set.of(variation)));
     }
 
     @Test
@@ -129,9 +106,9 @@ class SyncSimulationProperties {
                 seeds,
                 SyncSimulationProperties::setup,
                 setup -> ApiSimulation.run(setup, fleet.apply(setup.seed())));
-        System.out.println(tally.summary(FeatureLevel.HIGHEST));
+        System.out.println(tally.summary());
         tally.requirePass();
-        tally.requireWithin(ExemptionCeilings.read(), FeatureLevel.HIGHEST);
+        tally.requireWithin(ExemptionCeilings.read());
         return tally;
     }
 
@@ -145,6 +122,6 @@ class SyncSimulationProperties {
     }
 
     private static Setup setup(long seed) {
-        return ApiSimulation.setup(seed, FeatureLevel.HIGHEST, PoolSize.SMALL);
+        return ApiSimulation.setup(seed, PoolSize.SMALL);
     }
 }

@@ -1,7 +1,6 @@
 package io.nexus.api.simulation;
 
 import io.nexus.api.simulation.Violation.Kind;
-import io.nexus.statemachine.model.FeatureLevel;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -127,9 +126,9 @@ final class Tally {
         }
     }
 
-    /** The ceilings describe the fixed seeds at the highest feature level, so any other range or level passes. */
-    synchronized void requireWithin(ExemptionCeilings ceilings, int featureLevel) {
-        if (range.isFixed() && featureLevel == FeatureLevel.HIGHEST) {
+    /** The ceilings describe the fixed seeds, so any other range passes. */
+    synchronized void requireWithin(ExemptionCeilings ceilings) {
+        if (range.isFixed()) {
             Map<Verdict.Excuse, Integer> totals = new HashMap<>();
             excused.forEach((exemption, kinds) ->
                     kinds.forEach((kind, count) -> totals.put(new Verdict.Excuse(kind, exemption), count)));
@@ -157,9 +156,9 @@ final class Tally {
     }
 
     /** Returns a table of the violations, one of the results that each exemption has excused, and the {@link #rateLines}. */
-    synchronized String summary(int featureLevel) {
-        StringBuilder text = new StringBuilder(population + " at level " + featureLevel + " from seed " + range.first()
-                + ": " + runs + " runs, " + failed.size() + " failed, " + logins + " logins\n");
+    synchronized String summary() {
+        StringBuilder text = new StringBuilder(population + " from seed " + range.first() + ": " + runs + " runs, "
+                + failed.size() + " failed, " + logins + " logins\n");
         text.append(
                 String.format(Locale.ROOT, "%-37s %6s %8s %16s\n", "violation", "runs", "results", "per 1,000 logins"));
         for (Kind kind : Kind.values()) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexus.api.simulation.Violation.Kind;
-import io.nexus.statemachine.model.FeatureLevel;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -36,7 +35,7 @@ class TallyTest {
                 Map.of(101L, List.of(Kind.LOCKED_OUT), 103L, List.of(Kind.SLOW_LEARNING, Kind.LOCKED_OUT)));
 
         tally.requirePass();
-        assertThat(tally.summary(FeatureLevel.HIGHEST).lines())
+        assertThat(tally.summary().lines())
                 .filteredOn(line -> line.startsWith("Rate: "))
                 .containsExactly(
                         "Rate: example, LOCKED_OUT, 2 of 4 runs, -Dseed=101 -Dseed=103",
@@ -70,7 +69,7 @@ class TallyTest {
     }
 
     @Test
-    void ceilings_applyToTheSumOfTheFixedSeedsAtTheHighestLevelOnly() {
+    void ceilings_applyToTheSumOfTheFixedSeedsOnly() {
         ExemptionCeilings ceilings =
                 new ExemptionCeilings(List.of("exemption kind example", "FULL_POOL ADDRESS_ON_TWO_LINES 3"));
         Function<Setup, RadiusSimulation.Result> excusesOneDuplicate = setup -> {
@@ -82,11 +81,10 @@ class TallyTest {
         };
         Tally fixed = tally(FIXED, Population.IDENTIFIED, excusesOneDuplicate);
 
-        assertThatThrownBy(() -> fixed.requireWithin(ceilings, FeatureLevel.HIGHEST))
+        assertThatThrownBy(() -> fixed.requireWithin(ceilings))
                 .hasMessageEndingWith("has excused 4 ADDRESS_ON_TWO_LINES, and its ceiling is 3");
-        fixed.requireWithin(ceilings, FeatureLevel.LEVEL_3);
         for (SeedRange other : List.of(FRESH, new SeedRange(1, 10, 4, false))) {
-            tally(other, Population.IDENTIFIED, excusesOneDuplicate).requireWithin(ceilings, FeatureLevel.HIGHEST);
+            tally(other, Population.IDENTIFIED, excusesOneDuplicate).requireWithin(ceilings);
         }
     }
 
@@ -108,7 +106,6 @@ class TallyTest {
 
     private static Tally tally(
             SeedRange range, Population population, Function<Setup, RadiusSimulation.Result> simulation) {
-        return Tally.of(
-                "example", range, seed -> Setup.of(seed, FeatureLevel.HIGHEST, population), simulation, line -> {});
+        return Tally.of("example", range, seed -> Setup.of(seed, population), simulation, line -> {});
     }
 }

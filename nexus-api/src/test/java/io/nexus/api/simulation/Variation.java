@@ -3,7 +3,7 @@ package io.nexus.api.simulation;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** A circumstance that only some runs with BNGs that synchronize have. Feature level 4 does not withstand these. */
+/** A circumstance that only some runs with BNGs that synchronize have. */
 enum Variation {
     /** The operator grows a pool, adds a pool and changes exclusions; see {@link PoolChanges}. */
     POOL_CHANGES(0.5),

@@ -9,7 +9,6 @@ import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.transport.http.json.RadiusJson;
 import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.Bng;
-import io.nexus.statemachine.model.FeatureLevel;
 import java.net.ProtocolException;
 import java.util.List;
 import java.util.Locale;
@@ -64,9 +63,31 @@ final class RadiusSurface {
     }
 
     private static void addPacket(Surface surface, String sample, RadiusPacket packet) {
-        addIdentity(surface, sample, PacketIdentity.of(packet, FeatureLevel.LEVEL_1));
-        addIdentity(surface, sample + " at level 2", PacketIdentity.of(packet, FeatureLevel.LEVEL_2));
-        addIdentity(surface, sample + " at level 3", PacketIdentity.of(packet, FeatureLevel.LEVEL_3));
+        PacketIdentity identity = PacketIdentity.of(packet);
+        addIdentity(surface, sample, asStoredAtLevel1(identity, packet));
+        addIdentity(surface, sample + " at level 2", identity);
+        addIdentity(surface, sample + " at level 3", identity);
+    }
+
+    /** The leases of feature level 1 have the hash of a NAS-Port of 0 too, and lack the components that level 2 added. */
+    private static PacketIdentity asStoredAtLevel1(PacketIdentity identity, RadiusPacket packet) {
+        AccessLine line = identity.line();
+        long nasPort = PacketIdentity.component(packet.text("NAS-Port"));
+        return new PacketIdentity(
+                identity.bng(),
+                new AccessLine(
+                        line.mac(),
+                        line.agentCircuit(),
+                        line.agentRemote(),
+                        line.caller(),
+                        line.portId(),
+                        nasPort,
+                        0,
+                        0,
+                        0),
+                identity.mac(),
+                identity.attachment(),
+                identity.sessionId());
     }
 
     private static void addIdentity(Surface surface, String sample, PacketIdentity identity) {

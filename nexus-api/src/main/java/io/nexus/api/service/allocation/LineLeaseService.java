@@ -22,14 +22,12 @@ import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AddressConflict;
 import io.nexus.statemachine.model.Attachment;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prospect;
 import io.nexus.statemachine.model.Reason;
-import io.nexus.statemachine.model.SessionRuleLevel;
 import io.nexus.statemachine.rows.LineKeys;
 import java.time.Duration;
 import java.util.Iterator;
@@ -105,54 +103,19 @@ public final class LineLeaseService {
             LoginAttempt attempt,
             @Nullable String firstPoolId) {}
 
-    /** False until the cluster's upgrade is finalized. */
-    public boolean isAvailable() {
-        return access.router().featureLevel() >= FeatureLevel.LEVEL_1;
-    }
-
-    /** The feature level whose RADIUS rules apply. */
-    public int featureLevel() {
-        return SessionRuleLevel.of(access.router().featureLevel());
-    }
-
-    /** True if a login may carry the id of a session that it renews. */
-    public boolean allowsRenewals() {
-        return access.router().featureLevel() >= FeatureLevel.LEVEL_5;
-    }
-
-    /** Throws UPGRADE_REQUIRED for a limited caller at feature level 0, where RADIUS relies on session records that all tenants share. */
-    public void requireAvailable(CallContext context) {
-        if (!context.scope().isUnlimited() && !isAvailable()) {
-            throw Problem.upgradeRequired(
-                            "RADIUS with a limited credential",
-                            FeatureLevel.LEVEL_1,
-                            access.router().featureLevel())
-                    .exception();
-        }
-    }
-
     /** A number that no other call returns, on any node. */
     public long uniqueNumber(CallContext context) {
         return CommandIds.after(context.ids().next());
     }
 
-    /**
-     * Reads the subscriber's allocations and held addresses from the local replicas. From feature level 2 on, the keys select
-     * among those of a crowded name.
-     */
+    /** Reads the subscriber's allocations and held addresses from the local replicas. The keys select among those of a crowded name. */
     public CompletableFuture<StoredUnits> unitsOf(String subscriber, LineKeys keys, CallContext context) {
-        return Futures.guarded(() ->
-                access.reader().unitsOf(subscriber, featureLevel() < FeatureLevel.LEVEL_2 ? null : keys, context));
+        return Futures.guarded(() -> access.reader().unitsOf(subscriber, keys, context));
     }
 
     /** Reads one unit of a pool from the local replica. */
     public CompletableFuture<Optional<StoredUnit>> unit(PoolEntry pool, long unit) {
         return Futures.guarded(() -> access.reader().unit(pool, unit));
-    }
-
-    /** Yields whether the local replicas show that silence ends no session in any of these pools. */
-    public CompletableFuture<Boolean> isExpirySuspended(List<PoolEntry> pools) {
-        return Futures.guarded(() -> access.reader().isExpirySuspended(pools));
     }
 
     /** True if this node knows a pool or a pool group of that id. */
@@ -230,12 +193,9 @@ public final class LineLeaseService {
 
     /**
      * Returns the first time that was given for this key in the last ten minutes. A quiet Raft group keeps its last receipts
-     * for ever, so from feature level 3 on, each period of ten minutes has its own key.
+     * for ever, so each period of ten minutes has its own key.
      */
     public CompletableFuture<Long> firstSeen(int segment, long key, long millis, long nowMillis, CallContext context) {
-        if (featureLevel() < FeatureLevel.LEVEL_3) {
-            return remember(segment, key, new DedupCommand.Pin(List.of(millis)), context);
-        }
         long periodKey = key + nowMillis / DedupCommand.WINDOW_MILLIS_MAX;
         return remember(segment, periodKey - 1, new Command.Tick(), context).thenCompose(earlier -> {
             // The meta group's time may be that of the earlier period, and must not outlast it here.

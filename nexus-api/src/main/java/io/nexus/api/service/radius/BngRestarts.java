@@ -10,7 +10,6 @@ import io.nexus.api.service.radius.packet.PacketIdentity;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.service.radius.packet.RestartScope;
 import io.nexus.api.service.radius.packet.RestartTime;
-import io.nexus.api.service.radius.plan.NodeRules;
 import io.nexus.api.service.radius.report.RadiusCounters;
 import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.Outcome;
@@ -39,6 +38,9 @@ import java.util.stream.Collectors;
 final class BngRestarts {
     private static final int POOLS_IN_FLIGHT_PER_SEGMENT = 16;
 
+    /** A BNG with more leases might give up before they have all ended, so the segments end them after the node has responded. */
+    private static final int AWAITED_LEASES_MAX = 2_048;
+
     /** A queued restart ends this many leases at once, to estimate their number. */
     private static final int SAMPLE_LEASES = 4;
 
@@ -62,7 +64,7 @@ final class BngRestarts {
     private record Survey(PoolEntry pool, List<Bng> bngs, long restartedAtMillis, long eventMillis, AtomicLong ended) {}
 
     CompletableFuture<Void> report(RadiusPacket packet, CallContext context) {
-        PacketIdentity identity = PacketIdentity.of(packet, leases.featureLevel());
+        PacketIdentity identity = PacketIdentity.of(packet);
         if (identity.bng().isAnonymous()) {
             throw Problem.field("gateway_id", "is missing").exception();
         }
@@ -78,7 +80,7 @@ final class BngRestarts {
             Set<Bng> known =
                     surveys.stream().flatMap(survey -> survey.bngs.stream()).collect(Collectors.toSet());
             RestartScope scope = new RestartScope(identity.bng(), known, surveys.size() == surveyRound.size());
-            boolean queues = rules().queuesRestart(countLeases(surveys, scope, context));
+            boolean queues = countLeases(surveys, scope, context) > AWAITED_LEASES_MAX;
             List<CompletableFuture<Boolean>> endRound = throttled(
                     surveys,
                     survey -> survey.pool.segment(),
@@ -119,12 +121,8 @@ final class BngRestarts {
                                 outcome.map(found -> ((Outcome.BngsFound) found).bngs())
                                         .orElse(List.of()),
                                 time.isStated() ? time.millis() : Math.min(seen, time.millis()),
-                                rules().restartEventMillis(packet, clock.millis()),
+                                packet.timing(clock.millis()).eventMillis(),
                                 new AtomicLong()));
-    }
-
-    private NodeRules rules() {
-        return NodeRulesByLevel.of(leases.featureLevel());
     }
 
     private static long countLeases(List<Survey> surveys, RestartScope scope, CallContext context) {
@@ -143,7 +141,8 @@ final class BngRestarts {
     private CompletableFuture<Boolean> endSessions(
             Survey survey, RestartScope scope, RadiusPacket packet, boolean queues, CallContext context) {
         List<CompletableFuture<Boolean>> parts = new ArrayList<>();
-        boolean isUndated = rules().doubtsRestart(packet, clock.millis());
+        // The sessions may still be up if the packet does not say when the BNG restarted.
+        boolean isUndated = !RestartTime.isIn(packet, clock.millis());
         for (Bng bng : survey.bngs) {
             BngRow row = context.directory().bngIn(survey.pool.instance(), bng);
             if (scope.includes(bng)) {
@@ -151,7 +150,8 @@ final class BngRestarts {
             } else if (row != null && row.paths().isCopied() && scope.includesCopied(bng)) {
                 parts.add(endSessionsFrom(
                         survey, bng, false, isUndated || !scope.reported().isSentFromNasAddress(), 0, queues, context));
-            } else if (rules().endsProxiedSessions(packet) && scope.includesProxied(bng)) {
+            } else if (packet.isCopy() && scope.includesProxied(bng)) {
+                // The packet is a copy, so the BNG may have gone back from the proxy to the AAA server.
                 parts.add(endSessionsFrom(
                         survey, bng, false, isUndated || !bng.isSentFromNasAddress(), 0, queues, context));
             }

@@ -3,7 +3,6 @@ package io.nexus.api.service.radius;
 import io.nexus.api.error.Problems;
 import io.nexus.api.error.StatusTable;
 import java.time.Duration;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -18,7 +17,6 @@ public final class DroppedReports {
 
     private final LongSupplier nanos;
     private volatile long announcedUntilNanos;
-    private volatile BooleanSupplier inCluster = this::isAnyRecent;
 
     public DroppedReports(LongSupplier nanos) {
         this.nanos = nanos;
@@ -38,15 +36,5 @@ public final class DroppedReports {
 
     public boolean isAnyRecent() {
         return nanos.getAsLong() - announcedUntilNanos < 0;
-    }
-
-    /** Sets the source of {@link #mayAnyNodeDrop}. */
-    public void watchCluster(BooleanSupplier mayAnyNodeDrop) {
-        inCluster = mayAnyNodeDrop;
-    }
-
-    /** True if this node sees a reason for the leaders to suspend expiry: a member has a recent drop or is out of touch. */
-    boolean mayAnyNodeDrop() {
-        return inCluster.getAsBoolean();
     }
 }

@@ -13,13 +13,12 @@ import io.nexus.api.service.radius.packet.Subscriber;
 import io.nexus.api.service.radius.plan.IdentityOrder;
 import io.nexus.api.service.radius.plan.LoginNumbers;
 import io.nexus.api.service.radius.plan.LoginPlan;
+import io.nexus.api.service.radius.plan.LoginPlan.Policy;
 import io.nexus.api.service.radius.plan.UnstartedLogins;
 import io.nexus.api.service.radius.session.GrantedLease;
 import io.nexus.api.service.radius.session.LeaseSource;
-import io.nexus.api.service.radius.session.LoginTransaction;
 import io.nexus.api.service.radius.session.RadiusSessions;
 import io.nexus.api.service.radius.session.SessionEvidence;
-import io.nexus.api.service.radius.session.SessionLogic.Policy;
 import io.nexus.api.service.read.StoredUnit;
 import io.nexus.statemachine.allocator.session.LoginRule;
 import io.nexus.statemachine.allocator.session.ReportMatcher;
@@ -41,15 +40,17 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Carries out the {@link LoginPlan} of one login: it asks the pools for the leases, and commits or rolls back. */
+/**
+ * Carries out the {@link LoginPlan} of one login. It asks the pools for the leases, which may be in different Raft groups, and
+ * rolls them back if the login fails.
+ */
 record LineLogin(
         LineLeaseService leases,
         RadiusSessions sessions,
         ReauthenticatingBngs reauthenticating,
         LoginPlan.Request request,
-        LoginPlan plan)
-        implements LoginTransaction {
-    static CompletableFuture<LoginTransaction> begin(
+        LoginPlan plan) {
+    static CompletableFuture<LineLogin> begin(
             LineLeaseService leases,
             RadiusSessions sessions,
             ReauthenticatingBngs reauthenticating,
@@ -78,7 +79,7 @@ record LineLogin(
                                 leases, sessions, reauthenticating, request.packet(), request.policy(), context));
     }
 
-    private LoginTransaction checkOneLinePolicy() {
+    private LineLogin checkOneLinePolicy() {
         if (plan.breaksOneLinePolicy()) {
             leases.ruleLog()
                     .decided(
@@ -104,9 +105,7 @@ record LineLogin(
             RadiusPacket packet,
             Policy policy,
             CallContext context) {
-        boolean allowsRenewal = leases.allowsRenewals(); // first, because the level may rise between the two calls
-        int level = leases.featureLevel();
-        PacketIdentity identity = PacketIdentity.of(packet, level);
+        PacketIdentity identity = PacketIdentity.of(packet);
         String name = Ids.withLowerCaseRealm(Ids.subscriber(packet.subscriber()));
         LineKeys keys = identity.keys(LoginNumbers.of(packet, identity, name)).identity(Identity.of(name));
         for (int probe = 0; probe < IdentityOrder.PROBES; probe++) {
@@ -124,11 +123,8 @@ record LineLogin(
                             policy,
                             context.directory(),
                             leases.uniqueNumber(context),
-                            sessions.nowMillis(),
-                            level,
-                            allowsRenewal);
-                    LoginPlan plan = NodeRulesByLevel.of(level).loginPlan(request);
-                    return new LineLogin(leases, sessions, reauthenticating, request, plan);
+                            sessions.nowMillis());
+                    return new LineLogin(leases, sessions, reauthenticating, request, new LoginPlan(request));
                 });
     }
 
@@ -148,15 +144,15 @@ record LineLogin(
                 .thenApply(reserved -> reserved.contains(true) ? new Subscriber(exact, List.of(), false) : found);
     }
 
-    @Override
-    public CompletableFuture<Granted> allocate(LeaseSource source, CallContext context) {
+    CompletableFuture<Granted> allocate(LeaseSource source, CallContext context) {
         if (source.requested() == null) {
             return lease(source, context);
         }
         return Futures.either(moveAndLease(source, context), CompletableFuture::completedFuture, problem -> {
-            if (!NodeRulesByLevel.of(leases.featureLevel()).mayLackStaticMove(problem)) {
+            if (problem.reason() != Reason.ADDRESS_RESERVED) {
                 throw problem.exception();
             }
+            // The login may have failed only because the replica lacks the latest move of its static address.
             return leases.statics()
                     .catchUp(source.id(), context)
                     .thenCompose(done -> movable(source, context) == null
@@ -264,13 +260,13 @@ record LineLogin(
         return result;
     }
 
-    @Override
-    public boolean permitsPartialLogin(Problem failure) {
+    /** True if a failure of {@link #allocate} that is worth a retry may still leave a partial login. */
+    boolean permitsPartialLogin(Problem failure) {
         return plan.permitsPartialLogin(failure);
     }
 
-    @Override
-    public CompletableFuture<?> rollBack(LeaseSource source, @Nullable Granted granted, CallContext context) {
+    /** Undoes {@link #allocate}. {@code granted} is null if its outcome is unknown or a rejection. */
+    CompletableFuture<?> rollBack(LeaseSource source, @Nullable Granted granted, CallContext context) {
         List<String> poolIds = granted == null
                 ? source.poolIds()
                 : List.of(granted.view().allocation().poolId());
@@ -283,8 +279,8 @@ record LineLogin(
                 .toList());
     }
 
-    @Override
-    public CompletableFuture<String> commit(List<GrantedLease> granted, CallContext context) {
+    /** Records the accepted login. Returns the value of its Class attribute, or an empty string. */
+    CompletableFuture<String> commit(List<GrantedLease> granted, CallContext context) {
         List<Allocation> allocations = new ArrayList<>();
         granted.forEach(lease -> allocations.add(lease.view().allocation()));
         request.policy().takeovers().forEach(source -> disconnectReplaced(source, context));
@@ -296,16 +292,16 @@ record LineLogin(
                 : ClassAttribute.of(plan.login(), allocations).value());
     }
 
-    @Override
-    public SessionEvidence sessionEvidence() {
+    /** Returns what shows that the login belongs to a running session. */
+    SessionEvidence sessionEvidence() {
         SessionEvidence evidence = SessionEvidence.of(request.packet(), request.identity(), request.subscriber());
         return evidence == SessionEvidence.NONE && reauthenticating.includes(request)
                 ? SessionEvidence.POSSIBLE
                 : evidence;
     }
 
-    @Override
-    public boolean involvesLearningPool() {
+    /** Returns whether a pool of the login or of its user's leases is learning, so that an outdated lease may refuse it. */
+    boolean involvesLearningPool() {
         Stream<PoolEntry> ofSources = request.policy().sources().stream()
                 .flatMap(source -> source.poolIds().stream())
                 .map(request.directory()::byId);
@@ -315,13 +311,13 @@ record LineLogin(
                 .anyMatch(row -> row != null && row.phase() == LearningRow.Phase.LEARNING);
     }
 
-    @Override
-    public boolean hasUnstartedLogins() {
+    /** True if the user name has several leases whose logins no Start has followed. */
+    boolean hasUnstartedLogins() {
         return new UnstartedLogins(request).areGathering();
     }
 
-    @Override
-    public boolean isHealthCheck() {
+    /** True if the login only repeats such logins, so that it needs no address. */
+    boolean isHealthCheck() {
         return plan.isHealthCheck();
     }
 }

@@ -4,7 +4,6 @@ import io.nexus.api.config.Reauthenticates;
 import io.nexus.api.error.Problem;
 import io.nexus.api.error.ProblemException;
 import io.nexus.api.error.StatusTable;
-import io.nexus.api.service.radius.session.LoginTransaction;
 import io.nexus.api.service.radius.session.SessionEvidence;
 import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.model.Reason;
@@ -18,7 +17,7 @@ public final class LoginRefusedException extends ProblemException {
     private final SessionEvidence evidence;
     private final boolean involvesLearningPool;
 
-    LoginRefusedException(Problem problem, LoginTransaction login) {
+    LoginRefusedException(Problem problem, LineLogin login) {
         super(problem);
         this.evidence = login.sessionEvidence();
         this.involvesLearningPool = login.involvesLearningPool();

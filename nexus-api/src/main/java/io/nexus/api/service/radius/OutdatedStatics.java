@@ -99,7 +99,7 @@ record OutdatedStatics(LineLeaseService leases) {
             return false;
         }
         AccessLine online = lease.usage().lines().get(0);
-        AccessLine login = PacketIdentity.of(packet, leases.featureLevel()).line();
+        AccessLine login = PacketIdentity.of(packet).line();
         return AccessLine.differ(online.mac(), login.mac())
                 || AccessLine.differ(online.agentCircuit(), login.agentCircuit());
     }

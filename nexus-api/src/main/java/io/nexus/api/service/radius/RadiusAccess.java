@@ -14,12 +14,12 @@ import io.nexus.api.service.events.RefusalQueue;
 import io.nexus.api.service.pool.CatalogueServices;
 import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.service.radius.packet.RadiusPacket;
-import io.nexus.api.service.radius.plan.NodeRules;
+import io.nexus.api.service.radius.plan.LoginPlan;
+import io.nexus.api.service.radius.report.RadiusCounters;
 import io.nexus.api.service.radius.session.GrantedLease;
 import io.nexus.api.service.radius.session.LeaseSource;
-import io.nexus.api.service.radius.session.LoginTransaction;
 import io.nexus.api.service.radius.session.RadiusLease;
-import io.nexus.api.service.radius.session.SessionLogic;
+import io.nexus.api.service.radius.session.RadiusSessions;
 import io.nexus.statemachine.model.IspSpec;
 import io.nexus.statemachine.model.LoginPolicy;
 import io.nexus.statemachine.model.Reason;
@@ -56,7 +56,9 @@ public final class RadiusAccess {
 
     private final LineLeaseService leases;
     private final CatalogueServices catalogue;
-    private final RadiusLevels levels;
+    private final RadiusSessions records;
+    private final LoginObserver observer;
+    private final ReauthenticatingBngs reauthenticating = new ReauthenticatingBngs();
     private final LeaseSourceSelector selector;
     private final LoginCatchUp catchUp;
     private final RefusalQueue refusals;
@@ -64,22 +66,19 @@ public final class RadiusAccess {
     private final Scheduler scheduler;
     private final LogLimiter unstartedLog = new LogLimiter(Duration.ofMinutes(10));
 
-    public RadiusAccess(
-            AllocationService allocations, PoolService pools, CatalogueServices catalogue, RadiusLevels levels) {
-        this(allocations, pools, catalogue, levels, Scheduler.SYSTEM);
-    }
-
     /** @param scheduler ends a response's wait for its rollback or for the catalogue */
     public RadiusAccess(
             AllocationService allocations,
             PoolService pools,
             CatalogueServices catalogue,
-            RadiusLevels levels,
+            RadiusSessions records,
+            RadiusCounters counters,
             Scheduler scheduler) {
         this.scheduler = scheduler;
         this.leases = allocations.lineLeases();
         this.catalogue = catalogue;
-        this.levels = levels;
+        this.records = records;
+        this.observer = new LoginObserver(counters.allocators(), counters.missingAttributes());
         this.refusals = allocations.refusals();
 
         this.selector = new LeaseSourceSelector(pools, catalogue, leases);
@@ -87,7 +86,7 @@ public final class RadiusAccess {
     }
 
     public LoginObserver observer() {
-        return levels.observer();
+        return observer;
     }
 
     /** Returns the queue to which this service adds the logins that it refuses. */
@@ -150,7 +149,6 @@ public final class RadiusAccess {
             Predicate<Map<String, List<String>>> fitsPacket,
             CallContext context) {
         RadiusPacket packet = attempt.packet;
-        leases.requireAvailable(context);
         if (!options.acceptsUnmanaged()) {
             packet.requireSubscriber();
         }
@@ -187,7 +185,7 @@ public final class RadiusAccess {
             }
             if (options.acceptsUnmanaged()) {
                 if (!options.isStaticOnly()) {
-                    observer().passedWithoutPool(packet);
+                    observer.passedWithoutPool(packet);
                 }
                 return CompletableFuture.completedFuture(Map.of());
             }
@@ -214,7 +212,7 @@ public final class RadiusAccess {
         List<LeaseSource> sources = selected.stream()
                 .map(source -> source.lastingAtLeast(secondsMin))
                 .toList();
-        SessionLogic.Policy linePolicy = new SessionLogic.Policy(
+        LoginPlan.Policy linePolicy = new LoginPlan.Policy(
                 sources,
                 secondsMin,
                 policy.rejectSecondLine(),
@@ -222,8 +220,7 @@ public final class RadiusAccess {
                 options.rejectsSecondLine() == null ? takeovers(sources, isp, context) : Set.of());
         Predicate<List<GrantedLease>> fits = leases ->
                 fitsPacket.test(RadiusReply.attributes(packet, sources, leases, isp, "", options, Long.MAX_VALUE));
-        return levels.current(context)
-                .begin(packet, linePolicy, context)
+        return LineLogin.begin(leases, records, reauthenticating, packet, linePolicy, context)
                 .thenCompose(login -> checkUnstartedLogins(packet, login)
                         ? CompletableFuture.completedFuture(HEALTH_CHECK_REPLY)
                         : allocateAll(attempt, login, sources, policy.admitPartial(), fits, context)
@@ -235,11 +232,11 @@ public final class RadiusAccess {
                                                 isp,
                                                 options.sendsClass() ? classValue : "",
                                                 options,
-                                                rules().shownSeconds(packet, sources, context.directory())))));
+                                                ShownInterval.seconds(packet, sources, context.directory())))));
     }
 
     /** Warns of a name that gathers leases without a Start, and returns whether this login needs no address. */
-    private boolean checkUnstartedLogins(RadiusPacket packet, LoginTransaction login) {
+    private boolean checkUnstartedLogins(RadiusPacket packet, LineLogin login) {
         if (!login.hasUnstartedLogins()) {
             return false;
         }
@@ -269,10 +266,6 @@ public final class RadiusAccess {
         return takeovers;
     }
 
-    private NodeRules rules() {
-        return NodeRulesByLevel.of(leases.featureLevel());
-    }
-
     /** The result of one source: exactly one of granted and problem is null. */
     private record SourceResult(
             LeaseSource source,
@@ -282,7 +275,7 @@ public final class RadiusAccess {
          * True if the address family is unavailable, as opposed to the login being refused. Pools resume one by one after a
          * restore, and all waiting subscribers would otherwise get a session with only the first family.
          */
-        boolean isUnavailable(LoginTransaction login) {
+        boolean isUnavailable(LineLogin login) {
             return problem != null
                     && problem.reason() != Reason.SEGMENT_RECOVERING
                     && source.requested() == null
@@ -295,7 +288,7 @@ public final class RadiusAccess {
 
     private CompletableFuture<List<GrantedLease>> allocateAll(
             Attempt attempt,
-            LoginTransaction login,
+            LineLogin login,
             List<LeaseSource> sources,
             boolean admitsPartial,
             Predicate<List<GrantedLease>> fits,
@@ -314,7 +307,7 @@ public final class RadiusAccess {
 
     private CompletableFuture<List<GrantedLease>> acceptOrRollBack(
             Attempt attempt,
-            LoginTransaction login,
+            LineLogin login,
             List<SourceResult> results,
             boolean admitsPartial,
             Predicate<List<GrantedLease>> fits,
@@ -338,7 +331,7 @@ public final class RadiusAccess {
                         && !leases.isEmpty()
                         && failed.stream().allMatch(result -> result.isUnavailable(login)))) {
             if (fits.test(leases)) {
-                observer().granted(attempt.packet, leases);
+                observer.granted(attempt.packet, leases);
                 failed.forEach(result -> attempt.record(
                         result.source.id(),
                         Objects.requireNonNull(result.problem),
@@ -351,14 +344,11 @@ public final class RadiusAccess {
                     Reason.MESSAGE_TOO_LARGE, "With its addresses, the Access-Accept would exceed 4,096 octets.");
         }
         RuntimeException rejection = new LoginRefusedException(cause, login);
-        return rollBack(login, results, context)
-                .thenCompose(done -> login.abort(context))
-                .thenCompose(done -> CompletableFuture.failedFuture(rejection));
+        return rollBack(login, results, context).thenCompose(done -> CompletableFuture.failedFuture(rejection));
     }
 
     /** Never fails: a lease that cannot be rolled back expires. */
-    private CompletableFuture<Boolean> rollBack(
-            LoginTransaction login, List<SourceResult> results, CallContext context) {
+    private CompletableFuture<Boolean> rollBack(LineLogin login, List<SourceResult> results, CallContext context) {
         CallContext step = context.withDeadline(System.nanoTime() + ROLLBACK_TIMEOUT_NANOS);
         CompletableFuture<Boolean> finished = CompletableFuture.allOf(results.stream()
                         .filter(result -> result.problem == null

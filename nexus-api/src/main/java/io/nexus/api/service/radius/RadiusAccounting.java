@@ -3,8 +3,14 @@ package io.nexus.api.service.radius;
 import io.nexus.api.common.concurrent.Futures;
 import io.nexus.api.error.Problem;
 import io.nexus.api.service.access.CallContext;
+import io.nexus.api.service.allocation.LineLeaseService;
+import io.nexus.api.service.lookup.LookupService;
+import io.nexus.api.service.pool.PoolService;
 import io.nexus.api.service.radius.packet.RadiusPacket;
-import io.nexus.api.service.radius.session.SessionLogic;
+import io.nexus.api.service.radius.report.RadiusCounters;
+import io.nexus.api.service.radius.session.RadiusSessions;
+import io.nexus.api.service.read.ReplicaFreshness;
+import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -12,10 +18,25 @@ import java.util.concurrent.CompletableFuture;
  * {@link io.nexus.api.error.ProblemException}.
  */
 public final class RadiusAccounting {
-    private final RadiusLevels levels;
+    private final SessionReports reports;
+    private final BngRestarts restarts;
+    private final ReplicaFreshness replicas;
+    private final UncommittedReports uncommitted;
+    private final DroppedReports dropped;
 
-    public RadiusAccounting(RadiusLevels levels) {
-        this.levels = levels;
+    public RadiusAccounting(
+            LineLeaseService leases,
+            LookupService lookups,
+            PoolService pools,
+            RadiusSessions records,
+            InstantSource clock,
+            RadiusCounters counters,
+            DroppedReports dropped) {
+        this.restarts = new BngRestarts(leases, clock, counters::restarted);
+        this.reports = new SessionReports(leases, lookups, pools, records, restarts, counters, dropped);
+        this.replicas = pools.replicaFreshness();
+        this.uncommitted = new UncommittedReports(leases, pools);
+        this.dropped = dropped;
     }
 
     /**
@@ -30,41 +51,39 @@ public final class RadiusAccounting {
     /** Like {@link #report(RadiusPacket, String, CallContext)}, but can leave Accounting-On and Accounting-Off without an effect. */
     public CompletableFuture<Void> report(
             RadiusPacket packet, String space, boolean ignoresRestarts, CallContext context) {
-        SessionLogic logic = levels.current(context);
         return switch (packet.text("Acct-Status-Type")) {
-            case "Start", "1", "Interim-Update", "Alive", "3" -> startOrUpdate(logic, packet, space, context);
-            case "Stop", "2" -> logic.report(packet, true, space, context);
+            case "Start", "1", "Interim-Update", "Alive", "3" -> startOrUpdate(packet, space, context);
+            case "Stop", "2" -> reports.report(packet, true, space, context);
             case "Accounting-On", "7", "Accounting-Off", "8" ->
                 !ignoresRestarts && packet.isWholeBngRestart()
-                        ? restart(logic, packet, context)
+                        ? restart(packet, context)
                         : CompletableFuture.completedFuture(null);
             case "" -> throw Problem.field("Acct-Status-Type", "is missing").exception();
             default -> CompletableFuture.completedFuture(null);
         };
     }
 
-    private CompletableFuture<Void> startOrUpdate(
-            SessionLogic logic, RadiusPacket packet, String space, CallContext context) {
-        return Futures.guarded(() -> logic.report(packet, false, space, context))
+    private CompletableFuture<Void> startOrUpdate(RadiusPacket packet, String space, CallContext context) {
+        return Futures.guarded(() -> reports.report(packet, false, space, context))
                 .whenComplete((done, thrown) -> {
                     if (thrown != null) {
-                        dropped().recordFailure(thrown);
+                        dropped.recordFailure(thrown);
                     }
                 });
     }
 
-    private CompletableFuture<Void> restart(SessionLogic logic, RadiusPacket packet, CallContext context) {
-        levels.replicas().requirePoolOrRecentCatalogue(context.directory().all());
-        return logic.restart(packet, context);
+    private CompletableFuture<Void> restart(RadiusPacket packet, CallContext context) {
+        replicas.requirePoolOrRecentCatalogue(context.directory().all());
+        return restarts.report(packet, context);
     }
 
     /** Returns the rule for reports whose commit is late or has failed. */
     public UncommittedReports uncommitted() {
-        return levels.uncommitted();
+        return uncommitted;
     }
 
     /** Returns the record of drops. A transport adds the reports that it never passes to {@link #report}. */
     public DroppedReports dropped() {
-        return levels.dropped();
+        return dropped;
     }
 }

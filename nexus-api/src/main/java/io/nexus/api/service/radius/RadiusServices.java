@@ -1,7 +1,7 @@
 package io.nexus.api.service.radius;
 
+import io.nexus.api.common.concurrent.Scheduler;
 import io.nexus.api.service.allocation.AllocationService;
-import io.nexus.api.service.allocation.BngReleaseService;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.pool.CatalogueServices;
 import io.nexus.api.service.pool.PoolService;
@@ -18,14 +18,13 @@ public record RadiusServices(RadiusAccess access, RadiusAccounting accounting) {
             LookupService lookups,
             PoolService pools,
             CatalogueServices catalogue,
-            BngReleaseService bngReleases,
             RecordService records,
             InstantSource clock,
             RadiusCounters counters,
             DroppedReports dropped) {
-        RadiusLevels levels = new RadiusLevels(
-                allocations, lookups, pools, bngReleases, new RadiusSessions(records, clock), clock, counters, dropped);
+        RadiusSessions sessions = new RadiusSessions(records, clock);
         return new RadiusServices(
-                new RadiusAccess(allocations, pools, catalogue, levels), new RadiusAccounting(levels));
+                new RadiusAccess(allocations, pools, catalogue, sessions, counters, Scheduler.SYSTEM),
+                new RadiusAccounting(allocations.lineLeases(), lookups, pools, sessions, clock, counters, dropped));
     }
 }

@@ -115,13 +115,10 @@ final class ReportDelivery {
         SessionReport report = context.scope().allowsRealm(Ids.realm(subscriber.id()))
                 ? plan.report()
                 : plan.report().unnamed();
-        return checkProofOfEnd(subscriber, report)
-                .thenCompose(checked -> {
-                    named.byPool().keySet().forEach(poolId -> sender.send(poolId, checked));
-                    named.taggedPoolIds().forEach(poolId -> sender.send(poolId, plan.report()));
-                    namesAPool = sender.hasSent();
-                    return sender.matches();
-                })
+        named.byPool().keySet().forEach(poolId -> sender.send(poolId, report));
+        named.taggedPoolIds().forEach(poolId -> sender.send(poolId, plan.report()));
+        namesAPool = sender.hasSent();
+        return sender.matches()
                 .thenCompose(anchors -> anchors.isEmpty() && plan.dependsOnSearch()
                         ? anchorsInReplica(sender.unavailablePoolIds())
                         : CompletableFuture.completedFuture(anchors));
@@ -159,7 +156,7 @@ final class ReportDelivery {
      * lease lists the session only after a later report. Meanwhile, {@link DroppedReports} keeps it from expiring.
      */
     private CompletableFuture<List<LeaseMatch>> sendToPoolsAtLeaders(List<LeaseMatch> found) {
-        if (!mayHaveFoundLeftover && !plan.mayHaveUnseenLeases(found, sender.hasSent(), namesAPool)) {
+        if (!mayHaveFoundLeftover && !plan.mayHaveUnseenLeases(found, namesAPool)) {
             return CompletableFuture.completedFuture(found);
         }
         SessionReport report = found.isEmpty() ? plan.report() : plan.resolved(found.get(0));
@@ -195,19 +192,7 @@ final class ReportDelivery {
                         .forEach(poolId -> sender.send(poolId, plan.report().withoutLoginClaim())));
     }
 
-    private CompletableFuture<SessionReport> checkProofOfEnd(Subscriber subscriber, SessionReport report) {
-        if (!plan.needsProofCheck()) {
-            return CompletableFuture.completedFuture(report);
-        }
-        CompletableFuture<Subscriber> holder = anchorsInReplica(
-                        any(subscriber.leases(), plan::listsSession)
-                                ? Set.of()
-                                : named.byPool().keySet())
-                .thenCompose(anchors -> holder(subscriber, anchors));
-        return new Level3StopCheck(leases, dropped, plan, named, sender, context).check(holder, report);
-    }
-
-    /** Reads the named leases of these pools from the local replica. It may lag, so a Stop uses them only for a {@link Level3StopCheck}. */
+    /** Reads the named leases of these pools from the local replica.  */
     private CompletableFuture<List<LeaseMatch>> anchorsInReplica(Collection<String> poolIds) {
         List<CompletableFuture<Optional<StoredUnit>>> reads = new ArrayList<>();
         poolIds.forEach(poolId -> {

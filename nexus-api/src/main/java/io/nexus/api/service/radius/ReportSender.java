@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -116,10 +115,6 @@ final class ReportSender {
     private static boolean hasFailedByOutage(CompletableFuture<Reported> result) {
         return result.handle((reported, thrown) -> thrown != null && UncommittedReports.isOutage(Problems.of(thrown)))
                 .getNow(false);
-    }
-
-    CompletableFuture<Reported> outcomeIn(String poolId) {
-        return Objects.requireNonNull(sent.get(poolId));
     }
 
     /** Fails if any pool has failed. */

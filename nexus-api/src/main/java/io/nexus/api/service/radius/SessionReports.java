@@ -9,6 +9,7 @@ import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.allocation.LineLeaseService;
 import io.nexus.api.service.lookup.LookupService;
 import io.nexus.api.service.pool.PoolService;
+import io.nexus.api.service.radius.packet.AttributeText;
 import io.nexus.api.service.radius.packet.ClassAttribute;
 import io.nexus.api.service.radius.packet.PacketIdentity;
 import io.nexus.api.service.radius.packet.RadiusPacket;
@@ -16,16 +17,13 @@ import io.nexus.api.service.radius.packet.ReportedAddresses;
 import io.nexus.api.service.radius.packet.Subscriber;
 import io.nexus.api.service.radius.plan.LoginNumbers;
 import io.nexus.api.service.radius.plan.NamedLeases;
-import io.nexus.api.service.radius.plan.NodeRules;
 import io.nexus.api.service.radius.plan.ReportPlan;
 import io.nexus.api.service.radius.report.RadiusCounters;
 import io.nexus.api.service.radius.report.ReportObserver;
-import io.nexus.api.service.radius.session.LoginTransaction;
 import io.nexus.api.service.radius.session.RadiusSessions;
-import io.nexus.api.service.radius.session.SessionLogic;
-import io.nexus.api.service.radius.session.SessionLogic.Policy;
 import io.nexus.api.service.read.StoredUnit;
 import io.nexus.statemachine.command.Outcome;
+import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Family;
 import io.nexus.statemachine.model.Ids;
@@ -33,7 +31,8 @@ import io.nexus.statemachine.model.LeaseMatch;
 import io.nexus.statemachine.model.ReportTiming;
 import io.nexus.statemachine.model.SessionReport;
 import io.nexus.statemachine.model.SessionReport.Flag;
-import java.time.InstantSource;
+import io.nexus.statemachine.model.SessionRuleLevel;
+import io.nexus.statemachine.rows.AllocationRow;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -42,11 +41,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles logins and accounting from feature level 1 on, where a lease belongs to an access line. It turns a Start,
- * Interim-Update or Stop into a {@link SessionReport}, has a {@link ReportDelivery} take it to the pools, and updates
- * the session record. The pools' leaders decide what the report does. Thread-safe, never blocks.
+ * Turns a Start, Interim-Update or Stop into a {@link SessionReport}, has a {@link ReportDelivery} take it to the pools, and
+ * updates the session record. The pools' leaders decide what the report does. Thread-safe, never blocks.
  */
-final class SessionReports implements SessionLogic {
+final class SessionReports {
     private static final long MILLIS_PER_SECOND = 1_000;
     /** RADIUS integers have 32 bits. */
     private static final long INTEGER_MAX = 0xffff_ffffL;
@@ -58,14 +56,13 @@ final class SessionReports implements SessionLogic {
     private final BngRestarts restarts;
     private final RadiusCounters counters;
     private final DroppedReports dropped;
-    private final ReauthenticatingBngs reauthenticating = new ReauthenticatingBngs();
 
     SessionReports(
             LineLeaseService leases,
             LookupService lookups,
             PoolService pools,
             RadiusSessions records,
-            InstantSource clock,
+            BngRestarts restarts,
             RadiusCounters counters,
             DroppedReports dropped) {
         this.dropped = dropped;
@@ -74,25 +71,14 @@ final class SessionReports implements SessionLogic {
         this.lookups = lookups;
         this.pools = pools;
         this.records = records;
-        this.restarts = new BngRestarts(leases, clock, counters::restarted);
+        this.restarts = restarts;
     }
 
-    @Override
-    public CompletableFuture<LoginTransaction> begin(RadiusPacket packet, Policy policy, CallContext context) {
-        return LineLogin.begin(leases, records, reauthenticating, packet, policy, context);
-    }
-
-    @Override
-    public CompletableFuture<Void> restart(RadiusPacket packet, CallContext context) {
-        return restarts.report(packet, context);
-    }
-
-    @Override
-    public CompletableFuture<Void> report(RadiusPacket packet, boolean isStop, String space, CallContext context) {
-        int level = leases.featureLevel();
-        PacketIdentity identity = PacketIdentity.of(packet, level);
+    /** Handles a packet whose addresses lie in the given address space. */
+    CompletableFuture<Void> report(RadiusPacket packet, boolean isStop, String space, CallContext context) {
+        PacketIdentity identity = PacketIdentity.of(packet);
         ReportObserver observer = new ReportObserver(counters, packet, identity.bng(), isStop);
-        return Futures.guarded(() -> deliver(packet, level, identity, isStop, space, observer, context))
+        return Futures.guarded(() -> deliver(packet, identity, isStop, space, observer, context))
                 .whenComplete((done, thrown) -> {
                     if (thrown != null) {
                         observer.failed(Problems.of(thrown));
@@ -102,7 +88,6 @@ final class SessionReports implements SessionLogic {
 
     private CompletableFuture<Void> deliver(
             RadiusPacket packet,
-            int level,
             PacketIdentity identity,
             boolean isStop,
             String space,
@@ -111,8 +96,7 @@ final class SessionReports implements SessionLogic {
         ReportedAddresses addresses = ReportedAddresses.of(packet);
         ClassAttribute classAttribute = ClassAttribute.in(packet);
         observer.parsed(addresses, classAttribute);
-        NodeRules rules = NodeRulesByLevel.of(level);
-        ReportTiming timing = rules.timing(packet, identity, records.nowMillis());
+        ReportTiming timing = timing(packet, identity);
         String nameProblem = Ids.subscriberProblem(packet.subscriber());
         boolean isNamed = nameProblem == null;
         if (nameProblem != null
@@ -130,7 +114,7 @@ final class SessionReports implements SessionLogic {
                         context)
                 : CompletableFuture.completedFuture(Subscriber.UNNAMED);
         Function<Subscriber, CompletableFuture<Boolean>> recorded = subscriber -> {
-            if (!isStop && rules.skipsSessionRecord(subscriber, identity, addresses)) {
+            if (!isStop && skipsSessionRecord(subscriber, identity, addresses)) {
                 // The replica may lag, so the report carries the answer that never ends a lease early.
                 return CompletableFuture.completedFuture(true);
             }
@@ -138,7 +122,7 @@ final class SessionReports implements SessionLogic {
         };
         return found.thenCompose(subscriber -> recorded.apply(subscriber).thenCompose(showsOtherSession -> {
             Set<Flag> flags = flags(packet, isStop, addresses, subscriber, showsOtherSession);
-            SessionReport report = report(rules, packet, identity, flags, subscriber, classAttribute, timing);
+            SessionReport report = report(packet, identity, flags, subscriber, classAttribute, timing);
             ReportPlan.Packet delivered = new ReportPlan.Packet(
                     report,
                     match -> LoginNumbers.hadSessionId(match, identity),
@@ -146,7 +130,7 @@ final class SessionReports implements SessionLogic {
                     classAttribute,
                     seconds(packet, "Acct-Delay-Time"),
                     seconds(packet, "Acct-Session-Time"));
-            ReportPlan plan = rules.reportPlan(delivered, context.directory());
+            ReportPlan plan = new ReportPlan(delivered, context.directory());
             NamedLeases named = new NamedLeases(delivered, subscriber, space, pools, observer::tooWide, context);
             Bng disproved = isStop ? null : plan.disprovedRestart(subscriber, records.nowMillis());
             if (disproved != null) {
@@ -156,6 +140,46 @@ final class SessionReports implements SessionLogic {
                     .deliver(subscriber, space)
                     .thenCompose(outcomes -> finish(packet, identity, report, outcomes, showsOtherSession, context));
         }));
+    }
+
+    /** Returns the report's timing, which also tells the leader which rules to apply. */
+    private ReportTiming timing(RadiusPacket packet, PacketIdentity identity) {
+        String verbatimId = AttributeText.isVerbatim(identity.sessionId()) ? identity.sessionId() : "";
+        String path = AttributeText.abbreviate(packet.text(RadiusPacket.PATH), ReportTiming.PATH_BYTES_MAX);
+        return packet.timing(records.nowMillis())
+                .atLevel(SessionRuleLevel.NEWEST)
+                .withNames(packet.sentNames().without(verbatimId, ""))
+                .via(path, packet.isCopy());
+    }
+
+    /**
+     * Returns whether the subscriber has a lease for each address, and all leases list the session. Its Start or Interim-Update
+     * then needs no session record, which only decides whether a report replaces an {@code INHERITED} placeholder.
+     */
+    private static boolean skipsSessionRecord(
+            Subscriber subscriber, PacketIdentity identity, ReportedAddresses addresses) {
+        List<StoredUnit> held = subscriber.leases();
+        return !subscriber.isCrowded()
+                && !held.isEmpty()
+                && held.size()
+                        >= addresses.entries().size() + addresses.routes().size()
+                && !any(
+                        held,
+                        unit -> !identity.isListedIn(unit.lineLease()) || mayHaveUnrecordedSession(unit.lineLease()));
+    }
+
+    private static boolean mayHaveUnrecordedSession(@Nullable AllocationRow lease) {
+        return lease == null
+                || lease.usage().binding() == null
+                || any(lease.usage().sessions(), session -> session.state() == AccountingSession.State.INHERITED);
+    }
+
+    /** SR OS marks its services, and otherwise names a queue instance in Acct-Multi-Session-Id, which is no parent session. */
+    private static String parentId(RadiusPacket packet) {
+        boolean isQueue = !packet.text("Alc-Client-Hardware-Addr").isEmpty()
+                && !packet.isServiceSession()
+                && packet.integer("Acct-Link-Count") == 0;
+        return isQueue ? "" : packet.parentSessionId();
     }
 
     private static Set<Flag> flags(
@@ -183,13 +207,12 @@ final class SessionReports implements SessionLogic {
     }
 
     private SessionReport report(
-            NodeRules rules,
             RadiusPacket packet,
             PacketIdentity identity,
             Set<Flag> flags,
             Subscriber subscriber,
             ClassAttribute classAttribute,
-            @Nullable ReportTiming timing) {
+            ReportTiming timing) {
         long ageSeconds = seconds(packet, "Acct-Delay-Time") + seconds(packet, "Acct-Session-Time");
         long startMillis = packet.receivedMillis(records.nowMillis()) - ageSeconds * MILLIS_PER_SECOND;
         String sessionId = identity.sessionId();
@@ -200,7 +223,7 @@ final class SessionReports implements SessionLogic {
                 identity.line(),
                 identity.attachment(),
                 sessionId,
-                PacketIdentity.sessionId(rules.parentId(packet)),
+                PacketIdentity.sessionId(parentId(packet)),
                 classAttribute.login(),
                 (int) Math.min(packet.integer("Acct-Link-Count"), Integer.MAX_VALUE),
                 Math.max(0, startMillis),

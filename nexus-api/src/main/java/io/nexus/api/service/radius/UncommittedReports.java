@@ -18,7 +18,6 @@ import io.nexus.api.service.radius.packet.Subscriber;
 import io.nexus.api.service.read.StoredUnit;
 import io.nexus.statemachine.model.AddressPlan;
 import io.nexus.statemachine.model.AddressRange;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Ids;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
@@ -41,7 +40,7 @@ import java.util.stream.Stream;
  *   <li>a Start or Stop whose addresses lie in no pool, if its user has no lease.
  * </ul>
  *
- * <p>This needs feature level 3, at which leaders suspend expiry by silence while a member is down or has
+ * <p>This is safe because leaders suspend expiry by silence while a member is down or has
  * {@link DroppedReports}. Thread-safe, never blocks.
  */
 public final class UncommittedReports {
@@ -66,13 +65,13 @@ public final class UncommittedReports {
     /** Reads only the local replica. The future never fails: an invalid report or a failed read yields false. */
     public CompletableFuture<Boolean> mayAcknowledge(RadiusPacket packet, String space, CallContext context) {
         boolean isOfSession = packet.isInterimUpdate() || STARTS_AND_STOPS.contains(packet.text("Acct-Status-Type"));
-        return isOfSession && leases.featureLevel() >= FeatureLevel.LEVEL_3
+        return isOfSession
                 ? Futures.guarded(() -> check(packet, space, context)).exceptionally(thrown -> false)
                 : CompletableFuture.completedFuture(false);
     }
 
     private CompletableFuture<Boolean> check(RadiusPacket packet, String space, CallContext context) {
-        PacketIdentity identity = PacketIdentity.of(packet, leases.featureLevel());
+        PacketIdentity identity = PacketIdentity.of(packet);
         ClassAttribute tags = ClassAttribute.in(packet);
         ReportedAddresses reported = ReportedAddresses.of(packet);
         List<ReportedAddresses.Entry> addresses = filter(reported.entries(), entry -> !entry.isLinkLocal());

@@ -32,7 +32,6 @@ import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Credential;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Role;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -244,7 +243,6 @@ final class DisconnectTest {
 
     @Test
     void sessionWithoutAnExactId_getsNoRequest() {
-        cluster.router.featureLevel(FeatureLevel.LEVEL_2);
         report("Start", "long", "x".repeat(65), BNG, "10.0.0.9");
         report("Start", "binary", "\1\2", BNG, "10.0.0.2");
         report("Start", "none", "", BNG, "10.0.0.3");
@@ -259,7 +257,6 @@ final class DisconnectTest {
 
     @Test
     void attributesThatNexusHasRewritten_areOmitted() {
-        cluster.router.featureLevel(FeatureLevel.LEVEL_2);
         client("127.2.0.0/16", 3799, "", "{NAS-Port-Id}");
         report("Start", "AA-BB-CC-00-11-22", "s1", BNG, "10.0.0.9", "NAS-Identifier", "n".repeat(65));
         report("Start", "port-1", "s2", OTHER_BNG, "10.0.0.2");

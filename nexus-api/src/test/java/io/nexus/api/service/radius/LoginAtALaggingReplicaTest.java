@@ -28,10 +28,9 @@ class LoginAtALaggingReplicaTest {
     private final LocalCluster cluster = node.cluster;
     private final CompletableFuture<Map<Integer, Long>> barrier = cluster.lookups.holdBarriers();
     private final CompletableFuture<Void> timer = new CompletableFuture<>();
-    private final RadiusAccess access = new RadiusAccess(
-            cluster.allocations, cluster.pools, cluster.catalogue, node.levels(), (delayMillis, task) -> {
-                var unused = timer.thenRun(task);
-            });
+    private final RadiusAccess access = node.access((delayMillis, task) -> {
+        var unused = timer.thenRun(task);
+    });
 
     @AfterEach
     void close() {

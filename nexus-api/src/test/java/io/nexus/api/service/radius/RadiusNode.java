@@ -1,5 +1,6 @@
 package io.nexus.api.service.radius;
 
+import io.nexus.api.common.concurrent.Scheduler;
 import io.nexus.api.config.InterimInterval;
 import io.nexus.api.config.NetmaskMeaning;
 import io.nexus.api.local.LocalCluster;
@@ -27,20 +28,19 @@ final class RadiusNode implements AutoCloseable {
     final DroppedReports dropped = new DroppedReports(() -> TimeUnit.MILLISECONDS.toNanos(cluster.clockMillis.get()));
     InterimInterval interval = InterimInterval.AUTO;
     final RadiusSessions sessions = new RadiusSessions(cluster.records, clock);
-    private final RadiusAccess access =
-            new RadiusAccess(cluster.allocations, cluster.pools, cluster.catalogue, levels());
+    private final RadiusAccess access = access(Scheduler.SYSTEM);
+
+    RadiusAccess access(Scheduler scheduler) {
+        return new RadiusAccess(
+                cluster.allocations, cluster.pools, cluster.catalogue, sessions, cluster.radiusCounters, scheduler);
+    }
 
     /** Of this node, or of another one, as far as it matters: each call makes one. */
     RadiusAccounting accounting() {
-        return new RadiusAccounting(levels());
-    }
-
-    RadiusLevels levels() {
-        return new RadiusLevels(
-                cluster.allocations,
+        return new RadiusAccounting(
+                cluster.allocations.lineLeases(),
                 cluster.lookupService,
                 cluster.pools,
-                cluster.gateways,
                 sessions,
                 clock,
                 cluster.radiusCounters,

@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.service.Idempotency;
-import io.nexus.api.service.radius.level0.BaseLevelSessions;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.service.record.RecordKind;
 import io.nexus.statemachine.model.AllocType;
-import io.nexus.statemachine.model.FeatureLevel;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -30,7 +28,6 @@ class RadiusOutagesTest {
 
     @BeforeEach
     void createPools() {
-        cluster.router.featureLevel(FeatureLevel.BASE);
         node.createPool("v4", "10.0.0.0/24", 0);
         node.createPool("few", "10.1.0.0/30", 900);
         node.createPool("fewer", "10.2.0.0/30", 0);
@@ -77,23 +74,6 @@ class RadiusOutagesTest {
         LocalCluster.segments()
                 .filter(segment -> segment != own)
                 .forEach(segment -> cluster.router.leaderless(segment, alone));
-    }
-
-    @Test
-    void stopThatCrossesANewLogin_isOfASessionThatIsOver() {
-        String ip = login(JANE, "v4");
-        report("Start", JANE, "s1", ip);
-        cluster.passSeconds(100);
-        Map<String, List<String>> attributes =
-                Map.of("Acct-Session-Id", List.of("s1"), "Acct-Session-Time", List.of("100"));
-        // Between the look at the session's record and the write of its end: the node looks at its clock there.
-        node.meanwhile(() -> login(JANE, "v4"));
-        RadiusPacket stop = new RadiusPacket(attributes, JANE, GATEWAY, 0);
-        assertThat(new BaseLevelSessions(node.sessions)
-                        .stop(stop, LocalCluster.deadline())
-                        .join())
-                .isFalse();
-        assertThat(state(JANE)).isEqualTo("accepted");
     }
 
     @Test

@@ -8,8 +8,7 @@ import io.nexus.api.service.AllocationRequests;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.service.record.RecordKind;
 import io.nexus.api.v1.AllocateRequest;
-import io.nexus.statemachine.command.Command;
-import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.command.SessionCommand;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +29,6 @@ class RadiusReportsTest {
 
     @BeforeEach
     void createPools() {
-        cluster.router.featureLevel(FeatureLevel.BASE);
         node.createPool("v4", "10.0.0.0/24", 0);
         node.createPool("short", "10.1.0.0/24", 900);
         node.createPool("tiny", "10.2.0.0/30", 0);
@@ -200,33 +198,13 @@ class RadiusReportsTest {
     }
 
     @Test
-    void stopOfTheFormerSession_whileTheNextLoginIsUnderWay_releasesNothing() {
-        report("Start", FIRST, "s1", login(JANE, FIRST, "v4"), 0);
-        cluster.passSeconds(60);
-        cluster.router.drainSubmitted();
-        CompletableFuture<Void> stopped = new CompletableFuture<>();
-        cluster.router.fail(command -> {
-            if (command instanceof Command.Allocate && !stopped.isDone()) {
-                report("Stop", FIRST, "s1", "", 60);
-                stopped.complete(null);
-            }
-            return false;
-        });
-
-        login(JANE, FIRST, "v4");
-
-        assertThat(stopped).isDone();
-        assertThat(cluster.router.drainSubmitted()).noneMatch(Command.Release.class::isInstance);
-    }
-
-    @Test
     void subscriberWhoLogsInElsewhere_whileAStopIsCarriedOut_keepsTheAddress() {
         String ip = login(JANE, FIRST, "v4");
         report("Start", FIRST, "s1", ip, 0);
         cluster.passSeconds(60);
         CompletableFuture<String> next = new CompletableFuture<>();
         cluster.router.fail(command -> {
-            if (command instanceof Command.Release && !next.isDone()) {
+            if (command instanceof SessionCommand.Report && !next.isDone()) {
                 next.complete(login(JANE, OTHER, "v4"));
             }
             return false;
@@ -256,7 +234,7 @@ class RadiusReportsTest {
     @Test
     void secondRestart_whileAPoolHasNoOwner_isToldFromTheFirstByItsDelay() {
         int away = cluster.directory.byId("short").instance();
-        cluster.router.fail(command -> command instanceof Command.ReleaseGateway release && release.instance() == away);
+        cluster.router.fail(command -> command instanceof SessionCommand.FindBngs find && find.instance() == away);
         for (int restart = 0; restart < 2; restart++) {
             login(JANE, FIRST, "v4");
             cluster.passSeconds(60);
@@ -269,7 +247,7 @@ class RadiusReportsTest {
     @Test
     void restartThatIsSentAgainUnchanged_takesNothingFromWhoLoggedInSince() {
         int away = cluster.directory.byId("short").instance();
-        cluster.router.fail(command -> command instanceof Command.ReleaseGateway release && release.instance() == away);
+        cluster.router.fail(command -> command instanceof SessionCommand.FindBngs find && find.instance() == away);
         assertThatThrownBy(() -> report(accounting, restart("Acct-Delay-Time", "0")))
                 .hasMessageContaining("no leader");
         cluster.passSeconds(10);
@@ -302,7 +280,7 @@ class RadiusReportsTest {
         login("ann", OTHER, "v4");
         cluster.passSeconds(60);
         int away = cluster.directory.byId("short").instance();
-        cluster.router.fail(command -> command instanceof Command.ReleaseGateway release && release.instance() == away);
+        cluster.router.fail(command -> command instanceof SessionCommand.FindBngs find && find.instance() == away);
         assertThatThrownBy(() -> report(accounting, restart())).hasMessageContaining("no leader");
         assertThat(node.held(JANE)).isEmpty();
         assertThat(node.held("joe")).hasSize(1);

@@ -13,6 +13,7 @@ import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.model.ExpiryLimits;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.PoolEntry;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -91,10 +92,8 @@ class ReportOnALaggingNodeTest {
         assertThat(node.held("cpe")).hasSize(2);
     }
 
-    @ParameterizedTest
-    @CsvSource({"3, 2", "2, 1"})
-    void repeatedStart_reachesThePrefixThatItsFirstAttemptMissed(int level, int leasesLeft) {
-        node.cluster.router.featureLevel(level);
+    @Test
+    void repeatedStart_reachesThePrefixThatItsFirstAttemptMissed() {
         createPrefixPool();
         int failing = node.cluster.directory.byId("pd").instance();
         RadiusPacket start = packet(TYPE, "Start", MAC, DEVICE, ID, "1", "Framed-IP-Address", "10.1.0.6");
@@ -114,20 +113,13 @@ class ReportOnALaggingNodeTest {
         report(packet(TYPE, "Start", MAC, DEVICE, ID, "2", "Framed-IP-Address", "10.1.0.6"));
         report(packet(TYPE, "Stop", MAC, DEVICE, ID, "2", "Framed-IP-Address", "10.1.0.6"));
 
-        assertThat(node.held("cpe")).hasSize(leasesLeft);
+        assertThat(node.held("cpe")).hasSize(2);
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "3, ipv4, suspect",
-        "3, prefix, leased",
-        "3, both, suspect",
-        "2, ipv4, free",
-        "2, prefix, leased",
-        "2, both, free"
-    })
-    void secondSessionsStop_freesAMissedPrefixOnlyBelowLevelThree(int level, String named, String state) {
-        startWithoutThePrefixPool(level);
+    @CsvSource({"ipv4, suspect", "prefix, leased", "both, suspect"})
+    void secondSessionsStop_freesAMissedPrefixOnlyBelowLevelThree(String named, String state) {
+        startWithoutThePrefixPool();
 
         report(session("Start", "2", named));
         report(session("Stop", "2", named));
@@ -135,31 +127,30 @@ class ReportOnALaggingNodeTest {
         assertThat(prefixState()).isEqualTo(state);
     }
 
-    @ParameterizedTest
-    @CsvSource({"3, suspect", "2, free"})
-    void stopThatNamesOnlyAMissedPrefix_freesItOnlyBelowLevelThree(int level, String state) {
-        startWithoutThePrefixPool(level);
+    @Test
+    void stopThatNamesOnlyAMissedPrefix_freesItOnlyBelowLevelThree() {
+        startWithoutThePrefixPool();
 
         report(session("Start", "2", "both"));
         report(session("Stop", "2", "prefix"));
 
-        assertThat(prefixState()).isEqualTo(state);
+        assertThat(prefixState()).isEqualTo("suspect");
     }
 
     @ParameterizedTest
-    @CsvSource({"3, ipv4, cpe, suspect", "3, both, cpe, suspect", "3, ipv4, wholesale, suspect", "2, ipv4, cpe, free"})
-    void ipv4SessionsStop_freesAMissedAddressOnlyBelowLevelThree(int level, String named, String user, String state) {
-        startWithoutAPool(level, "a", "prefix");
+    @CsvSource({"ipv4, cpe", "both, cpe", "ipv4, wholesale"})
+    void ipv4SessionsStop_freesAMissedAddressOnlyBelowLevelThree(String named, String user) {
+        startWithoutAPool("a", "prefix");
 
         report(new RadiusPacket(session("Start", "2", named).attributes(), user, "bng-1", 0));
         report(new RadiusPacket(session("Stop", "2", named).attributes(), user, "bng-1", 0));
 
-        assertThat(state("a", 6)).isEqualTo(state);
+        assertThat(state("a", 6)).isEqualTo("suspect");
     }
 
     @Test
     void renamedStopWithoutAStart_leavesAMissedAddressSuspect() {
-        startWithoutAPool(3, "a", "prefix", ID, "2");
+        startWithoutAPool("a", "prefix", ID, "2");
 
         report(new RadiusPacket(session("Stop", "2", "ipv4").attributes(), "wholesale", "bng-1", 0));
 
@@ -168,7 +159,7 @@ class ReportOnALaggingNodeTest {
 
     @Test
     void stopWithANewRemoteId_leavesAMissedAddressSuspect() {
-        startWithoutAPool(3, "a", "prefix", CIRCUIT, "c1", REMOTE, "old");
+        startWithoutAPool("a", "prefix", CIRCUIT, "c1", REMOTE, "old");
         report(session("Start", "2", "ipv4"));
 
         report(with(session("Stop", "2", "ipv4"), CIRCUIT, "c1", REMOTE, "new"));
@@ -181,7 +172,7 @@ class ReportOnALaggingNodeTest {
     @CsvSource({DEVICE + ", bng-1", "02:00:00:00:00:09, bng-2"})
     void otherIpv4LeaseOfTheName_hidesNoMissedSession(String mac, String bng) {
         node.login(packet(MAC, mac, ID, "1", "NAS-Identifier", bng), "b");
-        startWithoutAPool(3, "a", "prefix");
+        startWithoutAPool("a", "prefix");
 
         report(session("Start", "2", "ipv4"));
         report(session("Stop", "2", "ipv4"));
@@ -191,8 +182,6 @@ class ReportOnALaggingNodeTest {
 
     @Test
     void stopWithAnotherPortThanItsLogin_keepsAMissedAddress() {
-        node.cluster.router.featureLevel(3); // later levels take no Stop without Class for proof
-
         createPrefixPool();
         int segment = node.cluster.directory.byId("a").segment();
         RadiusPacket line = packet("NAS-Port-Id", "eth1", "NAS-Port", "2");
@@ -211,8 +200,6 @@ class ReportOnALaggingNodeTest {
 
     @Test
     void missedSessionOnAnotherPort_keepsNoAddressOfTheStop() {
-        node.cluster.router.featureLevel(3); // later levels take no Stop without Class for proof
-
         createPrefixPool();
         RadiusPacket own = packet("NAS-Port", "1");
         node.login(with(own, "reply:Framed-IP-Address", IPV4), "a,pd", "Class");
@@ -227,7 +214,7 @@ class ReportOnALaggingNodeTest {
 
     @Test
     void lastStopOfTheLine_freesAMissedAddress() {
-        startWithoutAPool(3, "a", "prefix");
+        startWithoutAPool("a", "prefix");
         report(session("Start", "2", "ipv4"));
 
         report(session("Stop", "1", "prefix"));
@@ -238,7 +225,7 @@ class ReportOnALaggingNodeTest {
 
     @Test
     void secondSessionsStopWithoutAStart_keepsAMissedPrefix() {
-        startWithoutThePrefixPool(3);
+        startWithoutThePrefixPool();
 
         report(session("Stop", "2", "both"));
 
@@ -248,7 +235,7 @@ class ReportOnALaggingNodeTest {
     @ParameterizedTest
     @CsvSource({"a", "pd"})
     void secondSessionsStopThatFailsInOnePool_leavesAMissedPrefixSuspect(String poolId) {
-        startWithoutThePrefixPool(3);
+        startWithoutThePrefixPool();
         report(session("Start", "2", "both"));
         int segment = node.cluster.directory.byId(poolId).segment();
 
@@ -262,7 +249,7 @@ class ReportOnALaggingNodeTest {
 
     @Test
     void lastStopOfTheLine_freesAMissedPrefix() {
-        startWithoutThePrefixPool(3);
+        startWithoutThePrefixPool();
         report(session("Start", "2", "both"));
 
         report(session("Stop", "1", "ipv4"));
@@ -271,10 +258,8 @@ class ReportOnALaggingNodeTest {
         assertThat(prefixState()).isEqualTo("free");
     }
 
-    @ParameterizedTest
-    @CsvSource({"3, 1", "2, 0"})
-    void startWithoutAnAddress_reachesItsLeaseWhileAnotherSegmentHasNoLeader(int level, int leasesLeft) {
-        node.cluster.router.featureLevel(level);
+    @Test
+    void startWithoutAnAddress_reachesItsLeaseWhileAnotherSegmentHasNoLeader() {
         node.cluster.router.leaderless(node.cluster.directory.byId("b").segment(), true);
         reportBefore(() -> node.login(packet(MAC, DEVICE), "a"), packet(TYPE, "Start", MAC, DEVICE, ID, "1"));
         node.cluster.router.leaderless(node.cluster.directory.byId("b").segment(), false);
@@ -282,33 +267,33 @@ class ReportOnALaggingNodeTest {
         report(packet(TYPE, "Start", MAC, DEVICE, ID, "2"));
         report(packet(TYPE, "Stop", MAC, DEVICE, ID, "2"));
 
-        assertThat(node.held("cpe")).hasSize(leasesLeft);
+        assertThat(node.held("cpe")).hasSize(1);
     }
 
     /** No lease lists session 1. The leader has committed the suspension, or has just been elected. */
     @ParameterizedTest
-    @CsvSource({"3, true, suspect", "3, false, suspect", "2, true, free"})
-    void startThatReachedNoLease_letsNoStopFreeTheAddressFromLevelThree(int level, boolean isSuspended, String state) {
-        startWithoutAnyLease(level);
-        suspendExpiry(level, isSuspended);
+    @CsvSource({"true", "false"})
+    void startThatReachedNoLease_letsNoStopFreeTheAddressFromLevelThree(boolean isSuspended) {
+        startWithoutAnyLease();
+        suspendExpiry(isSuspended);
 
         report(session("Start", "2", "ipv4"));
         report(session("Stop", "2", "ipv4"));
 
-        assertThat(state("a", 6)).isEqualTo(state);
+        assertThat(state("a", 6)).isEqualTo("suspect");
     }
 
     /** The pool's lease time is 3,600 s. */
     @ParameterizedTest
     @CsvSource({"3500, suspect", "3700, free"})
     void missedSession_hasALeaseTimeAfterTheSuspensionToReport(int seconds, String state) {
-        startWithoutAnyLease(3);
-        suspendExpiry(3, true);
+        startWithoutAnyLease();
+        suspendExpiry(true);
         pass(180);
-        suspendExpiry(3, false);
+        suspendExpiry(false);
         pass(60);
-        suspendExpiry(3, true); // a further suspension continues the period
-        suspendExpiry(3, false);
+        suspendExpiry(true); // a further suspension continues the period
+        suspendExpiry(false);
         report(session("Start", "2", "ipv4"));
         pass(seconds);
 
@@ -320,8 +305,8 @@ class ReportOnALaggingNodeTest {
     @ParameterizedTest
     @CsvSource({"true, leased", "false, free"})
     void addressOfAMissedSession_isSuspectForALeaseTime(boolean reports, String state) {
-        startWithoutAnyLease(3);
-        suspendExpiry(3, true);
+        startWithoutAnyLease();
+        suspendExpiry(true);
         report(session("Start", "2", "ipv4"));
         report(session("Stop", "2", "ipv4"));
         pass(3_500);
@@ -340,8 +325,8 @@ class ReportOnALaggingNodeTest {
     @ParameterizedTest
     @CsvSource({"true, suspect", "false, free"})
     void addressThatAReportingSessionMayUse_staysSuspect(boolean keepsReporting, String state) {
-        startWithoutAnyLease(3);
-        suspendExpiry(3, true);
+        startWithoutAnyLease();
+        suspendExpiry(true);
         report(session("Start", "2", "ipv4"));
         report(session("Stop", "2", "ipv4"));
         pass(3_000);
@@ -362,10 +347,10 @@ class ReportOnALaggingNodeTest {
 
     /** The pool's lease time is 3,600 s. The second line asks for the first one's address as its static one. */
     @ParameterizedTest
-    @CsvSource({"3, 1700, false", "3, 1900, true", "2, 60, true"})
-    void loginWhoseStartMayBeMissed_isAbandonedOnlyAfterHalfALeaseTime(int level, int seconds, boolean isTaken) {
-        startWithoutAnyLease(level);
-        suspendExpiry(level, true);
+    @CsvSource({"1700, false", "1900, true"})
+    void loginWhoseStartMayBeMissed_isAbandonedOnlyAfterHalfALeaseTime(int seconds, boolean isTaken) {
+        startWithoutAnyLease();
+        suspendExpiry(true);
         pass(seconds);
 
         RadiusPacket other = packet(MAC, "02:00:00:00:00:02", "reply:Framed-IP-Address", IPV4);
@@ -379,10 +364,10 @@ class ReportOnALaggingNodeTest {
     @CsvSource({"0, 10700, suspect", "0, 10900, free", "10700, 0, suspect"})
     void missedSessionWithALongInterval_hasItsOwnLeaseTimeToReport(int beforeStop, int afterStop, String state) {
         node.interval = new InterimInterval(3_600);
-        startWithoutAnyLease(3);
-        suspendExpiry(3, true);
+        startWithoutAnyLease();
+        suspendExpiry(true);
         pass(180);
-        suspendExpiry(3, false);
+        suspendExpiry(false);
         report(session("Start", "2", "ipv4"));
         pass(beforeStop);
         report(session("Stop", "2", "ipv4"));
@@ -394,7 +379,7 @@ class ReportOnALaggingNodeTest {
 
     @Test
     void outageThatOutlastsTheAnnouncement_leavesAMissedAddressSuspect() {
-        startWithoutAnyLease(3);
+        startWithoutAnyLease();
         node.cluster.clockMillis.addAndGet(1_200_000);
 
         report(session("Start", "2", "ipv4"));
@@ -406,19 +391,17 @@ class ReportOnALaggingNodeTest {
     @ParameterizedTest
     @CsvSource({"500, false, suspect", "700, false, free", "0, true, free", "-1, false, free"})
     void suspension_concernsOnlyStopsWithoutClassOfLoginsAroundIt(int leadSeconds, boolean hasClass, String state) {
-        node.cluster.router.featureLevel(3); // later levels take no Stop without Class for proof
-
         node.login(packet(MAC, "02:00:00:00:00:09", "reply:Framed-IP-Address", "10.1.0.5"), "a", "Class");
-        suspendExpiry(3, false);
+        suspendExpiry(false);
         if (leadSeconds < 0) {
-            suspendExpiry(3, true);
-            suspendExpiry(3, false);
+            suspendExpiry(true);
+            suspendExpiry(false);
             pass(1);
         }
         String tag = node.login(packet(MAC, DEVICE, "reply:Framed-IP-Address", IPV4), "a", "Class");
         report(session("Start", "1", "ipv4"));
         pass(leadSeconds);
-        suspendExpiry(3, leadSeconds >= 0);
+        suspendExpiry(leadSeconds >= 0);
 
         report(hasClass ? with(session("Stop", "1", "ipv4"), "Class", tag) : session("Stop", "1", "ipv4"));
 
@@ -426,22 +409,21 @@ class ReportOnALaggingNodeTest {
     }
 
     /** The node acknowledges a Start with a prefix from the BNG, while its replica lacks the IPv4 lease and that pool has no leader. */
-    private void startWithoutAnyLease(int level) {
-        node.cluster.router.featureLevel(level);
+    private void startWithoutAnyLease() {
         int segment = node.cluster.directory.byId("a").segment();
         reportBefore(
                 () -> {
                     node.login(packet(MAC, DEVICE, "reply:Framed-IP-Address", IPV4), "a", "Class");
-                    suspendExpiry(level, false);
+                    suspendExpiry(false);
                     node.cluster.router.leaderless(segment, true);
                 },
                 packet(TYPE, "Start", MAC, DEVICE, ID, "1", "Delegated-IPv6-Prefix", "2001:db8:ffff::/56"));
         node.cluster.router.leaderless(segment, false);
-        assertThat(node.dropped.isAnyRecent()).isEqualTo(level == 3);
+        assertThat(node.dropped.isAnyRecent()).isTrue();
     }
 
-    private void suspendExpiry(int level, boolean isSuspended) {
-        node.cluster.router.expiryLimits(ExpiryLimits.DEFAULT.at(level, isSuspended));
+    private void suspendExpiry(boolean isSuspended) {
+        node.cluster.router.expiryLimits(ExpiryLimits.DEFAULT.at(FeatureLevel.HIGHEST, isSuspended));
         node.cluster.router.expire();
     }
 
@@ -457,15 +439,13 @@ class ReportOnALaggingNodeTest {
         }
     }
 
-    private void startWithoutThePrefixPool(int level) {
-        startWithoutAPool(level, "pd", "ipv4");
+    private void startWithoutThePrefixPool() {
+        startWithoutAPool("pd", "ipv4");
     }
 
     /** The node acknowledges the Start of session 1 while its replica lacks the line's lease in a pool that has no leader. */
-    private void startWithoutAPool(int level, String poolId, String named, String... loginAttributes) {
-        node.dropped.watchCluster(() -> false); // the Stops reach another node before the next heartbeat
-        node.cluster.router.featureLevel(level);
-        node.cluster.router.expiryLimits(ExpiryLimits.DEFAULT.at(level, false));
+    private void startWithoutAPool(String poolId, String named, String... loginAttributes) {
+        node.cluster.router.expiryLimits(ExpiryLimits.DEFAULT.at(FeatureLevel.HIGHEST, false));
         createPrefixPool();
         int segment = node.cluster.directory.byId(poolId).segment();
         reportBefore(

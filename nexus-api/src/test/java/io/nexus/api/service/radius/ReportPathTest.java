@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -28,10 +29,8 @@ class ReportPathTest {
         node.close();
     }
 
-    @ParameterizedTest
-    @CsvSource({"3, 1", "2, 0"})
-    void deadPath_keepsItsSessions_andNoOthers(int level, int kept) {
-        node.cluster.router.featureLevel(level);
+    @Test
+    void deadPath_keepsItsSessions_andNoOthers() {
         for (int minute = 0; minute < 8; minute++) {
             String type = minute == 0 ? "Start" : "Interim-Update";
             if (minute < 2) {
@@ -42,20 +41,19 @@ class ReportPathTest {
             node.cluster.passSeconds(60);
         }
 
-        assertThat(node.held("user2")).hasSize(kept);
+        assertThat(node.held("user2")).hasSize(1);
         assertThat(node.held("user3")).isEmpty();
     }
 
     @ParameterizedTest
-    @CsvSource({"3, 192.0.2.1, 0", "3, 203.0.113.1, 0", "2, 192.0.2.1, 1"})
-    void restartAtTheCutOver_endsTheLearntSessions_butSparesALookalike(int level, String source, int kept) {
-        node.cluster.router.featureLevel(level);
+    @CsvSource({"192.0.2.1", "203.0.113.1"})
+    void restartAtTheCutOver_endsTheLearntSessions_butSparesALookalike(String source) {
         report("Start", 2, "198.51.100.1", "node n1 from 198.51.100.1", "shadow");
         report("Start", 3, "203.0.113.2", "node n1", "proxy");
         node.cluster.passSeconds(10);
         report("Accounting-On", 0, source, "node n1", "proxy");
 
-        assertThat(node.held("user2")).hasSize(kept);
+        assertThat(node.held("user2")).hasSize(0);
         assertThat(node.held("user3")).hasSize(1);
     }
 

@@ -19,16 +19,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class ReportToAnUnavailablePoolTest {
     @ParameterizedTest
     @CsvSource({
-        "3, Interim-Update, s1, NO_LEADER,         true",
-        "3, Interim-Update, s2, NO_LEADER,         false",
-        "3, Interim-Update, s1, PERMISSION_DENIED, false",
-        "3, Stop,           s1, NO_LEADER,         false",
-        "2, Interim-Update, s1, NO_LEADER,         false"
+        "Interim-Update, s1, NO_LEADER,         true",
+        "Interim-Update, s2, NO_LEADER,         false",
+        "Interim-Update, s1, PERMISSION_DENIED, false",
+        "Stop,           s1, NO_LEADER,         false"
     })
-    void updateOfAnOpenSession_extendsItsPrefix(
-            int level, String type, String session, Reason failure, boolean isExtended) {
+    void updateOfAnOpenSession_extendsItsPrefix(String type, String session, Reason failure, boolean isExtended) {
         try (RadiusNode node = new RadiusNode()) {
-            node.cluster.router.featureLevel(level);
             node.createPool("v4", "10.1.0.0/29", 3_600);
             Requests.NewPool prefixes =
                     new Requests.NewPool("pd", "2001:db8::/48", 56, "", List.of(), List.of(), "", 3_600, Map.of());

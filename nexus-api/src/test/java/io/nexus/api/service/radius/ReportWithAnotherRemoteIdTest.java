@@ -10,16 +10,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests whether a report goes to a pool that it does not name, and whose lease differs only in the remote id. */
 final class ReportWithAnotherRemoteIdTest {
     /** The lease lists s1, so round 2 of {@link ReportDelivery} finds it. Only round 4 finds it for s2. */
     @ParameterizedTest
-    @CsvSource({"3, s1, true", "3, s2, true", "2, s1, false", "2, s2, false", "1, s1, false", "1, s2, false"})
-    void unavailablePool_failsTheReportOnlyFromLevel3(int level, String session, boolean fails) {
+    @ValueSource(strings = {"s1", "s2"})
+    void unavailablePool_failsTheReport(String session) {
         try (RadiusNode node = new RadiusNode()) {
-            node.cluster.router.featureLevel(level);
             node.createPool("v4", "10.1.0.0/29", 3_600);
             node.login(packet("s1", "basic", Map.of()), "v4");
             node.cluster.passSeconds(100);
@@ -34,7 +33,7 @@ final class ReportWithAnotherRemoteIdTest {
                     .handle((done, thrown) -> thrown != null)
                     .join();
 
-            assertThat(hasFailed).isEqualTo(fails);
+            assertThat(hasFailed).isTrue();
         }
     }
 

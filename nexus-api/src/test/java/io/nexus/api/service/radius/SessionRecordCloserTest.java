@@ -6,7 +6,6 @@ import io.nexus.api.local.LocalCluster;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.service.radius.session.SessionRecordCloser;
 import io.nexus.api.service.record.RecordKind;
-import io.nexus.statemachine.model.FeatureLevel;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -92,14 +91,6 @@ class SessionRecordCloserTest {
         release("");
         assertThat(state()).contains("active");
         assertThat(state()).contains("stopped");
-    }
-
-    @Test
-    void level2_leavesTheRecord() {
-        release("");
-        cluster.router.featureLevel(FeatureLevel.LEVEL_2);
-
-        assertThat(state()).contains("active");
     }
 
     private void release(String poolId) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.service.radius.packet.RadiusPacket;
-import io.nexus.statemachine.model.FeatureLevel;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -53,16 +52,13 @@ class UncommittedReportsTest {
         "Stop,           jane,    1, 10.1.0.5,           a, false",
         "Accounting-On,  '',      0, 192.0.2.9,          a, false"
     })
-    void reportThatTheClusterCanMiss_mayBeAcknowledged_fromLevel3(
+    void reportThatTheClusterCanMiss_mayBeAcknowledged(
             String type, String user, String session, String addresses, String bng, boolean expected) {
         RadiusPacket report = report(type, user, session, addresses, bng);
         UncommittedReports rule = node.accounting().uncommitted();
 
         assertThat(rule.mayAcknowledge(report, "", LocalCluster.deadline()).join())
                 .isEqualTo(expected);
-        node.cluster.router.featureLevel(FeatureLevel.LEVEL_2);
-        assertThat(rule.mayAcknowledge(report, "", LocalCluster.deadline()).join())
-                .isFalse();
     }
 
     private static RadiusPacket report(String type, String user, String session, String addresses, String bng) {

@@ -36,7 +36,6 @@ final class HttpFixture implements AutoCloseable {
             cluster.lookupService,
             cluster.pools,
             cluster.catalogue,
-            cluster.gateways,
             cluster.records,
             () -> Instant.ofEpochMilli(cluster.clockMillis.get()),
             cluster.radiusCounters,

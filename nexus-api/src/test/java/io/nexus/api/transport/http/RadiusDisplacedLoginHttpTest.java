@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.SessionCommand;
-import io.nexus.statemachine.model.FeatureLevel;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -70,11 +69,8 @@ class RadiusDisplacedLoginHttpTest extends RadiusHttpTestBase {
         assertThat(second.access().status()).isEqualTo(200);
     }
 
-    /** Level 2 displaces no login, so its lease stays bound to the second line. */
-    @ParameterizedTest
-    @ValueSource(ints = {FeatureLevel.LEVEL_2, FeatureLevel.LEVEL_3})
-    void sessionWithoutLogin_keepsTheLineWithALateStartFromTheAddress(int level) {
-        http.cluster.router.featureLevel(level);
+    @Test
+    void sessionWithoutLogin_keepsTheLineWithALateStartFromTheAddress() {
         RadiusLine first = loginWithoutStart().with("Framed-IP-Address", ADDRESS);
         RadiusLine second = staticLine(2).with("Framed-IP-Address", ADDRESS).up();
         first.accounting("Start", "Acct-Delay-Time", "40");
@@ -148,11 +144,8 @@ class RadiusDisplacedLoginHttpTest extends RadiusHttpTestBase {
         assertThat(line("cpe", 2).login(ID, "R2").ip()).isNotEqualTo(ADDRESS);
     }
 
-    /** Level 2 displaces no login, so its lease stays bound to the second line. */
-    @ParameterizedTest
-    @ValueSource(ints = {FeatureLevel.LEVEL_2, FeatureLevel.LEVEL_3})
-    void redialForAnyAddress_avoidsTheOneThatTheOtherLineMayStillUse(int level) {
-        http.cluster.router.featureLevel(level);
+    @Test
+    void redialForAnyAddress_avoidsTheOneThatTheOtherLineMayStillUse() {
         startTakeoverAtSecondBng();
         RadiusLine.restart(http, "NAS-Identifier", "bng-2");
         http.cluster.router.reload();

@@ -3,7 +3,6 @@ package io.nexus.api.transport.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.metrics.MetricNames;
-import io.nexus.statemachine.model.FeatureLevel;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -95,15 +94,13 @@ class RadiusIdentityHttpTest extends RadiusSessionTestBase {
         assertThat(bare(3, sim).with("3GPP-NSAPI", "6").up().ip()).isNotEqualTo(ip);
     }
 
-    @ParameterizedTest
-    @CsvSource({"3, true", "2, false"})
-    void stopOfAnotherSim_doesNotEndTheSessionThatReusesItsId(int level, boolean isKept) {
-        http.cluster.router.featureLevel(level);
+    @Test
+    void stopOfAnotherSim_doesNotEndTheSessionThatReusesItsId() {
         RadiusLine line = bare(1, "3GPP-IMSI", "001010000000001").up();
 
         line.accounting("Stop", "User-Name", "earlier", "3GPP-IMSI", "001010000000002");
 
-        assertThat(line.leased()).containsExactly(isKept);
+        assertThat(line.leased()).containsExactly(true);
     }
 
     @Test
@@ -194,9 +191,8 @@ class RadiusIdentityHttpTest extends RadiusSessionTestBase {
 
     /** The re-authentication has reached only the given pools when the Start arrives. */
     @ParameterizedTest
-    @CsvSource({"3, 'v4,pd', true", "3, v4, true", "3, pd, true", "2, 'v4,pd', false", "2, v4, false"})
-    void startWithTheFormerRemoteId_keepsTheLeasesWithoutANasPort(int level, String pools, boolean isKept) {
-        http.cluster.router.featureLevel(level);
+    @CsvSource({"'v4,pd'", "v4", "pd"})
+    void startWithTheFormerRemoteId_keepsTheLeasesWithoutANasPort(String pools) {
         RadiusLine line = line("jane", 1)
                 .query("pool_id=v4,pd")
                 .with(CIRCUIT, "olt1 1/1", REMOTE, "basic", "NAS-Port", "0")
@@ -208,7 +204,7 @@ class RadiusIdentityHttpTest extends RadiusSessionTestBase {
         line.accounting("Start", ID, "V6", REMOTE, "basic", "Framed-IP-Address", "");
         line.report("Stop", "Delegated-IPv6-Prefix", "");
 
-        assertThat(line.leased()).containsExactly(isKept, true);
+        assertThat(line.leased()).containsExactly(true, true);
     }
 
     @Test
@@ -385,10 +381,8 @@ class RadiusIdentityHttpTest extends RadiusSessionTestBase {
     }
 
     /** A report that reallocates an address gives the second line the identity that the first has in the other pool. */
-    @ParameterizedTest
-    @ValueSource(ints = {FeatureLevel.LEVEL_1, FeatureLevel.LEVEL_2})
-    void linesWithOneIdentityInTwoPoolsOfAGroup_areAdmittedAgain(int level) {
-        http.cluster.router.featureLevel(level);
+    @Test
+    void linesWithOneIdentityInTwoPoolsOfAGroup_areAdmittedAgain() {
         int other = createGroupInOneSegment();
         String query = "pool_id=group,pd&partial_login=admit";
         String reported = "10.1." + other + ".4";
@@ -401,13 +395,11 @@ class RadiusIdentityHttpTest extends RadiusSessionTestBase {
         second.with(ID, "R2").login();
 
         assertThat(second.prefix()).isNotEmpty();
-        assertThat(second.ip()).isEqualTo(level == FeatureLevel.LEVEL_2 ? reported : "");
+        assertThat(second.ip()).isEqualTo(reported);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {FeatureLevel.LEVEL_1, FeatureLevel.LEVEL_3})
-    void redial_findsItsLease_althoughAStaticLineHasItsIdentityInAnotherPool(int level) {
-        http.cluster.router.featureLevel(level);
+    @Test
+    void redial_findsItsLease_althoughAStaticLineHasItsIdentityInAnotherPool() {
         RadiusLine line = line("cpe", 1)
                 .query("pool_id=other" + createGroupInOneSegment())
                 .up();
@@ -416,13 +408,11 @@ class RadiusIdentityHttpTest extends RadiusSessionTestBase {
 
         line.query("pool_id=group,pd&partial_login=admit").login(ID, "again");
 
-        assertThat(line.ip()).isEqualTo(level == FeatureLevel.LEVEL_3 ? own : "");
+        assertThat(line.ip()).isEqualTo(own);
     }
 
-    @ParameterizedTest
-    @CsvSource({"3, true", "2, false"})
-    void reauthentication_keepsItsAddress_afterAFailedLoginOnAnotherPort(int level, boolean isKept) {
-        http.cluster.router.featureLevel(level);
+    @Test
+    void reauthentication_keepsItsAddress_afterAFailedLoginOnAnotherPort() {
         line("ann", 3).query("pool_id=pd").up();
         line("bob", 4).query("pool_id=pd").up();
         String[] sim = {"3GPP-IMSI", "001010000000001"};
@@ -432,7 +422,7 @@ class RadiusIdentityHttpTest extends RadiusSessionTestBase {
         RadiusLine failing = bare(2, sim).query("pool_id=v4,pd").with("NAS-Port", "3", "reply:Framed-IP-Address", own);
 
         assertThat(failing.access().text("reason")).isEqualTo("POOL_EXHAUSTED");
-        assertThat(online.login().ip().equals(own)).isEqualTo(isKept);
+        assertThat(online.login().ip().equals(own)).isTrue();
     }
 
     /** Groups the pool v4 with a new pool of its segment, and returns the number in that pool's id. */
@@ -449,10 +439,8 @@ class RadiusIdentityHttpTest extends RadiusSessionTestBase {
 
     /** Nexus has missed the first session's Stop and the second session's login, as after a restore. */
     @ParameterizedTest
-    @CsvSource({"2, allow, false", "3, allow, true", "3, reject, true"})
-    void reauthentication_keepsItsAddress_althoughItsLineHasAnOlderLeaseInTheGroup(
-            int level, String secondLine, boolean keeps) {
-        http.cluster.router.featureLevel(level);
+    @CsvSource({"allow", "reject"})
+    void reauthentication_keepsItsAddress_althoughItsLineHasAnOlderLeaseInTheGroup(String secondLine) {
         http.pool("other", "10.1.0.0/29", "\"ttl\":3600");
         http.post("/api/v1/groups", "{\"id\":\"group\",\"pools\":[\"v4\",\"other\"]}");
         String query = "pool_id=group&second_line=" + secondLine;
@@ -463,7 +451,7 @@ class RadiusIdentityHttpTest extends RadiusSessionTestBase {
                 .with(ID, "next")
                 .report("Interim-Update", "Framed-IP-Address", "10.1.0.4", "Acct-Session-Time", "60");
 
-        assertThat(running.login().ip()).isEqualTo(keeps ? "10.1.0.4" : older);
+        assertThat(running.login().ip()).isEqualTo("10.1.0.4");
     }
 
     /** The first line's abandoned login stays listed, but the port in the lease is now one of the second BNG. */
@@ -587,16 +575,14 @@ class RadiusIdentityHttpTest extends RadiusSessionTestBase {
 
     @ParameterizedTest
     @CsvSource({
-        "3, Calling-Station-Id, pptpd, vpn, 1",
-        "3, Calling-Station-Id, 198.51.100.7, vpn, 1",
-        "3, NAS-Port, 7, vpn, 1",
-        "3, Calling-Station-Id, pptpd, bob, 0",
-        "3, Calling-Station-Id, 02-AA-00-00-00-01, vpn, 0",
-        "2, Calling-Station-Id, pptpd, vpn, 0"
+        "Calling-Station-Id, pptpd, vpn, 1",
+        "Calling-Station-Id, 198.51.100.7, vpn, 1",
+        "NAS-Port, 7, vpn, 1",
+        "Calling-Station-Id, pptpd, bob, 0",
+        "Calling-Station-Id, 02-AA-00-00-00-01, vpn, 0"
     })
     void reportUnderANewName_conflictsIfOnlyASharedAttributeAgrees(
-            int level, String attribute, String value, String firstReportedName, long expected) {
-        http.cluster.router.featureLevel(level);
+            String attribute, String value, String firstReportedName, long expected) {
         RadiusLine holder = bare(1, attribute, value).login().report("Start", "User-Name", firstReportedName);
 
         bare(2, attribute, value)
@@ -623,9 +609,8 @@ class RadiusIdentityHttpTest extends RadiusSessionTestBase {
     }
 
     @ParameterizedTest
-    @CsvSource({"3, S1", "3, ''", "2, ''"})
-    void sessionWhoseNameChanges_keepsItsLease(int level, String sessionId) {
-        http.cluster.router.featureLevel(level);
+    @CsvSource({"S1", "''"})
+    void sessionWhoseNameChanges_keepsItsLease(String sessionId) {
         RadiusLine line = bare(1, "NAS-Port", "7", "Acct-Session-Id", sessionId).up();
 
         line.report("Interim-Update", "User-Name", "renamed");

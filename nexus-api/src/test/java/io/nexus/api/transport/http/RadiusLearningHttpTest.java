@@ -399,24 +399,6 @@ class RadiusLearningHttpTest extends RadiusHttpTestBase {
     }
 
     @Test
-    void pauseInTheReportsOfABusyBng_prolongsTheWait() {
-        http.cluster.router.featureLevel(3); // LearningPausesTest covers the later levels
-
-        http.pool("p", "10.1.0.0/25", "\"ttl\":180");
-        List<RadiusLine> lines = IntStream.rangeClosed(1, 65)
-                .mapToObj(number -> user(number).up())
-                .toList();
-        loseWrites(0);
-
-        pass(1, 1, lines.get(0));
-        pass(1, 80, lines.get(1)); // the reports of the other lines were lost meanwhile
-        pass(1, 15, lines.get(2));
-        assertThat(user(99).access().text("reason")).isEqualTo(WAITS);
-        idle(45);
-        assertThat(user(99).access().status()).isEqualTo(200);
-    }
-
-    @Test
     void otherUserWithTheSameLineLabel_replacesAnUnverifiedLease() {
         pool("rotate");
         String[] sstp = {"Calling-Station-Id", "pptpd", "NAS-Port-Id", ""};

@@ -154,7 +154,6 @@ class RadiusLeftoverLeaseHttpTest extends RadiusSessionTestBase {
 
     @Test
     void redial_prefersItsOwnLease_toOneThatItsReportsKeptForAClone() {
-        http.cluster.router.featureLevel(2); // level 3 keeps both leases only while the replica lags
         RadiusLine clone = line("cpe", 1)
                 .query("pool_id=v4,pd")
                 .with("NAS-Identifier", "bng-2", "NAS-IP-Address", "192.0.2.2")
@@ -164,17 +163,14 @@ class RadiusLeftoverLeaseHttpTest extends RadiusSessionTestBase {
         String own = line.prefix();
         clone.report("Stop");
         line.report("Interim-Update", "Delegated-IPv6-Prefix", "");
-        http.cluster.router.featureLevel(3);
 
         assertThat(clone.leased()).containsExactly(false, true);
         assertThat(line.login(ID, "again").prefix()).isEqualTo(own);
     }
 
     /** The lease has an IAID from the line's former BNG. A login without a Start keeps it beyond the Stop, and then lapses. */
-    @ParameterizedTest
-    @CsvSource({"3, true", "2, false"})
-    void redialAfterAMove_getsItsLapsedLease(int level, boolean keepsAddress) {
-        http.cluster.router.featureLevel(level);
+    @Test
+    void redialAfterAMove_getsItsLapsedLease() {
         RadiusLine other = line("cpe", 2).up();
         RadiusLine line = line("cpe", 1).with("Calling-Station-Id", "", "ADSL-Agent-Circuit-Id", "olt-1/1");
         String ip = line.login(SECOND_BNG).report("Start", SECOND_BNG).ip();
@@ -184,14 +180,12 @@ class RadiusLeftoverLeaseHttpTest extends RadiusSessionTestBase {
         pass(2, 1_200, other);
         assertThat(RadiusLine.holder(http, ip)).isEqualTo("cpe");
 
-        assertThat(line.login(ID, "again").ip().equals(ip)).isEqualTo(keepsAddress);
+        assertThat(line.login(ID, "again").ip().equals(ip)).isTrue();
     }
 
-    /** The user name has a second device, so even level 1 does not move the prefix to the line's new BNG. */
-    @ParameterizedTest
-    @CsvSource({"3, true", "1, false"})
-    void redial_prefersItsLatestPrefix_toALeftoverAtItsFormerBng(int level, boolean getsLatest) {
-        http.cluster.router.featureLevel(level);
+    /** The user name has a second device, so the prefix does not move to the line's new BNG. */
+    @Test
+    void redial_prefersItsLatestPrefix_toALeftoverAtItsFormerBng() {
         http.pool("wide", "2001:db8:100::/48", "\"prefix\":56", "\"ttl\":3600");
         RadiusLine line = line("cpe", 1).query("pool_id=v4,wide").up();
         String leftover = line.prefix();
@@ -202,13 +196,11 @@ class RadiusLeftoverLeaseHttpTest extends RadiusSessionTestBase {
         http.cluster.passSeconds(10);
 
         assertThat(latest).isNotEqualTo(leftover);
-        assertThat(line.login(ID, "again").prefix()).isEqualTo(getsLatest ? latest : leftover);
+        assertThat(line.login(ID, "again").prefix()).isEqualTo(latest);
     }
 
-    @ParameterizedTest
-    @CsvSource({"3, false", "2, true"})
-    void lateDuplicateOfALogin_givesNoAddressToACloneThatReusesItsId(int level, boolean isDoubled) {
-        http.cluster.router.featureLevel(level);
+    @Test
+    void lateDuplicateOfALogin_givesNoAddressToACloneThatReusesItsId() {
         RadiusLine line = line("cpe", 1).up();
         http.cluster.passSeconds(2);
         line.with(ID, "next").up();
@@ -217,15 +209,13 @@ class RadiusLeftoverLeaseHttpTest extends RadiusSessionTestBase {
 
         RadiusLine clone = line("cpe", 1).login("NAS-Port-Id", "eth 1/1/2");
 
-        assertThat(clone.ip().equals(line.ip())).isEqualTo(isDoubled);
+        assertThat(clone.ip().equals(line.ip())).isFalse();
     }
 
     /** The login "next" may be a late duplicate. If it has started, S1 has lost its Stop, and its id may be another line's. */
     @ParameterizedTest
-    @CsvSource({"3, false, true", "3, true, false", "2, false, false"})
-    void reauthenticationWithANewRemoteId_outlastsALoginThatHasNotStarted(
-            int level, boolean starts, boolean keepsAddress) {
-        http.cluster.router.featureLevel(level);
+    @CsvSource({"false, true", "true, false"})
+    void reauthenticationWithANewRemoteId_outlastsALoginThatHasNotStarted(boolean starts, boolean keepsAddress) {
         RadiusLine line = line("cpe", 1)
                 .with("Calling-Station-Id", "", "ADSL-Agent-Circuit-Id", "olt-1/1", "ADSL-Agent-Remote-Id", "plan-1")
                 .up();
@@ -256,10 +246,8 @@ class RadiusLeftoverLeaseHttpTest extends RadiusSessionTestBase {
     }
 
     /** The logins have no session id or Request Authenticator, so they have no number that would tell the lines apart. */
-    @ParameterizedTest
-    @CsvSource({"3, false", "2, true"})
-    void reportsOfALineWithoutAPrefix_giveItNoClaimToItsClonesPrefix(int level, boolean isKept) {
-        http.cluster.router.featureLevel(level);
+    @Test
+    void reportsOfALineWithoutAPrefix_giveItNoClaimToItsClonesPrefix() {
         RadiusLine clone = line("cpe", 1)
                 .query("pool_id=v4,pd")
                 .with(SECOND_BNG)
@@ -269,7 +257,7 @@ class RadiusLeftoverLeaseHttpTest extends RadiusSessionTestBase {
 
         clone.report("Stop");
 
-        assertThat(clone.leased()).containsExactly(false, isKept);
+        assertThat(clone.leased()).containsExactly(false, false);
         assertThat(line.leased()).containsExactly(true);
     }
 }

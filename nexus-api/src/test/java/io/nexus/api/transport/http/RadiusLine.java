@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.transport.http.HttpFixture.Answer;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -77,6 +78,19 @@ final class RadiusLine {
     /** Sends a Stop with the Class, which proves the end. */
     RadiusLine stop() {
         return report("Stop", "Class", classValue);
+    }
+
+    /** Notes an address that the line got without {@link #login}. */
+    void give(String attribute, String address) {
+        given.put(attribute, address);
+    }
+
+    /** Returns the attributes of the line and its addresses as a node parses them. */
+    RadiusPacket packet() {
+        Map<String, List<String>> all = new LinkedHashMap<>();
+        attributes.forEach((name, value) -> all.put(name, List.of(value)));
+        given.forEach((name, value) -> all.put(name, List.of(value)));
+        return new RadiusPacket(all, "", "", 0);
     }
 
     String ip() {

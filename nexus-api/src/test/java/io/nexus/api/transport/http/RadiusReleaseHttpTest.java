@@ -22,9 +22,8 @@ class RadiusReleaseHttpTest extends RadiusHttpTestBase {
     private static final String QUARANTINE = NO_HOLD + ",\"quarantine_seconds\":60";
 
     @ParameterizedTest
-    @CsvSource({"3, true, false", "3, false, false", "2, true, true"})
-    void address_goesToTheNextLogin_onlyBelowLevel3(int level, boolean hasStarted, boolean isDuplicate) {
-        http.cluster.router.featureLevel(level);
+    @CsvSource({"true", "false"})
+    void address_doesNotGoToTheNextLogin(boolean hasStarted) {
         createPool(NO_HOLD);
         RadiusLine live = user(1).login();
         if (hasStarted) {
@@ -33,7 +32,7 @@ class RadiusReleaseHttpTest extends RadiusHttpTestBase {
         releaseFirstUser();
 
         assertThat(live.leased()).containsExactly(false);
-        assertThat(user(2).up().ip().equals(live.ip())).isEqualTo(isDuplicate);
+        assertThat(user(2).up().ip().equals(live.ip())).isFalse();
     }
 
     @ParameterizedTest
@@ -137,10 +136,8 @@ class RadiusReleaseHttpTest extends RadiusHttpTestBase {
         assertThat(live.report("Interim-Update").leased()).containsExactly(true);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {2, 3})
-    void unconfirmedOfferToTheHolder_keepsItsStrictHold(int level) {
-        http.cluster.router.featureLevel(level);
+    @Test
+    void unconfirmedOfferToTheHolder_keepsItsStrictHold() {
         releasedSession("\"hold_seconds\":600,\"hold_policy\":\"strict\"");
         assertThat(request("offers", "user1", "")).isEqualTo(FIRST);
         http.cluster.passSeconds(70);

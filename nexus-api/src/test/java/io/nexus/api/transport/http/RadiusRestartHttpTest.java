@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.transport.http.HttpFixture.Answer;
 import io.nexus.statemachine.command.SessionCommand;
-import io.nexus.statemachine.model.FeatureLevel;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -17,10 +16,12 @@ final class RadiusRestartHttpTest extends RadiusSessionTestBase {
         assertThat(answer.status()).as(answer.body()).isEqualTo(204);
     }
 
+    private RadiusLine lineAt(String name, String address, int number) {
+        return line("user" + number, number).with("NAS-Identifier", name, "NAS-IP-Address", address);
+    }
+
     private RadiusLine upAt(String name, String address, int number) {
-        return line("user" + number, number)
-                .with("NAS-Identifier", name, "NAS-IP-Address", address)
-                .up();
+        return lineAt(name, address, number).up();
     }
 
     @Test
@@ -113,10 +114,9 @@ final class RadiusRestartHttpTest extends RadiusSessionTestBase {
 
     @Test
     void leasesFromFeatureLevelZero_endOnlyOnceTheirBngIsKnown() {
-        http.cluster.router.featureLevel(FeatureLevel.BASE);
-        RadiusLine reported = upAt("MikroTik", "192.0.2.1", 1);
-        RadiusLine other = upAt("MikroTik", "192.0.2.2", 2);
-        http.cluster.router.featureLevel(FeatureLevel.LEVEL_1);
+        RadiusOldSessions old = new RadiusOldSessions(http.cluster);
+        RadiusLine reported = old.upAtLevel0(lineAt("MikroTik", "192.0.2.1", 1), "v4", "10.0.0.2");
+        RadiusLine other = old.upAtLevel0(lineAt("MikroTik", "192.0.2.2", 2), "v4", "10.0.0.3");
         reported.report("Interim-Update");
 
         restart("NAS-Identifier", "MikroTik", "NAS-IP-Address", "192.0.2.1");

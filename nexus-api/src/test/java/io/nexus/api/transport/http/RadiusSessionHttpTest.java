@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.metrics.MetricNames;
 import io.nexus.statemachine.model.Credential.Limits;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.LeaseUsage;
 import io.nexus.statemachine.model.Role;
 import java.io.BufferedReader;
@@ -290,11 +289,11 @@ final class RadiusSessionHttpTest extends RadiusSessionTestBase {
 
     @Test
     void sessionsFromFeatureLevelZero_keepTheirAddresses_andFreeThem() {
-        http.cluster.router.featureLevel(FeatureLevel.BASE);
-        RadiusLine reporting = line("cpe", 1).query("pool_id=v4,pd").up();
-        RadiusLine redialling = line("joe", 2).up();
+        RadiusOldSessions old = new RadiusOldSessions(http.cluster);
+        RadiusLine reporting = old.upAtLevel0(line("cpe", 1), "v4", "10.0.0.2");
+        old.upAtLevel0(reporting, "pd", "2001:db8::/56");
+        RadiusLine redialling = old.upAtLevel0(line("joe", 2), "v4", "10.0.0.3");
         String ip = redialling.ip();
-        http.cluster.router.featureLevel(FeatureLevel.LEVEL_1);
 
         assertThat(line("cpe", 3).up().ip()).isNotEqualTo(reporting.ip());
         assertThat(redialling.with(ID, "R1").up().ip()).isEqualTo(ip);

@@ -196,10 +196,8 @@ class RadiusSilenceHttpTest extends RadiusSessionTestBase {
         assertThat(failed.leased()).containsExactly(false);
     }
 
-    @ParameterizedTest
-    @CsvSource({"3, 0", "2, 5000"})
-    void retransmissionOfASessionWithoutItsOwnLogin_showsNoInterval(int level, long observedMillis) {
-        http.cluster.router.featureLevel(level);
+    @Test
+    void retransmissionOfASessionWithoutItsOwnLogin_showsNoInterval() {
         RadiusLine service = user(1).up().with(ID, "F1", "Acct-Multi-Session-Id", "S1", "Acct-Session-Time", "60");
         pass(1, 60, service);
         pass(3, 5, service);
@@ -207,7 +205,7 @@ class RadiusSilenceHttpTest extends RadiusSessionTestBase {
         int pool = http.cluster.directory.byId("short").instance();
         assertThat(http.cluster.directory.bngsIn(pool))
                 .extracting(row -> row.observedMillis())
-                .containsExactly(observedMillis);
+                .containsExactly(0L);
     }
 
     @Test
@@ -405,24 +403,16 @@ class RadiusSilenceHttpTest extends RadiusSessionTestBase {
 
     @Test
     void sessionsOfFeatureLevel1_areProtectedOnceTheLevelIsRaised() {
-        http.cluster.router.featureLevel(FeatureLevel.LEVEL_1);
-        RadiusLine[] lines = fillPool();
-        http.cluster.router.featureLevel(FeatureLevel.LEVEL_2);
-        http.cluster.router.expiryLimits(ExpiryLimits.DEFAULT);
+        RadiusOldSessions old = new RadiusOldSessions(http.cluster);
+        RadiusLine[] lines = IntStream.rangeClosed(1, ADDRESSES)
+                .mapToObj(number -> old.upAtLevel1(user(number), "short", "10.1.0." + (number + 1)))
+                .toArray(RadiusLine[]::new);
+        http.cluster.router.expiryLimits(ExpiryLimits.DEFAULT.at(FeatureLevel.HIGHEST, false));
         http.cluster.passSeconds(1);
         http.cluster.passSeconds(1_000);
 
         assertThat(user(6).access().text("reason")).isEqualTo("POOL_EXHAUSTED");
         assertThat(lines[0].report("Interim-Update").report("Stop").leased()).containsExactly(false);
-    }
-
-    @Test
-    void featureLevel1_givesTheAddressesAway() {
-        http.cluster.router.featureLevel(FeatureLevel.LEVEL_1);
-        RadiusLine[] lines = fillPool();
-        http.cluster.passSeconds(190);
-
-        assertThat(user(6).up().ip()).isEqualTo(lines[0].ip());
     }
 
     @Test

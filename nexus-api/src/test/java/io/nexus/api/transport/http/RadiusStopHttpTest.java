@@ -8,6 +8,7 @@ import io.nexus.api.service.query.AllocationFilter;
 import io.nexus.api.service.query.AllocationQueryService;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.statemachine.model.ExpiryLimits;
+import io.nexus.statemachine.model.FeatureLevel;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -15,16 +16,15 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Everyday Stops must leave no inferred ends. A test with a level also states the wrong result of level 3. */
+/** Everyday Stops must leave no inferred ends. */
 final class RadiusStopHttpTest extends RadiusSessionTestBase {
     private static final String QUEUE = "Acct-Multi-Session-Id";
     private static final String SOURCE = "Packet-Src-IP-Address";
 
-    private void atLevel(int level) {
-        http.cluster.router.featureLevel(level);
-        http.cluster.router.expiryLimits(new ExpiryLimits(TimeUnit.DAYS.toMillis(7), 0).at(level, false));
+    private void limitSilence() {
+        http.cluster.router.expiryLimits(
+                new ExpiryLimits(TimeUnit.DAYS.toMillis(7), 0).at(FeatureLevel.HIGHEST, false));
     }
 
     private void restart() {
@@ -66,10 +66,9 @@ final class RadiusStopHttpTest extends RadiusSessionTestBase {
         return http.get("/api/v1/explain?ip=" + address).body();
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {3, 4})
-    void unusedPrefix_goesBeforeThatOfAnInferredEnd(int level) {
-        atLevel(level);
+    @Test
+    void unusedPrefix_goesBeforeThatOfAnInferredEnd() {
+        limitSilence();
         RadiusLine ann = line("ann", 1).query("pool_id=v4,pd").up();
         restart();
         line("bob", 2)
@@ -79,37 +78,35 @@ final class RadiusStopHttpTest extends RadiusSessionTestBase {
                 .report("Stop", "Delegated-IPv6-Prefix", "");
 
         assertThat(line("eve", 3).query("pool_id=v4,pd").login().prefix().equals(ann.prefix()))
-                .isEqualTo(level == 3);
+                .isFalse();
     }
 
     @ParameterizedTest
-    @CsvSource({"3, true", "4, true", "3, false", "4, false"})
-    void nokiaSessions_spareTheAddressOfAnInferredEnd(int level, boolean hasIdInLogin) {
-        atLevel(level);
+    @CsvSource({"true", "false"})
+    void nokiaSessions_spareTheAddressOfAnInferredEnd(boolean hasIdInLogin) {
+        limitSilence();
         RadiusLine ann = line("ann", 1).up();
         restart();
 
         assertThat(IntStream.range(2, 42)
                         .anyMatch(number ->
                                 nokiaSession(number, hasIdInLogin).ip().equals(ann.ip())))
-                .isEqualTo(level == 3);
+                .isFalse();
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {3, 4})
-    void nokiaStop_endsTheLease_withoutAWarningInTheHistory(int level) {
-        atLevel(level);
+    @Test
+    void nokiaStop_endsTheLease_withoutAWarningInTheHistory() {
+        limitSilence();
         RadiusLine line = nokiaSession(1, true);
-        assertThat(nokiaSession(2, false).leased()).containsExactly(level == 3);
+        assertThat(nokiaSession(2, false).leased()).containsExactly(false);
 
         assertThat(http.get("/api/v1/history/" + line.ip()).body().contains("SUSPECT"))
-                .isEqualTo(level == 3);
+                .isFalse();
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {3, 4})
-    void nokiaStopInShadowMode_letsTheNextSessionHaveTheAddress(int level) {
-        atLevel(level);
+    @Test
+    void nokiaStopInShadowMode_letsTheNextSessionHaveTheAddress() {
+        limitSilence();
         line("ann", 1)
                 .with(QUEUE, "Q1", "Framed-IP-Address", "10.0.0.5")
                 .report("Start")
@@ -120,14 +117,13 @@ final class RadiusStopHttpTest extends RadiusSessionTestBase {
                         .with(QUEUE, "Q2", "Framed-IP-Address", "10.0.0.5")
                         .accounting("Start")
                         .status())
-                .isEqualTo(level == 3 ? 409 : 204);
-        assertThat(RadiusLine.holder(http, "10.0.0.5")).isEqualTo(level == 3 ? "ann" : "bob");
+                .isEqualTo(204);
+        assertThat(RadiusLine.holder(http, "10.0.0.5")).isEqualTo("bob");
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {3, 4})
-    void nokiaStopWithItsVendorAttribute_isProof(int level) {
-        atLevel(level);
+    @Test
+    void nokiaStopWithItsVendorAttribute_isProof() {
+        limitSilence();
         RadiusLine ann = line("ann", 1)
                 .with("Calling-Station-Id", "", "Alc-Client-Hardware-Addr", "02:00:00:00:00:01")
                 .login(ID, "")
@@ -135,7 +131,7 @@ final class RadiusStopHttpTest extends RadiusSessionTestBase {
                 .report("Start")
                 .stop();
 
-        assertThat(unit(ann.ip()).contains("HELD")).isEqualTo(level == 4);
+        assertThat(unit(ann.ip()).contains("HELD")).isTrue();
     }
 
     @Test
@@ -207,25 +203,25 @@ final class RadiusStopHttpTest extends RadiusSessionTestBase {
     }
 
     @ParameterizedTest
-    @CsvSource({"3, 203.0.113.9", "4, 203.0.113.9", "3, 192.0.2.1", "4, 192.0.2.1"})
-    void stopOfARenamedBng_isProof(int level, String source) {
-        atLevel(level);
+    @CsvSource({"203.0.113.9", "192.0.2.1"})
+    void stopOfARenamedBng_isProof(String source) {
+        limitSilence();
         RadiusLine ann = line("ann", 1).with(SOURCE, source).up();
         ann.with("Class", ann.classValue(), "NAS-Identifier", "renamed");
         pass(source.equals("192.0.2.1") ? 0 : 1, 1_200, ann);
 
-        assertThat(ann.report("Stop").leased()).containsExactly(level == 3);
+        assertThat(ann.report("Stop").leased()).containsExactly(false);
         assertThat(unit(ann.ip())).doesNotContain("SUSPECT");
     }
 
     @ParameterizedTest
-    @CsvSource({"3, 192.0.2.1", "4, 192.0.2.1", "4, 198.51.100.1"})
-    void copiedAccountingOn_endsTheSessionsFromTheProxy(int level, String source) {
-        atLevel(level);
+    @CsvSource({"192.0.2.1", "198.51.100.1"})
+    void copiedAccountingOn_endsTheSessionsFromTheProxy(String source) {
+        limitSilence();
         RadiusLine ann = line("ann", 1).with(SOURCE, source).up();
         copyRestart();
 
-        assertThat(ann.leased()).containsExactly(level == 3);
+        assertThat(ann.leased()).containsExactly(false);
     }
 
     @Test

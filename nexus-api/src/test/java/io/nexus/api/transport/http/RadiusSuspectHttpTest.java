@@ -57,9 +57,8 @@ class RadiusSuspectHttpTest extends RadiusSessionTestBase {
     }
 
     @ParameterizedTest
-    @CsvSource({"3, rotate, false", "3, lowest, false", "3, lru, false", "3, random, false", "2, rotate, true"})
-    void sessionWhoseReportsAreLost_keepsItsAddressFromNewcomers(int level, String policy, boolean isDoubled) {
-        http.cluster.router.featureLevel(level);
+    @CsvSource({"rotate", "lowest", "lru", "random"})
+    void sessionWhoseReportsAreLost_keepsItsAddressFromNewcomers(String policy) {
         http.pool("q", "10.2.0.0/29", "\"ttl\":180", "\"policy\":\"" + policy + "\"");
         RadiusLine lost = user(1, "q").up();
         RadiusLine neighbour = user(2, "q").up();
@@ -68,18 +67,16 @@ class RadiusSuspectHttpTest extends RadiusSessionTestBase {
         http.cluster.router.reload();
 
         assertThat(lost.leased()).containsExactly(false);
-        assertThat(churn("q").contains(lost.ip())).isEqualTo(isDoubled);
+        assertThat(churn("q").contains(lost.ip())).isFalse();
     }
 
-    @ParameterizedTest
-    @CsvSource({"3, false", "2, true"})
-    void accountingOnWithoutARestart_keepsTheAddressFromNewcomers(int level, boolean isDoubled) {
-        http.cluster.router.featureLevel(level);
+    @Test
+    void accountingOnWithoutARestart_keepsTheAddressFromNewcomers() {
         RadiusLine live = user(1, "p").up();
         accountingOn(DELAY, "0");
 
         assertThat(live.leased()).containsExactly(false);
-        assertThat(churn("p").contains(live.ip())).isEqualTo(isDoubled);
+        assertThat(churn("p").contains(live.ip())).isFalse();
     }
 
     private RadiusLine withoutNasPort(String remoteId) {
@@ -87,9 +84,8 @@ class RadiusSuspectHttpTest extends RadiusSessionTestBase {
     }
 
     @ParameterizedTest
-    @CsvSource({"3, false, false", "3, true, false", "2, false, true"})
-    void startThatANewRemoteIdOvertakes_keepsTheAddressFromNewcomers(int level, boolean isSuspect, boolean isDoubled) {
-        http.cluster.router.featureLevel(level);
+    @CsvSource({"false", "true"})
+    void startThatANewRemoteIdOvertakes_keepsTheAddressFromNewcomers(boolean isSuspect) {
         RadiusLine first =
                 withoutNasPort("basic").up().with(REMOTE_ID, "premium").login();
         if (isSuspect) {
@@ -99,7 +95,7 @@ class RadiusSuspectHttpTest extends RadiusSessionTestBase {
         withoutNasPort("basic").report("Start", ID, "V6");
         first.report("Stop");
 
-        assertThat(churn("p").contains(first.ip())).isEqualTo(isDoubled);
+        assertThat(churn("p").contains(first.ip())).isFalse();
     }
 
     @Test
@@ -392,10 +388,8 @@ class RadiusSuspectHttpTest extends RadiusSessionTestBase {
                 .isEqualTo(lines.get(0).ip());
     }
 
-    @ParameterizedTest
-    @CsvSource({"3, false", "2, true"})
-    void equalAccountingOn_countsAgainAfterTenMinutes(int level, boolean isIgnored) {
-        http.cluster.router.featureLevel(level);
+    @Test
+    void equalAccountingOn_countsAgainAfterTenMinutes() {
         accountingOn();
         http.cluster.passSeconds(10);
         RadiusLine line = user(1, "v4").up();
@@ -405,17 +399,15 @@ class RadiusSuspectHttpTest extends RadiusSessionTestBase {
 
         http.cluster.passSeconds(80);
         accountingOn();
-        assertThat(line.leased()).containsExactly(isIgnored);
+        assertThat(line.leased()).containsExactly(false);
     }
 
-    @ParameterizedTest
-    @CsvSource({"3, false", "2, true"})
-    void session_followsAChangeOfItsNasAddress(int level, boolean isKept) {
-        http.cluster.router.featureLevel(level);
+    @Test
+    void session_followsAChangeOfItsNasAddress() {
         RadiusLine line = user(1, "p").with(SOURCE, "192.0.2.1").up();
         line.with("Class", line.classValue(), SOURCE, "192.0.2.9", "NAS-IP-Address", "192.0.2.9");
 
-        assertThat(line.report("Interim-Update").report("Stop").leased()).containsExactly(isKept);
+        assertThat(line.report("Interim-Update").report("Stop").leased()).containsExactly(false);
     }
 
     @Test
@@ -473,17 +465,15 @@ class RadiusSuspectHttpTest extends RadiusSessionTestBase {
         assertThat(line.login(REMOTE_ID, "fast").ip()).isEqualTo(own);
     }
 
-    @ParameterizedTest
-    @CsvSource({"3, true", "2, false"})
-    void reportingSessionWithoutAMac_authenticatesAgain_afterALateLogin(int level, boolean keepsAddress) {
-        http.cluster.router.featureLevel(level);
+    @Test
+    void reportingSessionWithoutAMac_authenticatesAgain_afterALateLogin() {
         RadiusLine line = onCircuit(1).with("Calling-Station-Id", "").up();
         String own = line.ip();
         http.cluster.passSeconds(1);
         line.access(ID, "earlier");
         pass(1, 60, line);
 
-        assertThat(line.login(REMOTE_ID, "fast").ip().equals(own)).isEqualTo(keepsAddress);
+        assertThat(line.login(REMOTE_ID, "fast").ip().equals(own)).isTrue();
     }
 
     private RadiusLine onCircuit(int number) {
@@ -522,15 +512,13 @@ class RadiusSuspectHttpTest extends RadiusSessionTestBase {
     /** The other BNG may have the session if it repeats the current Class, updates it, or was not outlasted. */
     @ParameterizedTest
     @CsvSource({
-        "3, false, Start, 4, false",
-        "3, true, Start, 4, true",
-        "3, false, Interim-Update, 4, true",
-        "3, false, Start, 1, true",
-        "2, false, Start, 4, true"
+        "false, Start, 4, false",
+        "true, Start, 4, true",
+        "false, Interim-Update, 4, true",
+        "false, Start, 1, true"
     })
     void realRestart_endsALateStartFromTheFormerBng(
-            int level, boolean hasCurrentClass, String lateReport, int updates, boolean staysLeased) {
-        http.cluster.router.featureLevel(level);
+            boolean hasCurrentClass, String lateReport, int updates, boolean staysLeased) {
         up(4, "p");
         RadiusLine before = user(1, "p")
                 .with("NAS-Identifier", "bng-2", "NAS-IP-Address", "192.0.2.2")

@@ -61,7 +61,6 @@ class ClusterDecisionsTest {
                     cluster.lookupService,
                     cluster.pools,
                     cluster.catalogue,
-                    cluster.gateways,
                     cluster.records,
                     () -> Instant.ofEpochMilli(cluster.clockMillis.get()),
                     cluster.radiusCounters,

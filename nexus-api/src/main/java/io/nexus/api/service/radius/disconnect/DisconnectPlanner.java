@@ -77,8 +77,7 @@ public final class DisconnectPlanner {
         }
         SentNames sent = entry.timing().names();
         if (sent.sessionId().isEmpty() && !AttributeText.isVerbatim(entry.id())) {
-            return new Obstacle(
-                    "The Acct-Session-Id is binary or long, and no report at feature level 3 has given an exact copy.");
+            return new Obstacle("The Acct-Session-Id is binary or long, and the lease has no exact copy of it yet.");
         }
         Bng bng = entry.bng();
         RadiusClients configured = clients.get();

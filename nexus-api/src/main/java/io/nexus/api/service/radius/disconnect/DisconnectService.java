@@ -9,7 +9,6 @@ import io.nexus.api.service.pool.PoolCommands;
 import io.nexus.api.service.radius.LogLimiter;
 import io.nexus.api.service.read.StoredUnit;
 import io.nexus.statemachine.model.AccountingSession;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Reason;
 import java.time.Duration;
 import java.util.List;
@@ -91,14 +90,7 @@ public final class DisconnectService {
     }
 
     private DisconnectPlan planFor(LeaseSession session, CallContext context) {
-        if (session.onApi() == null) {
-            return planner.plan(session, context.scope());
-        }
-        return router.featureLevel() >= FeatureLevel.LEVEL_4
-                ? session.onApi()
-                : new DisconnectPlan.Obstacle(Problem.upgradeRequired(
-                                "Disconnecting a session on the API", FeatureLevel.LEVEL_4, router.featureLevel())
-                        .message());
+        return session.onApi() == null ? planner.plan(session, context.scope()) : session.onApi();
     }
 
     private CompletableFuture<SessionFinder.Page> find(Selection selection, CallContext context) {

@@ -8,7 +8,6 @@ import io.nexus.statemachine.model.AccessLine;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.Attachment;
 import io.nexus.statemachine.model.Bng;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.LineKeys;
 import java.nio.charset.StandardCharsets;
@@ -20,10 +19,9 @@ public record PacketIdentity(Bng bng, AccessLine line, String mac, Attachment at
     private static final byte[] NOTHING = new byte[0];
 
     /** Throws a {@code ProblemException} for an invalid {@code gateway_id} parameter. */
-    public static PacketIdentity of(RadiusPacket packet, int featureLevel) {
+    public static PacketIdentity of(RadiusPacket packet) {
         Attachment attachment = RequestValidator.attachment(packet.bngId(), packet.circuit());
         String mac = packet.mac();
-        boolean isLevel1 = featureLevel < FeatureLevel.LEVEL_2;
         String nasPort = packet.text("NAS-Port");
         AccessLine line = new AccessLine(
                 mac.isEmpty() ? 0 : HexFormat.fromHexDigitsToLong(mac.replace(":", "")),
@@ -31,10 +29,10 @@ public record PacketIdentity(Bng bng, AccessLine line, String mac, Attachment at
                 component(packet.agentRemoteId()),
                 component(packet.callerId()),
                 component(packet.portId()),
-                isLevel1 || !nasPort.equals("0") ? component(nasPort) : 0, // gateways without ports send 0
-                isLevel1 ? 0 : component(packet.identifier("3GPP-IMSI")),
-                isLevel1 ? 0 : component(LineAttributes.bearer(packet)),
-                isLevel1 ? 0 : component(LineAttributes.endpoint(packet)));
+                nasPort.equals("0") ? 0 : component(nasPort), // gateways without ports send 0
+                component(packet.identifier("3GPP-IMSI")),
+                component(LineAttributes.bearer(packet)),
+                component(LineAttributes.endpoint(packet)));
         return new PacketIdentity(
                 bngOf(packet), line, mac, attachment, sessionId(packet.identifier("Acct-Session-Id")));
     }

@@ -35,7 +35,10 @@ public final class LoginNumbers {
                                 == report.hashAtBng(match.subscriber(), report.sessionId(), hashedText(line)));
     }
 
-    /** This text never changes, because nodes of different releases must derive the same login number. */
+    /**
+     * This text never changes, because rows and Class attributes store the login numbers that earlier releases have derived
+     * from it. A line that has only the components of feature level 1 therefore keeps the shorter text of that level.
+     */
     private static String hashedText(AccessLine line) {
         String ofLevel2 = line.requiredFeatureLevel() < FeatureLevel.LEVEL_2 ? "" : line.imsi() + " " + line.endpoint();
         return ofLevel2 + "AccessLine[mac=" + line.mac() + ", agentCircuit=" + line.agentCircuit() + ", agentRemote="

@@ -13,9 +13,8 @@ import io.nexus.api.service.radius.packet.PacketIdentity;
 import io.nexus.api.service.radius.packet.RadiusPacket;
 import io.nexus.api.service.radius.packet.Subscriber;
 import io.nexus.api.service.radius.session.LeaseSource;
-import io.nexus.api.service.radius.session.SessionLogic.Policy;
 import io.nexus.api.service.read.StoredUnit;
-import io.nexus.statemachine.allocator.replay.RulesByLevel;
+import io.nexus.statemachine.allocator.session.LineMatcher;
 import io.nexus.statemachine.allocator.session.LineRule;
 import io.nexus.statemachine.allocator.session.LoginRules;
 import io.nexus.statemachine.allocator.session.RuleListener;
@@ -32,6 +31,7 @@ import io.nexus.statemachine.model.LeaseUsage.Binding;
 import io.nexus.statemachine.model.LoginAttempt;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.RadiusAttribute;
+import io.nexus.statemachine.model.SessionRuleLevel;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.ExpiryGuardRow;
 import io.nexus.statemachine.rows.FormerRow;
@@ -50,14 +50,14 @@ import org.jspecify.annotations.Nullable;
  * Chooses the leases that a login asks for, from the user name's rows in the local replica. The replica may lag, so the
  * leader checks each choice by the {@link LoginRules}. Pure.
  */
-public class LoginPlan {
+public final class LoginPlan {
     /** Added to a time, puts it after every other. */
     private static final long SAME_SESSION_RANK = Long.MAX_VALUE / 2;
 
     /** Of the leases that a request and its retransmissions got within this time, the BNG uses the one that it reports. */
     private static final long RETRANSMISSION_MILLIS_MAX = 30_000;
 
-    protected final Request request;
+    private final Request request;
     private final PacketIdentity identity;
     private final Subscriber subscriber;
     private final Binding binding;
@@ -68,10 +68,23 @@ public class LoginPlan {
     private final LoginRules rules;
 
     /**
+     * What the RADIUS server and the ISP demand of a login.
+     *
+     * @param leaseSecondsMin the shortest lease that fits the ISP's own report interval
+     * @param isp the ISP of the user's realm; null if there is none
+     * @param takeovers the static addresses that the login may take from another line of its user name
+     */
+    public record Policy(
+            List<LeaseSource> sources,
+            long leaseSecondsMin,
+            boolean rejectsSecondLine,
+            @Nullable IspSpec isp,
+            Set<LeaseSource> takeovers) {}
+
+    /**
      * What the plan is made from.
      *
      * @param attempt unique to this handling of the packet
-     * @param allowsRenewal the cluster's feature level has the rule {@link LineRule#SAME_ADDRESS}
      */
     public record Request(
             RadiusPacket packet,
@@ -80,35 +93,29 @@ public class LoginPlan {
             Policy policy,
             PoolDirectory directory,
             long attempt,
-            long nowMillis,
-            int featureLevel,
-            boolean allowsRenewal) {
+            long nowMillis) {
         public long newLoginNumber() {
             return LoginNumbers.of(packet, identity, subscriber.id());
         }
     }
 
     public LoginPlan(Request request) {
-        this(request, loginNumber(request, filter(request.subscriber.units(), LoginPlan::mayBeInUse), true));
-    }
-
-    protected LoginPlan(Request request, long login) {
         List<LeaseSource> sources = request.policy.sources();
         boolean hasIpv4 = any(sources, source -> source.attribute() == RadiusAttribute.FRAMED_IP_ADDRESS);
         this.request = request;
         this.identity = request.identity;
         this.subscriber = request.subscriber;
         this.renewed = RenewedSession.find(request);
-        this.login = login;
+        this.login = loginNumber(request);
         this.binding = new Binding(identity.line(), sources.size(), hasIpv4, request.policy.leaseSecondsMin(), 0);
         this.rejectsSecondLine = request.policy.rejectsSecondLine() && renewed == null && !mayBeRunning();
-        this.rules = RulesByLevel.of(newAttempt(1, false), identity.attachment());
+        this.rules = new LoginRules(new LineMatcher(newAttempt(1, false), identity.attachment()));
         this.isNameShared = subscriber.isCrowded() || any(sources, this::hasSeveralLines);
     }
 
     /** The one-line policy keeps a new line out, but must not end a running session that authenticates again. */
     private boolean mayBeRunning() {
-        LoginRules unlimited = RulesByLevel.of(newAttempt(1, false, false), identity.attachment());
+        LoginRules unlimited = new LoginRules(new LineMatcher(newAttempt(1, false, false), identity.attachment()));
         return any(
                 subscriber.units(),
                 unit -> mayBeInUse(unit)
@@ -134,13 +141,12 @@ public class LoginPlan {
 
     /**
      * A request that authenticates a session again with another remote id keeps that session's number, because the BNG may
-     * go on with the Class of either answer.
-     *
-     * @param comparesNumbers the request may also equal the session's login, whose ports a late duplicate has replaced
+     * go on with the Class of either answer. The request may also equal the session's login, whose ports a late duplicate
+     * has replaced.
      */
-    protected static long loginNumber(Request request, List<StoredUnit> units, boolean comparesNumbers) {
+    private static long loginNumber(Request request) {
         PacketIdentity identity = request.identity;
-        for (StoredUnit unit : units) {
+        for (StoredUnit unit : filter(request.subscriber.units(), LoginPlan::mayBeInUse)) {
             LeaseUsage usage = Objects.requireNonNull(unit.lastLease()).usage();
             if (usage.binding() != null) {
                 AccessLine line = usage.binding().line();
@@ -149,8 +155,7 @@ public class LoginPlan {
                             && session.login() != 0
                             && identity.isSession(session)
                             && (line.isSameButForRemoteId(identity.line())
-                                    || (comparesNumbers
-                                            && AccessLine.agree(
+                                    || (AccessLine.agree(
                                                     line.agentCircuit(),
                                                     identity.line().agentCircuit())
                                             && session.login()
@@ -204,7 +209,7 @@ public class LoginPlan {
     }
 
     /** A pool group links only the leases of one identity, so its leaders may miss a lease with an IAID. */
-    protected boolean isSeenByLeader(LeaseSource source, StoredUnit unit) {
+    private boolean isSeenByLeader(LeaseSource source, StoredUnit unit) {
         return isIn(source, unit)
                 && (source.poolIds().size() == 1 || unit.row().holder().equals(Identity.of(subscriber.id())));
     }
@@ -221,7 +226,8 @@ public class LoginPlan {
     /**
      * Returns the line's lease if another pool of the group has a lease of the same identity, as after a report has reallocated
      * an address. The group would lead the login to only one of them. A re-authentication must avoid any such lease, and
-     * a redial that of another line or a disputed one.
+     * a redial that of another line or a disputed one. The one-line policy refuses no line that has a lease, so it needs no
+     * decision of the group.
      */
     public @Nullable StoredUnit leaseWithSharedIdentity(LeaseSource source) {
         for (StoredUnit own : leasesOfLineInGroup(source)) {
@@ -232,8 +238,7 @@ public class LoginPlan {
                         unit -> unit.row().holder().equals(holder));
                 boolean bypassesGroup = reauthenticates(own)
                         ? sharing.size() > 1
-                        : redialsPastGroup()
-                                && any(sharing, unit -> is(LineRule::isOtherLine, unit) || isDisputed(unit));
+                        : any(sharing, unit -> is(LineRule::isOtherLine, unit) || isDisputed(unit));
                 return bypassesGroup ? own : null;
             }
         }
@@ -247,16 +252,11 @@ public class LoginPlan {
                 : filter(latestFirst(in(source, subscriber.leases())), unit -> is(LineRule::isSameLine, unit));
     }
 
-    /** The one-line policy refuses no line that has a lease, so it needs no decision of the group. */
-    protected boolean redialsPastGroup() {
-        return true;
-    }
-
-    protected boolean isDisputed(StoredUnit unit) {
+    private boolean isDisputed(StoredUnit unit) {
         return rules.mustEvade(Objects.requireNonNull(unit.lineLease()), liveness(unit));
     }
 
-    protected boolean reauthenticates(StoredUnit unit) {
+    private boolean reauthenticates(StoredUnit unit) {
         return rules.reauthenticates(Objects.requireNonNull(unit.lineLease()), match(unit));
     }
 
@@ -265,7 +265,8 @@ public class LoginPlan {
         List<StoredUnit> units = in(source, subscriber.units());
         List<Identity> lapsed = holdersOfLapsedLeases(source, units);
         // In a group, the plain identity leads the one-line policy to the other line's pool.
-        Set<Identity> ordered = order().of(
+        Set<Identity> ordered = new IdentityOrder(subscriber.id(), identity, newAttempt(1, false), this::is)
+                .of(
                         source,
                         latestFirst(units),
                         lapsed,
@@ -309,7 +310,7 @@ public class LoginPlan {
     }
 
     /** Without such a lease, a line returns to its own lapsed one, because a full group has no other address for it. */
-    protected boolean mayHavePlainLease(List<StoredUnit> units) {
+    private boolean mayHavePlainLease(List<StoredUnit> units) {
         return any(
                 units, unit -> unit.lineLease() != null && unit.row().holder().equals(Identity.of(subscriber.id())));
     }
@@ -353,11 +354,7 @@ public class LoginPlan {
         return latestFirst(lapsed).stream().map(unit -> unit.row().holder()).toList();
     }
 
-    protected final IdentityOrder order() {
-        return new IdentityOrder(subscriber.id(), identity, newAttempt(1, false), this::is);
-    }
-
-    protected final Identity identityFrom(long number) {
+    private Identity identityFrom(long number) {
         return identity.line().identity(subscriber.id(), identity.bng(), (int) number & Integer.MAX_VALUE);
     }
 
@@ -435,7 +432,7 @@ public class LoginPlan {
         return any(in(source, subscriber.units()), unit -> LoginRules.isLaterHold(unit.row(), suspect));
     }
 
-    protected boolean takesOver(LeaseSource source) {
+    private boolean takesOver(LeaseSource source) {
         return source.requested() != null && request.policy.takeovers().contains(source);
     }
 
@@ -481,7 +478,7 @@ public class LoginPlan {
                 request.attempt,
                 leaseSeconds,
                 rejectsSecondLine,
-                request.featureLevel,
+                SessionRuleLevel.NEWEST,
                 takesOver,
                 renewed == null ? List.of() : renewed.ids());
     }
@@ -504,20 +501,20 @@ public class LoginPlan {
         return rules.matcher().match(lease, isNameShared, lease.type() == AllocType.PERMANENT, liveness(unit));
     }
 
-    protected SessionLiveness liveness(StoredUnit unit) {
+    private SessionLiveness liveness(StoredUnit unit) {
         // A node knows the BNG rows, but not the limits of the leader.
-        ExpiryLimits unlimited = new ExpiryLimits(ExpiryLimits.MILLIS_MAX, 0).at(request.featureLevel, false);
-        return RulesByLevel.liveness(
+        ExpiryLimits unlimited = new ExpiryLimits(ExpiryLimits.MILLIS_MAX, 0).at(SessionRuleLevel.NEWEST, false);
+        return new SessionLiveness(
                 request.nowMillis,
                 new ExpiryGuardRow(unlimited),
                 bng -> request.directory.bngIn(unit.pool().instance(), bng));
     }
 
-    protected static List<StoredUnit> in(LeaseSource source, List<StoredUnit> units) {
+    static List<StoredUnit> in(LeaseSource source, List<StoredUnit> units) {
         return filter(units, unit -> isIn(source, unit));
     }
 
-    protected static boolean isIn(LeaseSource source, StoredUnit unit) {
+    private static boolean isIn(LeaseSource source, StoredUnit unit) {
         return source.poolIds().contains(unit.pool().spec().id());
     }
 }

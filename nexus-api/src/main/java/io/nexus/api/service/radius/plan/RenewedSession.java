@@ -66,9 +66,7 @@ record RenewedSession(StoredUnit unit, AccountingSession session, List<String> i
 
     /** A request with a session id says itself which session it belongs to, so its addresses are only hints. */
     private static List<Prefix> namedAddresses(LoginPlan.Request request) {
-        return request.allowsRenewal() && request.identity().sessionId().isEmpty()
-                ? request.packet().addresses()
-                : List.of();
+        return request.identity().sessionId().isEmpty() ? request.packet().addresses() : List.of();
     }
 
     private static boolean contains(@Nullable PoolEntry pool, List<Prefix> addresses) {

@@ -10,7 +10,6 @@ import io.nexus.api.service.radius.packet.ReportedAddresses;
 import io.nexus.api.service.radius.packet.Subscriber;
 import io.nexus.api.service.radius.session.RadiusLease;
 import io.nexus.api.service.read.StoredUnit;
-import io.nexus.statemachine.allocator.replay.RulesByLevel;
 import io.nexus.statemachine.allocator.session.ReportMatcher;
 import io.nexus.statemachine.command.SessionCommand.Report;
 import io.nexus.statemachine.model.AccessLine;
@@ -41,11 +40,11 @@ import org.jspecify.annotations.Nullable;
  * <em>holder</em>, the user name of the leases, even if the report has another name. Pools are of one <em>kind</em> if the same
  * RADIUS attribute carries their addresses. A report <em>claims</em> a login by taking it for the beginning of its own session.
  */
-public class ReportPlan {
+public final class ReportPlan {
     /** The local replicas may lack the leases and the pools of a session this new. */
     private static final long NEW_SESSION_SECONDS = 60;
 
-    protected final Packet packet;
+    private final Packet packet;
     private final PoolDirectory directory;
 
     /**
@@ -98,11 +97,6 @@ public class ReportPlan {
 
     // Round 1: the pools that the packet names
 
-    /** True if the node checks a Stop before the leaders get it, as only feature level 3 does. */
-    public boolean needsProofCheck() {
-        return false;
-    }
-
     /** True if the report needs an anchor or a lookup to find the leases that it does not name. */
     public boolean dependsOnSearch() {
         return !packet.report.is(Flag.STOP) && packet.classAttribute.leases().isEmpty();
@@ -123,9 +117,6 @@ public class ReportPlan {
         if (holder.equals(packet.report.subscriber())
                 || !matcher.match(lease, ReportMatcher.Reference.NAMED).matches()) {
             return Optional.empty();
-        }
-        if (packet.report.is(Flag.STOP)) { // its Start may be lost, and the anchor only leads to MissedSessions
-            return Optional.of(new LeaseMatch(holder, binding, 0, false, true));
         }
         return lease.usage().sessions().stream()
                 .filter(session -> session.isReporting() && !session.isDisplaced() && matcher.isSameSession(session))
@@ -212,9 +203,11 @@ public class ReportPlan {
     // Round 3: the pools that the leaders show
 
     /** True if the line may have leases that the replica does not show, given those that the report has reached. */
-    public boolean mayHaveUnseenLeases(List<LeaseMatch> found, boolean hasReachedAPool, boolean namesAPool) {
+    public boolean mayHaveUnseenLeases(List<LeaseMatch> found, boolean namesAPool) {
         if (found.isEmpty()) {
-            return !endsSearchWithoutMatch(hasReachedAPool, namesAPool)
+            // Only a named pool ends the search. In another, the replica may have shown only the suspect address of an
+            // earlier login.
+            return !namesAPool
                     && (packet.addresses.entries().isEmpty() || packet.sessionSeconds < NEW_SESSION_SECONDS)
                     && !packet.report.subscriber().isEmpty();
         }
@@ -238,13 +231,8 @@ public class ReportPlan {
                                 && any(usageOf(unit).lines(), packet.report.line()::hasSameDevice));
     }
 
-    /** Only a named pool ends the search. In another, the replica may have shown only the suspect address of an earlier login. */
-    protected boolean endsSearchWithoutMatch(boolean hasReachedAPool, boolean namesAPool) {
-        return namesAPool;
-    }
-
     /** A repeated Start counts too, because its first attempt may have reached only the anchor's pool. */
-    protected boolean mayBeFirstInOtherPools(LeaseMatch anchor) {
+    private boolean mayBeFirstInOtherPools(LeaseMatch anchor) {
         return anchor.isFirstReport() || isStart();
     }
 
@@ -252,7 +240,7 @@ public class ReportPlan {
      * A report that names no lease may match one that the line has left behind, while the replica lacks the lease of its
      * login. That login would then look as if it had never started.
      */
-    protected boolean mayHaveMatchedALeftover() {
+    private boolean mayHaveMatchedALeftover() {
         return !packet.report.is(Flag.SERVICE)
                 && packet.addresses.entries().isEmpty()
                 && packet.classAttribute.leases().isEmpty();
@@ -339,16 +327,12 @@ public class ReportPlan {
         List<Prefix> named = leases.byPool().getOrDefault(pool.spec().id(), List.of());
         return new Report(
                 pool.instance(),
-                leases.tagsKindOf(pool) ? tagged(report) : report,
+                leases.tagsKindOf(pool) ? report.with(Flag.HAS_TAGGED_LEASE) : report,
                 named,
                 leases.taggedUnit(pool),
                 named.isEmpty() && packet.addresses.namesKindOf(pool.spec()),
                 isOutdated(pool),
                 RadiusLease.seconds(pool.spec()));
-    }
-
-    protected SessionReport tagged(SessionReport report) {
-        return report.with(Flag.HAS_TAGGED_LEASE);
     }
 
     /** Returns the report with the anchor's holder, line and login. Only a session's first report may then claim a login. */
@@ -364,8 +348,7 @@ public class ReportPlan {
      *
      * @param isOfLine tests whether a MAC address or circuit id singles out the line's lease in a pool
      */
-    protected Map<String, SessionReport> restrictClaims(
-            Map<String, SessionReport> reportsByPool, Predicate<String> isOfLine) {
+    Map<String, SessionReport> restrictClaims(Map<String, SessionReport> reportsByPool, Predicate<String> isOfLine) {
         reportsByPool.replaceAll(
                 (poolId, report) -> isOfLine.test(poolId) || isOnlyOfItsKind(poolId, reportsByPool.keySet())
                         ? report
@@ -384,9 +367,9 @@ public class ReportPlan {
                 new ReportMatcher(packet.report)::isSameSession);
     }
 
-    /** Returns the matcher of the report's feature level, which the leader uses too. */
+    /** Returns the matcher that the leader uses too. */
     ReportMatcher matcher() {
-        return RulesByLevel.of(packet.report).matcher();
+        return new ReportMatcher(packet.report);
     }
 
     private boolean isStart() {

@@ -97,9 +97,8 @@ final class CutOverCheck {
      *
      * @param unmeasured see {@link UnmeasuredSessions}
      * @param staleness why the replicas may be stale; empty if they are current
-     * @param showsCopies the feature level records which sessions depend on copied accounting
      */
-    record Leases(List<BngStatus> bngs, List<String> unmeasured, String staleness, boolean showsCopies) {}
+    record Leases(List<BngStatus> bngs, List<String> unmeasured, String staleness) {}
 
     private CutOverCheck() {}
 
@@ -130,14 +129,12 @@ final class CutOverCheck {
                             .filter(bng -> count(obstacle, bng) > 0)
                             .map(bng -> "for example " + bng.logins().getUser() + " at " + bng.name()));
         }
-        if (leases.showsCopies) {
-            for (Obstacle obstacle : EnumSet.of(Obstacle.COPY_NEEDED, Obstacle.NODES_NEEDED)) {
-                check.add(
-                        obstacle,
-                        bngs.stream()
-                                .filter(bng -> count(obstacle, bng) > 0)
-                                .map(bng -> count(obstacle, bng) + " at " + bng.name()));
-            }
+        for (Obstacle obstacle : EnumSet.of(Obstacle.COPY_NEEDED, Obstacle.NODES_NEEDED)) {
+            check.add(
+                    obstacle,
+                    bngs.stream()
+                            .filter(bng -> count(obstacle, bng) > 0)
+                            .map(bng -> count(obstacle, bng) + " at " + bng.name()));
         }
         return check.obstacles;
     }

@@ -89,10 +89,7 @@ public final class RadiusReportService {
         return unmeasured
                 .overdue(context.directory())
                 .thenApply(overdue -> new CutOverCheck.Leases(
-                        listing.bngs().stream().filter(bng -> !bng.isOnApi()).toList(),
-                        overdue,
-                        staleness,
-                        bngs.showsCopies()));
+                        listing.bngs().stream().filter(bng -> !bng.isOnApi()).toList(), overdue, staleness));
     }
 
     private RadiusReport merge(
@@ -123,12 +120,9 @@ public final class RadiusReportService {
         return RadiusReport.newBuilder()
                 .setSafeToCutOver(obstacles.isEmpty())
                 .addAllObstacles(obstacles)
-                .addAllSteps(
-                        leases.showsCopies()
-                                ? first(progress).stream()
-                                        .map(bng -> bng.describe(obstacles))
-                                        .toList()
-                                : List.of())
+                .addAllSteps(first(progress).stream()
+                        .map(bng -> bng.describe(obstacles))
+                        .toList())
                 .addAllBlindSpots(
                         logins.values().stream().anyMatch(BngLogins::getCopied) ? CutOverCheck.BLIND_SPOTS : List.of())
                 .setSinceSeconds(period.toSeconds())

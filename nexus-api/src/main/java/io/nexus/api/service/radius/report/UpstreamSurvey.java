@@ -30,7 +30,7 @@ public final class UpstreamSurvey extends RadiusUpstreamServiceGrpc.RadiusUpstre
     private @Nullable CompletableFuture<List<View>> latest;
     private long latestNanos;
 
-    /** One node's view. It is empty if the node does not reply, serves no RADIUS or runs an earlier release. */
+    /** One node's view. It is empty if the node does not reply or serves no RADIUS. */
     public record View(String nodeId, UpstreamHealth health) {}
 
     /** @param peers supplies the channels to the other members, by node id */

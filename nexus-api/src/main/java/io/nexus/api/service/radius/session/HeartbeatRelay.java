@@ -2,7 +2,6 @@ package io.nexus.api.service.radius.session;
 
 import io.nexus.api.service.access.CallContext;
 import io.nexus.api.service.allocation.LineLeaseService;
-import io.nexus.statemachine.allocator.replay.RulesByLevel;
 import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Heartbeat;
@@ -33,9 +32,9 @@ public final class HeartbeatRelay {
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long DEFERRAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    private record Origin(int instance, Bng bng, @Nullable String path) {}
+    private record Origin(int instance, Bng bng, String path) {}
 
-    private record Target(int instance, Bng bng, @Nullable String path) {}
+    private record Target(int instance, Bng bng, String path) {}
 
     private final Map<Origin, Long> checkedAtMillis = new ConcurrentHashMap<>();
 
@@ -51,9 +50,7 @@ public final class HeartbeatRelay {
             long nowMillis,
             CallContext context) {
         Bng bng = report.bng();
-        String path = RulesByLevel.of(report).tracksPath()
-                ? Objects.requireNonNull(report.timing()).path()
-                : null;
+        String path = Objects.requireNonNull(report.timing()).path();
         Origin origin = new Origin(instance, bng, path);
         if (isRecent(checkedAtMillis.get(origin), nowMillis)) {
             return;
@@ -97,9 +94,9 @@ public final class HeartbeatRelay {
             Heartbeat heartbeat,
             long nowMillis,
             CallContext context) {
-        long pathId = origin.path == null ? 0 : SessionTiming.pathId(origin.path);
+        long pathId = SessionTiming.pathId(origin.path);
         rows.forEach((other, row) -> {
-            BngPaths.Path path = origin.path == null ? null : row.paths().find(pathId);
+            BngPaths.Path path = row.paths().find(pathId);
             long heardAt = Math.min(row.heard().untilMillis(), path == null ? Long.MAX_VALUE : path.untilMillis());
             long unheardMillis = nowMillis - heartbeat.ageMillis() - heardAt;
             boolean isDue = other != origin.instance

@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,10 +50,6 @@ public final class RadiusSessions {
         this.heartbeats = new HeartbeatRelay();
     }
 
-    public RecordService records() {
-        return records;
-    }
-
     public HeartbeatRelay heartbeats() {
         return heartbeats;
     }
@@ -63,12 +58,12 @@ public final class RadiusSessions {
         return clock.millis();
     }
 
-    public long nowSeconds() {
+    private long nowSeconds() {
         return clock.millis() / MILLIS_PER_SECOND;
     }
 
     /** Returns the start time of the session that an accounting packet reports. */
-    public long startSeconds(RadiusPacket packet) {
+    private long startSeconds(RadiusPacket packet) {
         return packet.receivedMillis(clock.millis()) / MILLIS_PER_SECOND
                 - packet.integer("Acct-Delay-Time")
                 - packet.integer("Acct-Session-Time");
@@ -156,13 +151,13 @@ public final class RadiusSessions {
                 && STAGES.indexOf(stored.getOrDefault("state", "")) > STAGES.indexOf(written.getOrDefault("state", ""));
     }
 
-    public static String ip(RadiusPacket packet) {
+    private static String ip(RadiusPacket packet) {
         List<Prefix> addresses = packet.addresses();
         return addresses.isEmpty() ? "" : addresses.get(0).address();
     }
 
     /** Returns the session record, or nothing if it is missing or cannot be read. */
-    public CompletableFuture<Optional<Map<String, Object>>> readRecord(RadiusPacket packet, CallContext context) {
+    private CompletableFuture<Optional<Map<String, Object>>> readRecord(RadiusPacket packet, CallContext context) {
         if (!usesRecords(context)) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
@@ -172,8 +167,18 @@ public final class RadiusSessions {
 
     private Map<String, Object> fields(
             RadiusPacket packet, PacketIdentity identity, String state, String ip, long startedSeconds) {
-        Map<String, Object> fields =
-                fields(packet, identity.attachment().circuit(), identity.mac(), state, ip, startedSeconds);
+        Map<String, Object> fields = new HashMap<>();
+        fields.put("session_id", packet.text("Acct-Session-Id"));
+        fields.put("bng_id", packet.bngId());
+        fields.put("nas_port", packet.text("NAS-Port"));
+        fields.put("circuit_id", identity.attachment().circuit());
+        fields.put("mac", identity.mac());
+        fields.put("ip", ip);
+        fields.put("state", state);
+        fields.put("started_at", startedSeconds);
+        fields.put("last_seen_at", nowSeconds());
+        fields.put("input_octets", packet.octets("Input"));
+        fields.put("output_octets", packet.octets("Output"));
         Map<String, String> spellings = new HashMap<>();
         addSpelling(spellings, packet, "Calling-Station-Id", identity.mac());
         addSpelling(spellings, packet, "User-Name", Ids.subscriber(packet.subscriber()));
@@ -194,25 +199,8 @@ public final class RadiusSessions {
         }
     }
 
-    public Map<String, Object> fields(
-            RadiusPacket packet, String circuit, String mac, String state, String ip, long startedSeconds) {
-        Map<String, Object> fields = new HashMap<>();
-        fields.put("session_id", packet.text("Acct-Session-Id"));
-        fields.put("bng_id", packet.bngId());
-        fields.put("nas_port", packet.text("NAS-Port"));
-        fields.put("circuit_id", circuit);
-        fields.put("mac", mac);
-        fields.put("ip", ip);
-        fields.put("state", state);
-        fields.put("started_at", startedSeconds);
-        fields.put("last_seen_at", nowSeconds());
-        fields.put("input_octets", packet.octets("Input"));
-        fields.put("output_octets", packet.octets("Output"));
-        return fields;
-    }
-
     /** Notes that the record of this version shows a Stop, and deletes such records that are no longer needed. */
-    public void deleteLater(String subscriber, String version, CallContext context) {
+    private void deleteLater(String subscriber, String version, CallContext context) {
         for (Stopped old : stopped.add(new Stopped(subscriber, version, clock.millis()))) {
             var unused =
                     ignoreFailure(records.deleteDeferred(RecordKind.SESSION, old.subscriber(), old.version(), context));
@@ -223,27 +211,25 @@ public final class RadiusSessions {
         return STOPPED.equals(stored.get("state"));
     }
 
-    public static boolean bothHaveSessionIds(Map<String, Object> stored, RadiusPacket packet) {
+    private static boolean bothHaveSessionIds(Map<String, Object> stored, RadiusPacket packet) {
         return !packet.text("Acct-Session-Id").isEmpty()
                 && !stored.getOrDefault("session_id", "").equals("");
     }
 
-    public boolean startedBeforeRecord(Map<String, Object> stored, RadiusPacket packet) {
+    private boolean startedBeforeRecord(Map<String, Object> stored, RadiusPacket packet) {
         long started = (Long) stored.getOrDefault("started_at", 0L);
         return startSeconds(packet) + SLACK_SECONDS < started;
     }
 
     public static CompletableFuture<Void> ignoreFailure(CompletableFuture<?> write) {
         return write.handle((done, thrown) -> {
-            logFailure(thrown);
+            if (thrown != null) {
+                LOG.atDebug()
+                        .addKeyValue("reason", Problems.of(thrown).reason())
+                        .log("Could not update a session record");
+            }
             return null;
         });
-    }
-
-    public static void logFailure(@Nullable Throwable thrown) {
-        if (thrown != null) {
-            LOG.atDebug().addKeyValue("reason", Problems.of(thrown).reason()).log("Could not update a session record");
-        }
     }
 
     /** False for a limited caller. All tenants share the record of a user name, so it neither reads nor writes any. */

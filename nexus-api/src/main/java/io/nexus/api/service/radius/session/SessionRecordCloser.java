@@ -13,7 +13,6 @@ import io.nexus.api.service.radius.session.StoppedSessions.Stopped;
 import io.nexus.api.service.record.RecordKind;
 import io.nexus.api.service.record.RecordService;
 import io.nexus.crdt.Position;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.LineKeys;
 import io.nexus.statemachine.rows.RowKeys;
@@ -117,7 +116,7 @@ public final class SessionRecordCloser implements CommitListener, AutoCloseable 
 
     /** Handles the leases that had ended by the previous round, and deletes the records that are due. */
     public void runRound() {
-        boolean isActive = isResponsible.getAsBoolean() && leases.featureLevel() >= FeatureLevel.LEVEL_3;
+        boolean isActive = isResponsible.getAsBoolean();
         if (isActive && isCpuBusy.getAsBoolean()) {
             dueRows = Math.min(dueRows, Math.max(LEASES_PER_BUSY_ROUND, dueRows - QUEUED_LEASES_MAX / 2));
         }

@@ -1,4 +1,4 @@
-/** The types and the session records that the RADIUS logic of all feature levels shares. */
+/** The session records, and the types that logins and accounting share. */
 @NullMarked
 package io.nexus.api.service.radius.session;
 

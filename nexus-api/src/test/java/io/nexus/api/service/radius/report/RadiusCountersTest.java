@@ -109,7 +109,7 @@ final class RadiusCountersTest {
 
         assertThat(CutOverCheck.obstacles(
                         report,
-                        new CutOverCheck.Leases(List.of(), List.of(), "", true),
+                        new CutOverCheck.Leases(List.of(), List.of(), ""),
                         Set.of(),
                         List.of(),
                         List.of(),

@@ -1,5 +1,0 @@
-/** The RADIUS decisions of feature level 2 that level 3 refines. They are frozen as in release 85b8ff37. */
-@NullMarked
-package io.nexus.api.service.radius.level2;
-
-import org.jspecify.annotations.NullMarked;
