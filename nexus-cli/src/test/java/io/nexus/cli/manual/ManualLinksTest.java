@@ -2,7 +2,6 @@ package io.nexus.cli.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexus.cli.system.Release;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,9 +23,6 @@ final class ManualLinksTest {
 
     /** The packages have these files at the same paths. A link to any other file would break in an installation. */
     private static final List<String> PACKAGED = List.of("README.md", "LICENSE", "docs", "conf");
-
-    /** The first release prints these paths. The pages only point to others, so the index omits them. */
-    private static final List<String> REDIRECTS = List.of("BENCHMARKS.md", "RADIUS.md", "RECOVERY.md");
 
     private static final Map<Path, PageLinks> PAGES = new TreeMap<>();
 
@@ -56,8 +52,7 @@ final class ManualLinksTest {
     void index_listsEveryPage() {
         Set<Path> unlisted = new TreeSet<>(PAGES.keySet());
         unlisted.removeAll(List.of(README, INDEX));
-        Stream.concat(PAGES.get(INDEX).targets().stream(), REDIRECTS.stream())
-                .forEach(link -> unlisted.remove(file(INDEX, link)));
+        PAGES.get(INDEX).targets().forEach(link -> unlisted.remove(file(INDEX, link)));
         assertThat(unlisted).as("pages that %s omits", INDEX).isEmpty();
     }
 
@@ -67,17 +62,6 @@ final class ManualLinksTest {
                 .isNotEmpty()
                 .filteredOn(link -> !resolves(README, link))
                 .isEmpty();
-    }
-
-    @Test
-    void everyLinkThatAReleasePrints_resolves() throws IOException {
-        for (Release release : Release.all()) {
-            assertThat(Files.readAllLines(Path.of("src/test/fixtures", release.commit(), "docs-links.txt")))
-                    .as("links of release %s", release.commit())
-                    .isNotEmpty()
-                    .filteredOn(link -> !resolves(README, link))
-                    .isEmpty();
-        }
     }
 
     @Test

@@ -34,7 +34,7 @@ public final class LearningReport {
     private static void print(ServerOptions server, List<Pool> pools) {
         if (pools.isEmpty()) {
             server.print(
-                    "No pool is learning. If writes were lost, their addresses may be assigned again; see docs/operations/learning.md.");
+                    "No pool is learning. If writes were lost, their addresses may be assigned again; see docs/operations/disaster-recovery.md.");
         }
         int serving = 0;
         for (Pool pool : pools) {
