@@ -11,7 +11,6 @@ import io.nexus.statemachine.codec.IspEntryCodec;
 import io.nexus.statemachine.codec.PoolEntryCodec;
 import io.nexus.statemachine.model.Credential;
 import io.nexus.statemachine.model.Family;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.IspEntry;
 import io.nexus.statemachine.model.IspSpec;
@@ -23,7 +22,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
-import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -87,12 +85,7 @@ final class RandomCalls {
         add("LeaveNode", 1, () -> "node: 'n1' undo: " + random.nextBoolean());
         add("RemoveNode", 1, () -> "node: 'n2'");
         add("RestorePool", 1, () -> "origin: 1 backup: 1 pool: " + quoted(backedPool));
-        add(
-                "RestoreCatalogue",
-                2,
-                () -> nexus.cluster.router.featureLevel() == FeatureLevel.BASE || random.nextBoolean()
-                        ? restoreCatalogue()
-                        : restoreCredential());
+        add("RestoreCatalogue", 2, () -> random.nextBoolean() ? restoreCatalogue() : restoreCredential());
         for (RecordKind kind : RecordKind.values()) {
             String field = kind.name().toLowerCase(Locale.ROOT);
             String name = kind.name().charAt(0) + field.substring(1);
@@ -115,10 +108,6 @@ final class RandomCalls {
         nexus.succeed("CreateGroup", "id: 'g' pools: ['a', 'b', 'c']");
     }
 
-    Set<String> rpcs() {
-        return requests.keySet();
-    }
-
     String nextRpc() {
         return any(weighted);
     }
@@ -130,7 +119,7 @@ final class RandomCalls {
 
     /** Decides whether the next request has the fields that an import sets. */
     private boolean isImport() {
-        return nexus.cluster.router.featureLevel() >= FeatureLevel.LEVEL_3 && random.nextInt(4) == 0;
+        return random.nextInt(4) == 0;
     }
 
     private String importedLease() {
@@ -174,7 +163,7 @@ final class RandomCalls {
 
     /** Pool a has a single address, so the group often needs its other pools. */
     private String createPool(String pool) {
-        boolean hasBlocks = pool.equals("b") && nexus.cluster.router.featureLevel() >= FeatureLevel.LEVEL_2;
+        boolean hasBlocks = pool.equals("b");
         return "spec { id: '%s' cidr: '%s0/%d' hold_seconds: %d decline_seconds: 5 block_length: %d }"
                 .formatted(pool, network(pool), pool.equals("a") ? 30 : 29, any(List.of(0, 60)), hasBlocks ? 30 : 0);
     }

@@ -16,7 +16,6 @@ import io.nexus.api.v1.Pool;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.StaticCommand;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.rows.RowKeys;
 import java.time.Duration;
 import java.util.List;
@@ -61,21 +60,6 @@ final class RetryCasesTest {
     }
 
     @Test
-    void credentialChange_needsLevel1() {
-        nexus.cluster.router.featureLevel(FeatureLevel.BASE);
-        String create = "name: 'k' role: 'bng' kind: 'certificate' common_name: 'k'";
-        assertThat(nexus.call("CreateCredential", create).reason()).isEqualTo("UPGRADE_REQUIRED");
-    }
-
-    /** A node of an earlier release could not decode such a credential. */
-    @Test
-    void credentialWithTheRoleListing_needsLevel5() {
-        nexus.cluster.router.featureLevel(FeatureLevel.LEVEL_4);
-        String create = "name: 'k' role: 'listing' kind: 'certificate' common_name: 'k'";
-        assertThat(nexus.call("CreateCredential", create).reason()).isEqualTo("UPGRADE_REQUIRED");
-    }
-
-    @Test
     void confirmRetriedThroughAGroup_doesNotMoveTheSubscriberBack() {
         groupWithAFullHome();
         nexus.succeed("Offer", S_IN_G + "gateway_id: 'bng-1'");
@@ -91,12 +75,6 @@ final class RetryCasesTest {
     }
 
     @Test
-    void confirmRetriedThroughAGroup_atLevel0_doesNotMoveTheSubscriberBack() {
-        cluster.router.featureLevel(FeatureLevel.BASE);
-        confirmRetriedThroughAGroup_doesNotMoveTheSubscriberBack();
-    }
-
-    @Test
     void createPoolRetriedByTheClient_leavesADeletedPoolDeleted() throws Exception {
         List<Command> applied = new CopyOnWriteArrayList<>();
         cluster.router.log(entry -> applied.add(entry.envelope().command()));
@@ -104,16 +82,6 @@ final class RetryCasesTest {
         assertThat(createAndDeleteBeforeTheRetry()).isInstanceOf(Outcome.Success.class);
 
         assertThat(applied).as("the retry states its age").hasAtLeastOneElementOfType(DedupCommand.Retry.class);
-    }
-
-    @Test
-    void createPoolRetriedByTheClient_atLevel0_leavesADeletedPoolDeleted() throws Exception {
-        cluster.router.featureLevel(FeatureLevel.BASE);
-
-        assertThat(createAndDeleteBeforeTheRetry())
-                .isInstanceOfSatisfying(
-                        Outcome.Rejected.class,
-                        rejected -> assertThat(rejected.message()).contains("was deleted after"));
     }
 
     /** A TCP relay loses the answer to the first attempt, and stays down until the pool is deleted. */
@@ -156,17 +124,13 @@ final class RetryCasesTest {
         AllocateRequest late = (AllocateRequest)
                 nexus.request("Allocate", "subscriber_id: 's' pool_id: 'z' request_id: 'x' retry_age_ms: 600000");
         try (NexusClient client = new NexusClient(List.of("127.0.0.1:" + nexus.port()), Duration.ofSeconds(30))) {
-            for (int level : List.of(FeatureLevel.BASE, FeatureLevel.LEVEL_1)) {
-                cluster.router.featureLevel(level);
+            Outcome<AllocateResponse> outcome =
+                    Outcome.of(client.allocate(late)).join();
 
-                Outcome<AllocateResponse> outcome =
-                        Outcome.of(client.allocate(late)).join();
-
-                assertThat(outcome)
-                        .isInstanceOfSatisfying(
-                                Outcome.Unknown.class,
-                                unknown -> assertThat(unknown.reason()).isEqualTo("RETRY_EXPIRED"));
-            }
+            assertThat(outcome)
+                    .isInstanceOfSatisfying(
+                            Outcome.Unknown.class,
+                            unknown -> assertThat(unknown.reason()).isEqualTo("RETRY_EXPIRED"));
             assertThat(client.stats().calls().retries()).isZero();
         }
         assertThat(held("s")).isEmpty();

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexus.crdt.BaseSeed;
-import io.nexus.statemachine.model.FeatureLevel;
 import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -163,7 +162,7 @@ final class RetryProperties {
         int expired = 0;
         for (int run = 0; run < runs; run++) {
             long seed = given != null ? given : BaseSeed.get() - 1 + run;
-            try (RetrySimulation simulation = new RetrySimulation(seed, FeatureLevel.HIGHEST)) {
+            try (RetrySimulation simulation = new RetrySimulation(seed)) {
                 for (int step = 0; step < STEPS; step++) {
                     simulation.step();
                 }
@@ -189,31 +188,17 @@ final class RetryProperties {
                 .containsExactlyInAnyOrderElementsOf(ApiInventory.commandTypes());
     }
 
-    /** Level 0 lacks most of the deduplication, so the property must fail there. */
+    /** The cluster cannot recognize a retry that has a new request id, so the property must fail for such retries. */
     @Test
     void simulation_detectsASecondEffect() {
-        try (RetrySimulation simulation = new RetrySimulation(0, FeatureLevel.BASE)) {
+        try (RetrySimulation simulation = new RetrySimulation(0)) {
+            simulation.changesRequestIds = true;
             assertThatThrownBy(() -> {
                         for (int step = 0; step < STEPS; step++) {
                             simulation.step();
                         }
                     })
                     .hasMessageContaining("the last retry changed");
-        }
-    }
-
-    /** The router of the test fails on any command above the level. */
-    @Test
-    void everyCallWithARequestId_worksAtLevel0() {
-        try (RetrySimulation simulation = new RetrySimulation(1, FeatureLevel.BASE)) {
-            Set<String> rpcs = new HashSet<>(simulation.rpcs());
-            rpcs.removeAll(Set.of("CreateCredential", "ExpireCredential", "RevokeCredential")); // these need level 1
-            rpcs.removeAll(Set.of("BindBlock", "ReleaseBlocks")); // and these level 2
-            rpcs.removeAll(Set.of("RepairPool", "DismissCollisions")); // and these level 3
-            for (int step = 0; step < 5_000 && !simulation.succeededRpcs.equals(rpcs); step++) {
-                simulation.newCall();
-            }
-            assertThat(simulation.succeededRpcs).containsExactlyInAnyOrderElementsOf(rpcs);
         }
     }
 }

@@ -14,7 +14,6 @@ import io.nexus.statemachine.command.DedupCommand.Retry;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.command.SeatCommand;
 import io.nexus.statemachine.model.AddressText;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.rows.LearningRow;
@@ -45,7 +44,6 @@ final class RetrySimulation implements AutoCloseable {
     /** The RPCs that succeeded and were retried afterwards. */
     final Set<String> retriedRpcs = new HashSet<>();
 
-    final Set<String> succeededRpcs = new HashSet<>();
     final Set<String> commandTypes = ConcurrentHashMap.newKeySet();
     int expiredRetries;
 
@@ -61,6 +59,9 @@ final class RetrySimulation implements AutoCloseable {
     private boolean hasLateClaim;
     /** A BNG has called in this step. A learning pool counts any call as a report, also a retry. */
     private boolean hasBngCalled;
+
+    /** Gives the retries of finished calls a new request id, as a faulty client would. */
+    boolean changesRequestIds;
 
     private static final class Call {
         final String rpc;
@@ -79,16 +80,11 @@ final class RetrySimulation implements AutoCloseable {
         }
     }
 
-    RetrySimulation(long seed, int featureLevel) {
+    RetrySimulation(long seed) {
         random = new Random(seed);
         calls = new RandomCalls(nexus, random);
-        cluster.router.featureLevel(featureLevel);
         calls.setUp();
         cluster.router.log(this::applied);
-    }
-
-    Set<String> rpcs() {
-        return calls.rpcs();
     }
 
     private void applied(LocalRouter.LogEntry entry) {
@@ -126,7 +122,7 @@ final class RetrySimulation implements AutoCloseable {
         }
     }
 
-    void newCall() {
+    private void newCall() {
         pass(1);
         String rpc = calls.nextRpc();
         Message request = nexus.request(rpc, calls.request(rpc));
@@ -150,7 +146,7 @@ final class RetrySimulation implements AutoCloseable {
             // Any later call may deliver a half-written pool revision to its segment, which would look like an effect.
             retryCall(call);
         }
-        // A renewal goes on without a pin if the group's home does not answer, and then has the guarantees of level 0.
+        // A renewal goes on without a pin if the group's home does not answer, so its retry may act on a later binding.
         boolean skippedPin = countdown.get() < 0
                 && !reason.equals("OUTCOME_UNKNOWN")
                 && (rpc.equals("Renew") || rpc.equals("Confirm"));
@@ -175,6 +171,9 @@ final class RetrySimulation implements AutoCloseable {
             call.isOvertaken |= statesAge && call.rpc.matches("Allocate|Offer") && reason.equals("POOL_EXHAUSTED");
             return;
         }
+        if (changesRequestIds) {
+            retry = RetryFields.withRequestId(retry, "changed" + trace.size());
+        }
         Map<String, String> before = nexus.state();
         String reason = nexus.call(call.rpc, retry).reason();
         trace.add("retry " + describe(call, retry, reason) + " after " + call.attempts);
@@ -194,9 +193,7 @@ final class RetrySimulation implements AutoCloseable {
         call.attempts.add(describe(call, request, reason));
         call.succeeded = reason.isEmpty();
         call.isFinal = call.succeeded || FINAL_REASONS.contains(reason);
-        if (call.succeeded) {
-            succeededRpcs.add(call.rpc);
-        }
+
         return reason;
     }
 
@@ -205,8 +202,7 @@ final class RetrySimulation implements AutoCloseable {
         pass(1);
         Command command = entry.envelope().command();
         long ageMillis = cluster.clockMillis.get() - entry.applied().clockMillis();
-        boolean statesAge = Retry.dependsOnWindow(command) && cluster.router.featureLevel() >= FeatureLevel.LEVEL_1;
-        Command retry = statesAge ? Retry.of(command, ageMillis) : command;
+        Command retry = Retry.dependsOnWindow(command) ? Retry.of(command, ageMillis) : command;
         Map<String, String> before = nexus.state();
         trace.add("router retries " + retry + " after " + entry.applied().outcomes());
         cluster.router

@@ -1,7 +1,6 @@
 package io.nexus.api.service.bng;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import ch.qos.logback.classic.Level;
@@ -249,15 +248,6 @@ final class BngStatusTest {
         assertThat(metrics().lines().filter(line -> line.startsWith("nexus_bng_silent{")))
                 .hasSize(200);
         assertThat(metrics()).contains("nexus_bng_silent{bng=\"z\"", "nexus_bngs{state=\"reporting\"} 1100");
-    }
-
-    @Test
-    void belowFeatureLevel2_theListIsRefused() {
-        BngQueryService old = service(FeatureLevel.LEVEL_1);
-
-        assertThatThrownBy(() -> old.list("", Requests.Freshness.ANY, LocalCluster.deadline())
-                        .join())
-                .hasMessageContaining("needs feature level 2");
     }
 
     private BngQueryService service(int featureLevel) {

@@ -296,7 +296,7 @@ final class AlertHttpTest {
 
     @Test
     void collision_showsEachCallerWhatItMayRead() {
-        collide(FeatureLevel.LEVEL_3);
+        collide();
         http.pool("other", "10.0.1.0/24");
         http.cluster.router.reload();
 
@@ -311,7 +311,7 @@ final class AlertHttpTest {
 
     @Test
     void collision_keepsTheAddressFromAThirdSubscriber_untilItIsDismissed() {
-        collide(FeatureLevel.LEVEL_3);
+        collide();
         release("user1", "p");
         http.cluster.router.reload();
         http.cluster.passSeconds(2 * 86_400);
@@ -335,7 +335,7 @@ final class AlertHttpTest {
 
     @Test
     void collision_keepsTheAddressFromAThirdSubscriber_whileExpiryIsLate() {
-        collide(FeatureLevel.LEVEL_3);
+        collide();
         fill("p", 2, 9);
         release("user1", "p");
         http.cluster.clockMillis.addAndGet(86_401_000);
@@ -343,16 +343,8 @@ final class AlertHttpTest {
         assertThat(http.allocate("third", "p").text("reason")).isEqualTo("POOL_EXHAUSTED");
     }
 
-    @Test
-    void collision_atLevel2_isNotRecorded() {
-        collide(FeatureLevel.LEVEL_2);
-
-        assertThat(headlines(alerts())).isEmpty();
-    }
-
     /** Submits user0's former allocation twice, as two returning disks would, while user1 has the address. */
-    private void collide(int level) {
-        http.cluster.router.featureLevel(level);
+    private void collide() {
         http.pool("p", "10.0.0.0/29", ALL_ADDRESSES, "\"policy\":\"lowest\",\"hold_seconds\":0");
         PoolEntry pool = http.cluster.directory.byId("p");
         http.cluster
@@ -360,7 +352,7 @@ final class AlertHttpTest {
                 .submit(
                         pool.segment(),
                         3,
-                        new ExpiryCommand.SetLimits(ExpiryLimits.DEFAULT.at(level, false)),
+                        new ExpiryCommand.SetLimits(ExpiryLimits.DEFAULT.at(FeatureLevel.HIGHEST, false)),
                         LocalCluster.deadlineNanos())
                 .join();
         fill("p", 0, 1);

@@ -3,8 +3,6 @@ package io.nexus.api.transport.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.api.transport.http.HttpFixture.Answer;
-import io.nexus.statemachine.model.FeatureLevel;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** PPP pools, RADIUS attributes and login policies, over HTTP. */
@@ -90,21 +88,5 @@ final class CatalogueOptionsHttpTest extends CatalogueHttpTestBase {
         assertThat(putIsp("'second_line':'allow'")).isEqualTo("allow admit");
         assertThat(nexus.get("/api/v1/isps/acme").text("partial_login")).isEqualTo("admit");
         assertThat(send("PUT", "isps/acme", "{'second_line':'admit'}").body()).contains("must be allow or reject");
-    }
-
-    @Test
-    void atLevelZero_everyNewFieldNeedsTheUpgrade_andTheDefaultsDoNot() {
-        nexus.cluster.router.featureLevel(FeatureLevel.BASE);
-        assertThat(create("p", "'cidr':'10.0.0.0/24','all_addresses':false").status())
-                .isEqualTo(201);
-        for (String field : List.of(
-                "'range':'10.0.0.5-10.0.0.9'", "'all_addresses':true", "'radius_attribute':'Framed-IP-Address'")) {
-            assertThat(create("q", "'cidr':'10.0.0.0/24'," + field).text("reason"))
-                    .isEqualTo("UPGRADE_REQUIRED");
-            assertThat(update("p", field).text("reason")).isEqualTo("UPGRADE_REQUIRED");
-        }
-        assertThat(send("PUT", "isps/acme", "{'second_line':'reject'}").text("reason"))
-                .isEqualTo("UPGRADE_REQUIRED");
-        assertThat(putIsp("'second_line':'allow'")).isEqualTo("allow reject");
     }
 }

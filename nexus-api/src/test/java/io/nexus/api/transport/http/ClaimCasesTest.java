@@ -20,14 +20,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests what BNGs on the API get at feature level 4, which records their claims, and what level 3 gives them instead. */
+/** Tests what BNGs on the API get from a pool, which records their claims. */
 final class ClaimCasesTest {
     private static final String GONE = "NO_SUCH_ALLOCATION";
     private static final String CHANGED = "GENERATION_CHANGED";
@@ -41,15 +39,10 @@ final class ClaimCasesTest {
         nexus.close();
     }
 
-    static Stream<Arguments> setups() {
-        return Stream.of(Layout.values())
-                .flatMap(layout -> Stream.of(Arguments.of(layout, 3), Arguments.of(layout, 4)));
-    }
-
     @ParameterizedTest
-    @MethodSource("setups")
-    void cutOffBng_reclaimsItsAddress_whichGoesLast(Layout layout, int level) {
-        nexus.create(layout, level);
+    @EnumSource
+    void cutOffBng_reclaimsItsAddress_whichGoesLast(Layout layout) {
+        nexus.create(layout);
         Allocation ann = first.allocate("ann");
         nexus.pass(280);
         List<String> given = nexus.fill(12);
@@ -59,53 +52,53 @@ final class ClaimCasesTest {
             assertThat(second.release(other)).isEqualTo(OK);
         }
 
-        assertThat(given.contains(ann.getIp())).isEqualTo(nexus.byLevel(true, false));
-        assertThat(first.reclaim(ann)).isEqualTo(nexus.byLevel(GONE, OK));
+        assertThat(given).doesNotContain(ann.getIp());
+        assertThat(first.reclaim(ann)).isEqualTo(OK);
     }
 
     @ParameterizedTest
-    @MethodSource("setups")
-    void fullPool_reusesTheAddress_andTheReclaimIsAConflict(Layout layout, int level) {
-        nexus.create(layout, level);
+    @EnumSource
+    void fullPool_reusesTheAddress_andTheReclaimIsAConflict(Layout layout) {
+        nexus.create(layout);
         Allocation ann = first.allocate("ann");
         nexus.pass(280);
         assertThat(nexus.fill(16)).contains(ann.getIp());
         nexus.pass(5);
 
-        assertThat(first.reclaim(ann)).isEqualTo(nexus.byLevel(GONE, "ADDRESS_TAKEN"));
-        assertThat(history(ann, "subscriber_id")).filteredOn("ann"::equals).hasSize(nexus.byLevel(1, 2));
+        assertThat(first.reclaim(ann)).isEqualTo("ADDRESS_TAKEN");
+        assertThat(history(ann, "subscriber_id")).filteredOn("ann"::equals).hasSize(2);
     }
 
     @ParameterizedTest
-    @MethodSource("setups")
-    void move_refusesTheEarlierSessionsRenewal(Layout layout, int level) {
-        nexus.create(layout, level);
+    @EnumSource
+    void move_refusesTheEarlierSessionsRenewal(Layout layout) {
+        nexus.create(layout);
         Allocation earlier = first.allocate("ann");
         Allocation newer = second.allocate("ann");
 
         assertThat(newer.getIp()).isEqualTo(earlier.getIp());
-        assertThat(nexus.anonymous.renew(earlier)).isEqualTo(nexus.byLevel(OK, CHANGED));
-        assertThat(first.reclaim(earlier)).isEqualTo(nexus.byLevel(OK, CHANGED));
+        assertThat(nexus.anonymous.renew(earlier)).isEqualTo(CHANGED);
+        assertThat(first.reclaim(earlier)).isEqualTo(CHANGED);
         assertThat(nexus.anonymous.renew(newer)).isEqualTo(OK);
     }
 
     @ParameterizedTest
-    @MethodSource("setups")
-    void earlierBng_cannotFreeTheLiveAddress(Layout layout, int level) {
-        nexus.create(layout, level);
+    @EnumSource
+    void earlierBng_cannotFreeTheLiveAddress(Layout layout) {
+        nexus.create(layout);
         Allocation earlier = first.allocate("ann");
         Allocation newer = second.allocate("ann");
 
-        assertThat(first.renew(earlier)).isEqualTo(nexus.byLevel(OK, CHANGED));
-        assertThat(first.release(earlier)).isEqualTo(nexus.byLevel(OK, GONE));
-        assertThat(nexus.fill(16)).hasSize(nexus.byLevel(16, 15));
-        assertThat(second.renew(newer)).isEqualTo(nexus.byLevel(GONE, OK));
+        assertThat(first.renew(earlier)).isEqualTo(CHANGED);
+        assertThat(first.release(earlier)).isEqualTo(GONE);
+        assertThat(nexus.fill(16)).hasSize(15);
+        assertThat(second.renew(newer)).isEqualTo(OK);
     }
 
     @ParameterizedTest
-    @MethodSource("setups")
-    void standby_keepsItsSessionsWhenTheFailedBngRestarts(Layout layout, int level) {
-        nexus.create(layout, level);
+    @EnumSource
+    void standby_keepsItsSessionsWhenTheFailedBngRestarts(Layout layout) {
+        nexus.create(layout);
         Allocation unnamed = first.allocate("ann");
         Allocation named = first.allocate("bob");
         assertThat(nexus.anonymous.renew(unnamed)).isEqualTo(OK);
@@ -114,26 +107,26 @@ final class ClaimCasesTest {
 
         assertThat(first.releaseGateway()).isEqualTo(1);
         assertThat(second.renew(named)).isEqualTo(OK);
-        assertThat(nexus.anonymous.reclaim(unnamed)).isEqualTo(nexus.byLevel(GONE, OK));
+        assertThat(nexus.anonymous.reclaim(unnamed)).isEqualTo(OK);
     }
 
     @ParameterizedTest
-    @MethodSource("setups")
-    void lateRelease_sparesTheRedial(Layout layout, int level) {
-        nexus.create(layout, level);
+    @EnumSource
+    void lateRelease_sparesTheRedial(Layout layout) {
+        nexus.create(layout);
         Allocation earlier = first.allocate("ann");
         nexus.pass(30);
         Allocation redial = first.allocate("ann");
         nexus.pass(1);
 
-        assertThat(first.release(first.end(earlier).setRetryAgeMs(4_000))).isEqualTo(nexus.byLevel(OK, CHANGED));
-        assertThat(first.renew(redial)).isEqualTo(nexus.byLevel(GONE, OK));
+        assertThat(first.release(first.end(earlier).setRetryAgeMs(4_000))).isEqualTo(CHANGED);
+        assertThat(first.renew(redial)).isEqualTo(OK);
     }
 
     @ParameterizedTest
-    @MethodSource("setups")
-    void history_followsTheDevice(Layout layout, int level) {
-        nexus.create(layout, level);
+    @EnumSource
+    void history_followsTheDevice(Layout layout) {
+        nexus.create(layout);
         String before = "02:00:00:00:00:01";
         String after = "02:00:00:00:00:02";
         first.allocate(first.request("ann").setMac(before));
@@ -141,24 +134,24 @@ final class ClaimCasesTest {
         Allocation ann = first.allocate(first.request("ann").setMac(after));
         nexus.pass(5);
 
-        assertThat(ann.getMac()).isEqualTo(nexus.byLevel(before, after));
-        assertThat(history(ann, "mac")).isEqualTo(nexus.byLevel(List.of(before), List.of(before, after)));
+        assertThat(ann.getMac()).isEqualTo(after);
+        assertThat(history(ann, "mac")).isEqualTo(List.of(before, after));
     }
 
     @ParameterizedTest
-    @MethodSource("setups")
-    void withdrawnOffer_sparesAnotherBngsOffer(Layout layout, int level) {
-        nexus.create(layout, level);
+    @EnumSource
+    void withdrawnOffer_sparesAnotherBngsOffer(Layout layout) {
+        nexus.create(layout);
         Allocation chosen = first.offer("ann");
 
         assertThat(second.release(second.offer("ann"))).isEqualTo(OK);
-        assertThat(first.confirm(chosen)).isEqualTo(nexus.byLevel(GONE, OK));
+        assertThat(first.confirm(chosen)).isEqualTo(OK);
     }
 
     @ParameterizedTest
-    @MethodSource("setups")
-    void permanentAddressOfBillingOrAnImport_outlastsASession(Layout layout, int level) {
-        nexus.create(layout, level);
+    @EnumSource
+    void permanentAddressOfBillingOrAnImport_outlastsASession(Layout layout) {
+        nexus.create(layout);
         Allocation billed = nexus.anonymous.allocate(permanent("joe"));
         Allocation imported = nexus.anonymous.allocate(permanent("kim")
                 .setPoolId(nexus.pool)
@@ -175,28 +168,28 @@ final class ClaimCasesTest {
             assertThat(first.release(session)).isEqualTo(OK);
         }
         nexus.pass(3 * TTL);
-        assertThat(nexus.fill(16)).hasSize(nexus.byLevel(16, 14));
+        assertThat(nexus.fill(16)).hasSize(14);
     }
 
     @ParameterizedTest
-    @MethodSource("setups")
-    void decliningRouter_blocksFewAddresses(Layout layout, int level) {
-        nexus.create(layout, level);
+    @EnumSource
+    void decliningRouter_blocksFewAddresses(Layout layout) {
+        nexus.create(layout);
         String last = OK;
         for (int i = 0; i <= 16; i++) {
             last = ClaimFixture.result(
                     () -> assertThat(first.decline(first.allocate("faulty"))).isEqualTo(OK));
         }
 
-        assertThat(last).isEqualTo(nexus.byLevel("POOL_EXHAUSTED", "SUBSCRIBER_LIMIT"));
-        assertThat(nexus.fill(16)).hasSize(nexus.byLevel(0, 12));
+        assertThat(last).isEqualTo("SUBSCRIBER_LIMIT");
+        assertThat(nexus.fill(16)).hasSize(12);
     }
 
     /** The lost writes have released ann's address and given it to bob. */
     @ParameterizedTest
-    @MethodSource("setups")
-    void poolWithLostWrites_waitsForItsBngs(Layout layout, int level) {
-        nexus.create(layout, level);
+    @EnumSource
+    void poolWithLostWrites_waitsForItsBngs(Layout layout) {
+        nexus.create(layout);
         Allocation ann = first.allocate("ann");
         Allocation bob = ann.toBuilder()
                 .setSubscriberId("bob")
@@ -205,80 +198,76 @@ final class ClaimCasesTest {
         nexus.pass(10);
         loseWrites();
 
-        assertThat(ClaimFixture.result(() -> second.allocate("ann")))
-                .isEqualTo(nexus.byLevel(OK, "SEGMENT_RECOVERING"));
+        assertThat(ClaimFixture.result(() -> second.allocate("ann"))).isEqualTo("SEGMENT_RECOVERING");
         for (int seconds = 0; seconds < TTL * 3 / 2; seconds += TTL / 4) {
-            assertThat(first.reclaim(bob)).isEqualTo(nexus.byLevel("ADDRESS_TAKEN", OK));
-            if (level == 3) {
-                return;
-            }
+            assertThat(first.reclaim(bob)).isEqualTo(OK);
             nexus.pass(TTL / 4);
         }
         assertThat(second.allocate("ann").getIp()).isNotEqualTo(bob.getIp());
     }
 
     @ParameterizedTest
-    @MethodSource("setups")
-    void claimsBeyondTheLimit_stillKeepOthersOut(Layout layout, int level) {
-        nexus.create(layout, level);
+    @EnumSource
+    void claimsBeyondTheLimit_stillKeepOthersOut(Layout layout) {
+        nexus.create(layout);
         Allocation oldest = first.allocate("ann");
         Map<ClaimFixture.Caller, Allocation> sessions = new LinkedHashMap<>();
         for (int i = 0; i < Claims.MAX + 2; i++) {
             ClaimFixture.Caller bng = nexus.new Caller("edge-" + i);
             sessions.put(bng, bng.allocate("ann"));
         }
-        assertThat(nexus.row(oldest).claims().all()).hasSize(nexus.byLevel(0, Claims.MAX));
+        assertThat(nexus.row(oldest).claims().all()).hasSize(Claims.MAX);
         sessions.forEach(ClaimFixture.Caller::release);
 
-        assertThat(nexus.fill(16)).hasSize(nexus.byLevel(16, 15));
+        assertThat(nexus.fill(16)).hasSize(15);
         nexus.pass(TTL + 5);
         assertThat(nexus.fill(16)).contains(oldest.getIp());
     }
 
     @ParameterizedTest
-    @MethodSource("setups")
-    void radiusSession_displacesTheApiSession_whoseClaimOutlastsIt(Layout layout, int level) {
-        nexus.create(layout, level);
+    @EnumSource
+    void radiusSession_displacesTheApiSession_whoseClaimOutlastsIt(Layout layout) {
+        nexus.create(layout);
         Allocation ann = second.allocate(second.request("ann").setMac("02:aa:00:00:00:01"));
         nexus.pass(5);
         RadiusLine line =
                 new RadiusLine(nexus.http, "ann", 1).query("pool_id=p").up();
         assertThat(((AllocationRow) nexus.row(ann)).attachment().gateway()).isEqualTo("bng-1");
 
-        assertThat(nexus.anonymous.renew(ann)).isEqualTo(nexus.byLevel(OK, CHANGED));
+        assertThat(nexus.anonymous.renew(ann)).isEqualTo(CHANGED);
         line.report("Stop");
         assertThat(nexus.fill(16)).hasSize(15).doesNotContain(ann.getIp());
     }
 
     @ParameterizedTest
-    @MethodSource("setups")
-    void releaseWithoutAGatewayId_leavesASuspectAddress_thatCannotBeReclaimed(Layout layout, int level) {
-        nexus.create(layout, level);
+    @EnumSource
+    void releaseWithoutAGatewayId_leavesASuspectAddress_thatCannotBeReclaimed(Layout layout) {
+        nexus.create(layout);
         Allocation ann = first.allocate("ann");
 
         assertThat(nexus.anonymous.release(ann)).isEqualTo(OK);
-        assertThat(nexus.isSuspect(ann)).isEqualTo(nexus.byLevel(false, true));
+        assertThat(nexus.isSuspect(ann)).isTrue();
         assertThat(first.reclaim(ann)).isEqualTo(GONE);
     }
 
     @ParameterizedTest
-    @MethodSource("setups")
-    void releaseAfterAMoveFromRadius_returnsTheLeaseToTheRadiusSession(Layout layout, int level) {
-        nexus.create(layout, level);
+    @EnumSource
+    void releaseAfterAMoveFromRadius_returnsTheLeaseToTheRadiusSession(Layout layout) {
+        nexus.create(layout);
         RadiusLine line =
                 new RadiusLine(nexus.http, "ann", 1).query("pool_id=p").up();
         nexus.pass(5);
         Allocation ann = second.allocate("ann");
         assertThat(second.release(ann)).isEqualTo(OK);
 
-        assertThat(nexus.fill(16).contains(ann.getIp())).isEqualTo(nexus.byLevel(true, false));
+        assertThat(nexus.fill(16)).doesNotContain(ann.getIp());
         line.report("Stop");
-        assertThat(nexus.fill(1)).hasSize(nexus.byLevel(0, 1));
+        assertThat(nexus.fill(1)).hasSize(1);
     }
 
     @Test
     void unprovenReleaseInAPoolWithoutTtl_staysSuspectWhileItsBngCalls() {
-        nexus.create(Layout.POOL, 4);
+        nexus.create(Layout.POOL);
         nexus.http.pool("static", "10.8.0.0/28");
         Allocation earlier = first.allocate(first.request("ann").setPoolId("static"));
         Allocation running = first.allocate(first.request("ann").setPoolId("static"));
@@ -295,7 +284,7 @@ final class ClaimCasesTest {
 
     @Test
     void oneCallAfterASilence_settlesNoUnprovenRelease() {
-        nexus.create(Layout.POOL, 4);
+        nexus.create(Layout.POOL);
         Allocation earlier = first.allocate("ann");
         Allocation running = first.allocate("ann");
         assertThat(first.release(earlier)).isEqualTo(OK);
@@ -308,7 +297,7 @@ final class ClaimCasesTest {
 
     @Test
     void poolWithLostWrites_waitsForASilentBngWhoseOnlySessionHasMoved() {
-        nexus.create(Layout.POOL, 4);
+        nexus.create(Layout.POOL);
         Allocation ann = first.allocate("ann");
         Allocation moved = ann.toBuilder()
                 .setGeneration(ann.getGeneration() + 2)
@@ -326,7 +315,7 @@ final class ClaimCasesTest {
 
     @Test
     void sessionThatALateReleaseHasHit_isReclaimedAfterItsDeadline() {
-        nexus.create(Layout.POOL, 4);
+        nexus.create(Layout.POOL);
         Allocation other = first.allocate("bob");
         Allocation earlier = first.allocate("ann");
         Allocation running = first.allocate("ann");
@@ -341,7 +330,7 @@ final class ClaimCasesTest {
 
     @Test
     void lateReleaseOfALostSession_doesNotFreeANewOneWithItsGeneration() {
-        nexus.create(Layout.POOL, 4);
+        nexus.create(Layout.POOL);
         loseWrites();
         assertThat(ClaimFixture.result(() -> first.allocate("ann"))).isEqualTo("SEGMENT_RECOVERING");
         nexus.pass(30);
@@ -354,7 +343,7 @@ final class ClaimCasesTest {
 
     @Test
     void releaseOfALostSession_sparesBillingsAddressInAPoolWithoutTtl() {
-        nexus.create(Layout.POOL, 4);
+        nexus.create(Layout.POOL);
         nexus.pool = "static";
         nexus.http.pool(nexus.pool, "10.8.0.0/28");
         Allocation joe = nexus.anonymous.allocate(permanent("joe").setPoolId(nexus.pool));
@@ -385,7 +374,7 @@ final class ClaimCasesTest {
 
     @Test
     void supersededLeaseOfACutOffBng_keepsTheAddressSuspect() {
-        nexus.create(Layout.POOL, 4);
+        nexus.create(Layout.POOL);
         Allocation ann = first.allocate("ann");
         Allocation bob = ann.toBuilder()
                 .setSubscriberId("bob")
@@ -402,7 +391,7 @@ final class ClaimCasesTest {
 
     @Test
     void lostRedial_withinTheSecondOfTheRelease_isReclaimed() {
-        nexus.create(Layout.POOL, 4);
+        nexus.create(Layout.POOL);
         Allocation earlier = first.allocate("ann");
         nexus.pass(5);
         nexus.cluster.clockMillis.addAndGet(100);
@@ -419,7 +408,7 @@ final class ClaimCasesTest {
 
     @Test
     void reportOfAnEarlierRadiusSession_displacesNoApiSession() {
-        nexus.create(Layout.POOL, 4);
+        nexus.create(Layout.POOL);
         RadiusLine line =
                 new RadiusLine(nexus.http, "ann", 1).query("pool_id=p").up();
         nexus.pass(5);
@@ -432,7 +421,7 @@ final class ClaimCasesTest {
 
     @Test
     void releaseGateway_sparesMorePermanentAddressesThanOneBatchHolds() {
-        nexus.create(Layout.POOL, 4);
+        nexus.create(Layout.POOL);
         nexus.http.pool("large", "10.8.0.0/19", "\"ttl\":120");
         List<Allocation> sessions = new ArrayList<>();
         for (int i = 0; i < BngReleaseHandler.ROWS_PER_BATCH + 10; i++) {
@@ -451,7 +440,7 @@ final class ClaimCasesTest {
 
     @Test
     void http_refusesTheEarlierSessionAfterAMove() {
-        nexus.create(Layout.POOL, 4);
+        nexus.create(Layout.POOL);
         String body = "{\"subscriber_id\":\"ann\",\"pool_id\":\"p\",\"gateway_id\":\"%s\"}";
         assertThat(nexus.http.post("/allocate", body.formatted("bng-1")).status())
                 .isBetween(200, 201);

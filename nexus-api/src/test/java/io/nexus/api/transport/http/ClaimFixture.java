@@ -25,7 +25,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 
-/** A node at one feature level, and BNGs that call its services. Every request names {@code p}, a pool or a pool group. */
+/** A node, and BNGs that call its services. Every request names {@code p}, a pool or a pool group. */
 final class ClaimFixture implements AutoCloseable {
     static final int TTL = 120;
     static final String OK = "OK";
@@ -48,13 +48,10 @@ final class ClaimFixture implements AutoCloseable {
     String pool = "p";
 
     boolean sendsRequestIds = true;
-    private int level;
     private int sequence;
 
-    void create(Layout layout, int featureLevel) {
-        level = featureLevel;
-        cluster.router.featureLevel(level);
-        cluster.router.expiryLimits(new ExpiryLimits(TimeUnit.DAYS.toMillis(1), 0).at(level, false));
+    void create(Layout layout) {
+        cluster.router.expiryLimits(new ExpiryLimits(TimeUnit.DAYS.toMillis(1), 0).at(FeatureLevel.HIGHEST, false));
         String terms = "\"ttl\":120,\"hold_seconds\":120";
         String whole = "\"all_addresses\":true";
         switch (layout) {
@@ -85,11 +82,6 @@ final class ClaimFixture implements AutoCloseable {
 
     PoolEntry entry() {
         return cluster.directory.byId(pool);
-    }
-
-    /** Selects the expected result. */
-    <T> T byLevel(T atLevel3, T atLevel4) {
-        return level == FeatureLevel.LEVEL_3 ? atLevel3 : atLevel4;
     }
 
     /** Advances the clock in steps at each of which the leaders end what is due. */

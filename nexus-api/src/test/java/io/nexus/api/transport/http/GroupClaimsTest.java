@@ -36,7 +36,7 @@ final class GroupClaimsTest {
     }
 
     private Allocation connectInSecondPool(Layout layout, boolean sendsRequestIds) {
-        nexus.create(layout, 4);
+        nexus.create(layout);
         nexus.sendsRequestIds = sendsRequestIds;
         Allocation ann = first.offer("ann");
         assertThat(first.confirm(ann)).isEqualTo(OK);

@@ -33,7 +33,7 @@ final class GroupReservationHttpTest extends RadiusHttpTestBase {
                 .toArray();
         pools = List.of(0, segments.lastIndexOf(segments.get(0)), elsewhere[0], elsewhere[1]);
         post("/api/v1/groups", "{'id':'g','pools':['p%d','p%d','p%d','p%d']}".formatted(pools.toArray()));
-        http.cluster.router.expiryLimits(ExpiryLimits.DEFAULT.at(FeatureLevel.LEVEL_3, false));
+        http.cluster.router.expiryLimits(ExpiryLimits.DEFAULT.at(FeatureLevel.HIGHEST, false));
         http.cluster.passSeconds(0); // the leaders tell their segments the feature level
     }
 

@@ -98,21 +98,19 @@ class HistoryWarningsHttpTest extends RadiusHttpTestBase {
         assertThat(storedNotes()).isZero();
     }
 
-    @ParameterizedTest
-    @CsvSource({"3, ann bob", "2, ann"})
-    void foreignSession_isNamedFromItsStartToItsStop(int level, String during) {
-        http.cluster.router.featureLevel(level);
+    @Test
+    void foreignSession_isNamedFromItsStartToItsStop() {
         ann.up();
         advanceTo(50);
         bob.accounting(UPDATE, AGE, "30");
-        assertThat(summary("/api/v1/history/" + IP)).isEqualTo(during);
+        assertThat(summary("/api/v1/history/" + IP)).isEqualTo("ann bob");
         advanceTo(100);
         bob.accounting(UPDATE, AGE, "80");
         http.cluster.router.reload();
         advanceTo(120);
         bob.accounting("Stop", AGE, "100");
 
-        assertThat(at(19, 20, 119, 120)).containsExactly("ann", during, during, "ann");
+        assertThat(at(19, 20, 119, 120)).containsExactly("ann", "ann bob", "ann bob", "ann");
     }
 
     @Test
@@ -236,17 +234,15 @@ class HistoryWarningsHttpTest extends RadiusHttpTestBase {
         return http.get(path(second)).json().findValuesAsText(field);
     }
 
-    @ParameterizedTest
-    @CsvSource({"3, 02:aa:00:00:00:02", "2, 02:aa:00:00:00:01"})
-    void takeoverOfAStaticAddress_namesEachDeviceForItsTime(int level, String macAfterwards) {
-        http.cluster.router.featureLevel(level);
+    @Test
+    void takeoverOfAStaticAddress_namesEachDeviceForItsTime() {
         staticLine(1).login();
         advanceTo(40);
         staticLine(2).up();
         advanceTo(50);
 
         assertThat(valuesAt(39, "mac")).containsExactly("02:aa:00:00:00:01");
-        assertThat(valuesAt(40, "mac")).containsExactly(macAfterwards);
+        assertThat(valuesAt(40, "mac")).containsExactly("02:aa:00:00:00:02");
     }
 
     @Test

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.transport.http.HttpFixture.Answer;
-import io.nexus.statemachine.model.FeatureLevel;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -152,18 +151,15 @@ final class IdentifiersHttpTest {
 
     @Test
     void anExactMatchWinsAndARetriedReleaseSparesTheOtherSpelling() {
-        for (int level : List.of(FeatureLevel.BASE, FeatureLevel.LEVEL_1)) {
-            nexus.cluster.router.featureLevel(level);
-            nexus.allocate(DASHES, "p", "\"ip\":\"10.0.0.10\"");
-            nexus.allocate(COLONS, "p", "\"ip\":\"10.0.0.20\"");
-            assertThat(nexus.get(ALLOCATIONS + "/" + DASHES).text("ip")).isEqualTo("10.0.0.10");
-            assertThat(nexus.get(ALLOCATIONS + "/" + COLONS).text("ip")).isEqualTo("10.0.0.20");
+        nexus.allocate(DASHES, "p", "\"ip\":\"10.0.0.10\"");
+        nexus.allocate(COLONS, "p", "\"ip\":\"10.0.0.20\"");
+        assertThat(nexus.get(ALLOCATIONS + "/" + DASHES).text("ip")).isEqualTo("10.0.0.10");
+        assertThat(nexus.get(ALLOCATIONS + "/" + COLONS).text("ip")).isEqualTo("10.0.0.20");
 
-            String release = ALLOCATIONS + "/" + DASHES + "?pool_id=p&request_id=r" + level;
-            assertThat(nexus.delete(release).status()).isEqualTo(204);
-            assertThat(nexus.delete(release).status()).isEqualTo(204);
-            assertThat(nexus.get(ALLOCATIONS + "/" + COLONS).text("ip")).isEqualTo("10.0.0.20");
-        }
+        String release = ALLOCATIONS + "/" + DASHES + "?pool_id=p&request_id=r";
+        assertThat(nexus.delete(release).status()).isEqualTo(204);
+        assertThat(nexus.delete(release).status()).isEqualTo(204);
+        assertThat(nexus.get(ALLOCATIONS + "/" + COLONS).text("ip")).isEqualTo("10.0.0.20");
     }
 
     @Test
@@ -192,16 +188,8 @@ final class IdentifiersHttpTest {
     }
 
     @Test
-    void aDuidOf130OctetsNeedsFeatureLevelOne() {
+    void aDuidOf130OctetsIsAccepted() {
         String duid = "ab".repeat(130);
-        nexus.cluster.router.featureLevel(FeatureLevel.BASE);
-        assertThat(nexus.allocate("a", "p", "\"duid\":\"" + duid + "\"").text("reason"))
-                .isEqualTo("UPGRADE_REQUIRED");
-        assertThat(nexus.allocate("b", "p", "\"duid\":\"" + "ab".repeat(128) + "\"")
-                        .status())
-                .isEqualTo(201);
-
-        nexus.cluster.router.featureLevel(FeatureLevel.LEVEL_1);
         assertThat(nexus.allocate("a", "p", "\"duid\":\"" + duid + "\"").status())
                 .isEqualTo(201);
         assertThat(nexus.get(ALLOCATIONS + "/a").text("duid")).isEqualTo(duid);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.model.ExpiryLimits;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.rows.LearningRow;
 import io.nexus.statemachine.rows.LearningRow.Phase;
@@ -13,10 +14,12 @@ import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests when a pool that has lost writes resumes, at feature levels 3 and 4. Times are seconds since the loss. */
+/** Tests when a pool that has lost writes resumes. Times are seconds since the loss. */
 class LearningPausesTest {
     private static final int INTERVAL = 60;
     private static final int NEVER = -1;
@@ -29,19 +32,16 @@ class LearningPausesTest {
         http.close();
     }
 
-    /** Level 3 resumes before the last session has reported, so that a newcomer can get its address. */
+    /** A pool that resumed before the last session has reported could give the address of that session to a newcomer. */
     @ParameterizedTest
     @CsvSource({
-        // level, first reports, the pause, the end of the wait, unheard sessions
-        "3, 1 7 13 19 25 31 37 43 49, 2, 71, 91, 4",
-        "4, 1 7 13 19 25 31 37 43 49, 2, 71, 193, 0",
-        "3, 1 36 51, 37, 60, 96, 1",
-        "4, 1 36 51, 37, 60, 171, 0",
-        "3, 1 21 41 51, 42, 120, 121, 1",
-        "4, 1 21 41 51, 42, 120, 241, 0"
+        // first reports, the pause, the end of the wait
+        "1 7 13 19 25 31 37 43 49, 2, 71, 193",
+        "1 36 51, 37, 60, 171",
+        "1 21 41 51, 42, 120, 241"
     })
-    void pause_isNoProgress(int level, String firstReports, int from, int to, int end, int unheard) {
-        loseWrites(level, 180, true);
+    void pause_isNoProgress(String firstReports, int from, int to, int end) {
+        loseWrites(180, true);
         int[] offsets = Stream.of(firstReports.split(" ", -1))
                 .mapToInt(Integer::parseInt)
                 .toArray();
@@ -50,30 +50,28 @@ class LearningPausesTest {
                 .isEqualTo(end);
         assertThat(IntStream.range(0, offsets.length)
                         .filter(i -> RadiusLine.holder(http, address(i)).isEmpty()))
-                .hasSize(unheard);
+                .isEmpty();
     }
 
-    @ParameterizedTest
-    @CsvSource({"3, 122", "4, " + NEVER})
-    void silenceAfterOneInterval_isNoProgress(int level, int end) {
-        loseWrites(level, 180, true);
+    @Test
+    void silenceAfterOneInterval_isNoProgress() {
+        loseWrites(180, true);
 
         assertThat(reportUntilResumed(second -> second != 1 && second != 61, 1, 30))
-                .isEqualTo(end);
+                .isEqualTo(NEVER);
+    }
+
+    @Test
+    void steadyReports_endTheWaitWithinTwoIntervals() {
+        loseWrites(180, true);
+
+        assertThat(reportUntilResumed(second -> false, 1, 16, 31, 46, 60)).isEqualTo(121);
     }
 
     @ParameterizedTest
-    @CsvSource({"3, 91", "4, 121"})
-    void steadyReports_endTheWaitWithinTwoIntervals(int level, int end) {
-        loseWrites(level, 180, true);
-
-        assertThat(reportUntilResumed(second -> false, 1, 16, 31, 46, 60)).isEqualTo(end);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"3, auto, 72000", "4, auto, 3000", "4, 3600, 9000"})
-    void poolWithoutTtlOrSessions_assumesTheIntervalThatLoginsAskFor(int level, String interval, long seconds) {
-        loseWrites(level, 0, false);
+    @CsvSource({"auto, 3000", "3600, 9000"})
+    void poolWithoutTtlOrSessions_assumesTheIntervalThatLoginsAskFor(String interval, long seconds) {
+        loseWrites(0, false);
 
         user(0).query("pool_id=p&interim_interval=" + interval).access();
 
@@ -82,9 +80,9 @@ class LearningPausesTest {
 
     /** The restored session has ended in the lost period, so the pool never measures most of its sessions. */
     @ParameterizedTest
-    @CsvSource({"3, 1200, LEARNING", "4, 1200, AVOIDING", "4, 3600, AVOIDING"})
-    void poolWithoutTtl_waitsByTheRealInterval(int level, int interval, Phase afterThreeIntervals) {
-        loseWrites(level, 0, true);
+    @ValueSource(ints = {1200, 3600})
+    void poolWithoutTtl_waitsByTheRealInterval(int interval) {
+        loseWrites(0, true);
 
         for (int second = 60; second <= 3 * interval + 60; second += 60) {
             assertThat(second > 2 * interval || row().phase() == Phase.LEARNING).isTrue();
@@ -95,12 +93,13 @@ class LearningPausesTest {
             }
         }
 
-        assertThat(row().phase()).isEqualTo(afterThreeIntervals);
+        assertThat(row().phase()).isEqualTo(Phase.AVOIDING);
     }
 
-    private void loseWrites(int level, int ttlSeconds, boolean knowsFirstSession) {
-        http.cluster.router.featureLevel(level);
-        http.cluster.router.expiryLimits(new ExpiryLimits(TimeUnit.DAYS.toMillis(1), 0).at(level, false));
+    private void loseWrites(int ttlSeconds, boolean knowsFirstSession) {
+
+        http.cluster.router.expiryLimits(
+                new ExpiryLimits(TimeUnit.DAYS.toMillis(1), 0).at(FeatureLevel.HIGHEST, false));
         http.pool("p", "10.1.0.0/28", "\"ttl\":" + ttlSeconds);
         if (knowsFirstSession) {
             assertThat(user(0).up().ip()).isEqualTo(address(0));

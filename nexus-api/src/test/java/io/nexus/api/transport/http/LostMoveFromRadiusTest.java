@@ -48,19 +48,16 @@ final class LostMoveFromRadiusTest {
 
     @ParameterizedTest
     @CsvSource({
-        // level, is a second line, MAC address, authenticates again, result
-        "4, false, OTHER, false, MOVE",
-        "4, true, OTHER, false, MOVE",
-        "4, true, SAME, true, CONFLICT",
-        "5, false, OTHER, false, CONFLICT",
-        "5, true, OTHER, false, CONFLICT",
-        "5, true, NONE, false, MOVE",
-        "5, true, SAME, true, MOVE",
-        "5, true, NONE, true, CONFLICT",
-        "5, false, NONE, true, MOVE"
+        // is a second line, MAC address, authenticates again, result
+        "false, OTHER, false, CONFLICT",
+        "true, OTHER, false, CONFLICT",
+        "true, NONE, false, MOVE",
+        "true, SAME, true, MOVE",
+        "true, NONE, true, CONFLICT",
+        "false, NONE, true, MOVE"
     })
-    void table(int level, boolean isSecondLine, Mac mac, boolean authenticatesAgain, Result expected) {
-        Allocation session = loseWrites(level, isSecondLine, mac);
+    void table(boolean isSecondLine, Mac mac, boolean authenticatesAgain, Result expected) {
+        Allocation session = loseWrites(isSecondLine, mac);
         report(authenticatesAgain);
         SyncCaller bng = new SyncCaller(node.cluster, "bng-1", "first");
 
@@ -69,27 +66,24 @@ final class LostMoveFromRadiusTest {
 
     @ParameterizedTest
     @CsvSource({
-        "4, false, OTHER, false, MOVE",
-        "4, true, OTHER, false, MOVE",
-        "4, true, SAME, true, CONFLICT",
-        "5, false, OTHER, false, CONFLICT",
-        "5, true, OTHER, false, CONFLICT",
-        "5, true, SAME, false, MOVE",
-        "5, true, NONE, false, MOVE",
-        "5, true, SAME, true, CONFLICT",
-        "5, false, SAME, true, REFUSED"
+        "false, OTHER, false, CONFLICT",
+        "true, OTHER, false, CONFLICT",
+        "true, SAME, false, MOVE",
+        "true, NONE, false, MOVE",
+        "true, SAME, true, CONFLICT",
+        "false, SAME, true, REFUSED"
     })
-    void reclaim(int level, boolean isSecondLine, Mac mac, boolean authenticatesAgain, Result expected) {
-        Allocation session = loseWrites(level, isSecondLine, mac);
+    void reclaim(boolean isSecondLine, Mac mac, boolean authenticatesAgain, Result expected) {
+        Allocation session = loseWrites(isSecondLine, mac);
         report(authenticatesAgain);
 
         assertThat(result(node.first.reclaim(session).equals(ClaimFixture.OK))).isEqualTo(expected);
     }
 
     @ParameterizedTest
-    @CsvSource({"4, OTHER, MOVE", "5, OTHER, CONFLICT", "5, SAME, MOVE", "5, NONE, MOVE"})
-    void reportAfterTheTable(int level, Mac mac, Result expected) {
-        Allocation session = loseWrites(level, false, mac);
+    @CsvSource({"OTHER, CONFLICT", "SAME, MOVE", "NONE, MOVE"})
+    void reportAfterTheTable(Mac mac, Result expected) {
+        Allocation session = loseWrites(false, mac);
         SyncCaller bng = new SyncCaller(node.cluster, "bng-1", "first");
         bng.list(session);
 
@@ -100,8 +94,8 @@ final class LostMoveFromRadiusTest {
     }
 
     /** Returns the session on the API, of which the pool knows nothing. */
-    private Allocation loseWrites(int level, boolean isSecondLine, Mac mac) {
-        node.create(ClaimFixture.Layout.POOL, level);
+    private Allocation loseWrites(boolean isSecondLine, Mac mac) {
+        node.create(ClaimFixture.Layout.POOL);
         if (isSecondLine) {
             node.second.allocate("ann");
         }

@@ -3,7 +3,6 @@ package io.nexus.api.transport.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexus.statemachine.command.LearningCommand;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.PoolEntry;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -18,7 +17,7 @@ final class MixedPoolLearningTest {
 
     @BeforeEach
     void start() {
-        node.create(ClaimFixture.Layout.POOL, FeatureLevel.HIGHEST);
+        node.create(ClaimFixture.Layout.POOL);
     }
 
     @AfterEach

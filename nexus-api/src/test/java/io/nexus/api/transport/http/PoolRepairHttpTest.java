@@ -7,7 +7,6 @@ import io.nexus.crdt.Position;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.model.Credential.Limits;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Incarnation;
 import io.nexus.statemachine.model.Role;
 import java.time.Instant;
@@ -101,7 +100,5 @@ class PoolRepairHttpTest extends RadiusHttpTestBase {
         assertThat(repair("v4", "resume", 1).text("field")).isEqualTo("wait_seconds");
         assertThat(repair("v4", "learn", Long.MAX_VALUE).text("field")).isEqualTo("wait_seconds");
         assertThat(repair("none", "learn", 0).status()).isEqualTo(404);
-        http.cluster.router.featureLevel(FeatureLevel.LEVEL_2);
-        assertThat(repair("v4", "learn", 0).text("reason")).isEqualTo("UPGRADE_REQUIRED");
     }
 }

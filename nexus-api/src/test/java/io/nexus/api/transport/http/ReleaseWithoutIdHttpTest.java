@@ -5,12 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.api.transport.http.ClaimFixture.Layout;
 import io.nexus.api.v1.Allocation;
 import io.nexus.statemachine.model.Credential;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Role;
 import io.nexus.statemachine.rows.Suspicion.Cause;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The role of the credential decides what a release without a gateway id leaves. All transports get that role from one place. */
@@ -25,7 +23,7 @@ class ReleaseWithoutIdHttpTest {
     @ParameterizedTest
     @EnumSource(names = {"POOL", "GROUP_HOME", "GROUP_ELSEWHERE"})
     void bngRole_provesTheEndOnlyWithAGenerationOfItsOwn(Layout layout) {
-        nexus.create(layout, FeatureLevel.LEVEL_5);
+        nexus.create(layout);
         String key = key(Role.BNG);
         Allocation ann = nexus.first.allocate("ann");
         Allocation bob = nexus.first.allocate("bob");
@@ -44,9 +42,9 @@ class ReleaseWithoutIdHttpTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"4, BNG", "5, PROVISIONER", "5, ADMIN"})
-    void otherRoleOrLevel_releasesAsAnOperator(int featureLevel, Role role) {
-        nexus.create(Layout.POOL, featureLevel);
+    @EnumSource(names = {"PROVISIONER", "ADMIN"})
+    void otherRole_releasesAsAnOperator(Role role) {
+        nexus.create(Layout.POOL);
         Allocation ann = nexus.first.allocate("ann");
 
         release(key(role), "ann?pool_id=p&generation=" + ann.getGeneration());

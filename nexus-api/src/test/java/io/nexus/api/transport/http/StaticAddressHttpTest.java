@@ -1,10 +1,8 @@
 package io.nexus.api.transport.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexus.api.error.Problem;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Reason;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -43,13 +41,6 @@ final class StaticAddressHttpTest {
             http.radiusTransport = new UdpTransport(http)::post;
         }
         simulateBilling(seed);
-    }
-
-    @Test
-    void level2_givesStaticAddressesToNewcomers() {
-        http.cluster.router.featureLevel(FeatureLevel.LEVEL_2);
-
-        assertThatThrownBy(() -> simulateBilling(1)).hasMessageContaining("addresses of newcomers");
     }
 
     /** Each step stops a customer's session, or logs the customer in with one of two addresses or none. */

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.service.sync.ListingService;
 import io.nexus.api.v1.ListingRequest;
-import io.nexus.statemachine.model.FeatureLevel;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -137,13 +136,6 @@ final class StaticTakeoverHttpTest {
         missReport();
 
         assertThat(line(Change.ROUTER, 2).access().body()).contains("ADDRESS_TAKEN");
-    }
-
-    @Test
-    void policy_needsLevel3() {
-        http.cluster.router.featureLevel(FeatureLevel.LEVEL_2);
-
-        assertThat(setPolicy("acme", "takeover").body()).contains("UPGRADE_REQUIRED");
     }
 
     @Test

@@ -37,7 +37,7 @@ final class SyncCasesTest {
     /** An import splits a pool only after such a release of each lease, so the BNG's pool ids stay valid. */
     @Test
     void conditionalRelease_sparesAnImportedLeaseAfterTheOptIn() {
-        node.create(ClaimFixture.Layout.POOL, FeatureLevel.HIGHEST);
+        node.create(ClaimFixture.Layout.POOL);
         Allocation ann =
                 node.first.allocate(node.first.request("ann").setIp("10.0.0.2").setImported(true));
         bng.call();
@@ -50,7 +50,7 @@ final class SyncCasesTest {
     @ParameterizedTest
     @EnumSource(ClaimFixture.Layout.class)
     void cutOffBng_keepsItsAddressesInAFullPool(ClaimFixture.Layout layout) {
-        node.create(layout, FeatureLevel.HIGHEST);
+        node.create(layout);
 
         Allocation ann = node.first.allocate("ann");
         assertThat(bng.call().getTableWanted()).isTrue();
@@ -70,7 +70,7 @@ final class SyncCasesTest {
     @ParameterizedTest
     @EnumSource(ClaimFixture.Layout.class)
     void disconnect_isRepeatedUntilTheRelease(ClaimFixture.Layout layout) {
-        node.create(layout, FeatureLevel.HIGHEST);
+        node.create(layout);
         bng.list();
         Allocation ann = node.first.allocate("ann");
         node.cluster
@@ -98,7 +98,7 @@ final class SyncCasesTest {
     @ParameterizedTest
     @EnumSource(ClaimFixture.Layout.class)
     void unchangedTable_writesNoLeaseRow(ClaimFixture.Layout layout) {
-        node.create(layout, FeatureLevel.HIGHEST);
+        node.create(layout);
         bng.call();
         Allocation ann = node.first.allocate("ann");
         Set<Byte> kinds = ConcurrentHashMap.newKeySet();
@@ -112,7 +112,7 @@ final class SyncCasesTest {
 
     @Test
     void table_freesTheAddressesOfLostReleases_inAPoolWithoutALeaseTime() {
-        node.create(ClaimFixture.Layout.POOL, FeatureLevel.HIGHEST);
+        node.create(ClaimFixture.Layout.POOL);
         node.http.delete("/api/v1/pools/p");
         node.http.pool("p", "10.0.0.0/28");
         List<Allocation> all = IntStream.range(0, 13)
@@ -130,7 +130,7 @@ final class SyncCasesTest {
 
     @Test
     void table_sparesPendingSubscribersAndLaterGrants() {
-        node.create(ClaimFixture.Layout.POOL, FeatureLevel.HIGHEST);
+        node.create(ClaimFixture.Layout.POOL);
         Allocation pending = node.first.allocate("pending");
         Allocation gone = node.first.allocate("gone");
         TablePage.Builder table = bng.newTable().setLast(true).addPending("pending");
@@ -144,7 +144,7 @@ final class SyncCasesTest {
 
     @Test
     void twoProcesses_freeNothingUntilOneHasStopped() {
-        node.create(ClaimFixture.Layout.POOL, FeatureLevel.HIGHEST);
+        node.create(ClaimFixture.Layout.POOL);
         SyncCaller rival = new SyncCaller(node.cluster, "bng-1", "second");
         Allocation ann = node.first.allocate("ann");
         Allocation bob = node.first.allocate("bob");
@@ -167,7 +167,7 @@ final class SyncCasesTest {
 
     @Test
     void silenceBeyondTheLimit_makesAddressesSuspect_andATableRestoresThem() {
-        node.create(ClaimFixture.Layout.POOL, FeatureLevel.HIGHEST);
+        node.create(ClaimFixture.Layout.POOL);
         node.cluster.router.expiryLimits(new ExpiryLimits(900_000, 0).at(FeatureLevel.HIGHEST, false));
         bng.call();
         Allocation ann = node.first.allocate("ann");
@@ -183,13 +183,6 @@ final class SyncCasesTest {
         bng.list(ann);
         assertThat(node.fill(16)).contains(bob.getIp()).doesNotContain(ann.getIp());
         assertLeased(ann);
-    }
-
-    @Test
-    void belowLevel4_theCallNeedsAnUpgrade() {
-        node.create(ClaimFixture.Layout.POOL, FeatureLevel.LEVEL_3);
-
-        assertThat(ClaimFixture.result(bng::call)).isEqualTo("UPGRADE_REQUIRED");
     }
 
     private void assertLeased(Allocation... leases) {

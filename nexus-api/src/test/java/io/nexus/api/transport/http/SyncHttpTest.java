@@ -10,7 +10,6 @@ import io.nexus.api.v1.Allocation;
 import io.nexus.statemachine.command.Reclaim;
 import io.nexus.statemachine.command.SyncCommand;
 import io.nexus.statemachine.model.Credential;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Grants;
 import io.nexus.statemachine.model.Role;
 import java.io.BufferedReader;
@@ -35,7 +34,7 @@ final class SyncHttpTest {
 
     @BeforeEach
     void start() {
-        node.create(ClaimFixture.Layout.POOL, FeatureLevel.HIGHEST);
+        node.create(ClaimFixture.Layout.POOL);
         key = key("any", "");
     }
 

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.TablePage;
 import io.nexus.statemachine.codec.CommandCodec;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.rows.AllocationRow;
 import io.nexus.statemachine.rows.FormerRow;
 import io.nexus.statemachine.rows.LearningRow;
@@ -31,7 +30,7 @@ final class SyncPagesTest {
 
     @BeforeEach
     void start() {
-        node.create(ClaimFixture.Layout.POOL, FeatureLevel.HIGHEST);
+        node.create(ClaimFixture.Layout.POOL);
         node.http.pool("wide", "10.8.0.0/16");
         ann = node.first.allocate("ann");
         table = bng.newTable();

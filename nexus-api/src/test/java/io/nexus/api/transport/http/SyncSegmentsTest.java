@@ -7,7 +7,6 @@ import io.nexus.api.local.LocalCluster;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.TablePage;
 import io.nexus.statemachine.command.SyncCommand;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Reason;
 import java.util.HashMap;
 import java.util.List;
@@ -26,7 +25,7 @@ final class SyncSegmentsTest {
 
     @BeforeEach
     void start() {
-        node.create(ClaimFixture.Layout.GROUP_ELSEWHERE, FeatureLevel.HIGHEST);
+        node.create(ClaimFixture.Layout.GROUP_ELSEWHERE);
     }
 
     @AfterEach

@@ -6,7 +6,6 @@ import io.nexus.api.service.access.Scope;
 import io.nexus.api.v1.Allocation;
 import io.nexus.api.v1.TablePageResult;
 import io.nexus.statemachine.model.Credential;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.PoolEntry;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -14,7 +13,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A BNG lists sessions that no pool takes, as after a restore that has undone a change of the pools. */
 final class UnplacedSessionsTest {
@@ -30,7 +28,7 @@ final class UnplacedSessionsTest {
 
     @Test
     void everySessionOfAPage_getsOneResult() {
-        node.create(ClaimFixture.Layout.POOL, FeatureLevel.LEVEL_5);
+        node.create(ClaimFixture.Layout.POOL);
         change("{\"exclusions\":[\"10.0.0.9\"]}");
         Allocation known = node.first.allocate("known");
         Allocation taken = node.second.allocate("taken");
@@ -53,7 +51,7 @@ final class UnplacedSessionsTest {
 
     @Test
     void sessionOfASegmentWithoutALeader_isUnavailable() {
-        node.create(ClaimFixture.Layout.GROUP_ELSEWHERE, FeatureLevel.LEVEL_5);
+        node.create(ClaimFixture.Layout.GROUP_ELSEWHERE);
         Allocation ann = node.first.allocate("ann");
         node.cluster.router.leaderless(node.entry().segment(), true);
 
@@ -62,7 +60,7 @@ final class UnplacedSessionsTest {
 
     @Test
     void poolOutsideTheScope_isNotRevealed_andItsAddressesAreNotOccupied() {
-        node.create(ClaimFixture.Layout.POOL, FeatureLevel.LEVEL_5);
+        node.create(ClaimFixture.Layout.POOL);
         node.http.pool("own", "10.5.0.0/28");
 
         TablePageResult result =
@@ -72,19 +70,14 @@ final class UnplacedSessionsTest {
         assertThat(node.fill(16)).hasSize(16);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {FeatureLevel.LEVEL_4, FeatureLevel.LEVEL_5})
-    void grownPool_givesOutNoListedAddress(int level) {
-        node.create(ClaimFixture.Layout.POOL, level);
+    @Test
+    void grownPool_givesOutNoListedAddress() {
+        node.create(ClaimFixture.Layout.POOL);
         assertThat(node.fill(16)).hasSize(16);
         bng.list(OUTSIDE);
 
         change("{\"cidr\":\"10.0.0.0/27\"}");
 
-        if (level == FeatureLevel.LEVEL_4) {
-            assertThat(node.fill(16)).contains(OUTSIDE.getIp());
-            return;
-        }
         assertThat(login("p")).isEqualTo("SEGMENT_RECOVERING");
         assertThat(ClaimFixture.result(() ->
                         node.anonymous.allocate(node.anonymous.request("joe").setIp("10.0.0.20"))))
@@ -96,7 +89,7 @@ final class UnplacedSessionsTest {
 
     @Test
     void grownPool_keepsServingItsEarlierAddresses_andImports() {
-        node.create(ClaimFixture.Layout.POOL, FeatureLevel.LEVEL_5);
+        node.create(ClaimFixture.Layout.POOL);
         List<Allocation> all = IntStream.range(0, 16)
                 .mapToObj(i -> node.second.allocate("s" + i))
                 .toList();
@@ -117,7 +110,7 @@ final class UnplacedSessionsTest {
     @ParameterizedTest
     @EnumSource(names = {"GROUP_HOME", "GROUP_ELSEWHERE"})
     void poolGroup_servesFromItsOtherPoolsWhileOneWaits(ClaimFixture.Layout layout) {
-        node.create(layout, FeatureLevel.LEVEL_5);
+        node.create(layout);
         node.drain("front", false);
         assertThat(node.fill(16)).allMatch(ip -> ip.startsWith("10.1.0."));
         bng.list(session("ann", "front", "10.1.0.17"));
@@ -129,7 +122,7 @@ final class UnplacedSessionsTest {
 
     @Test
     void tableThatLacksTheSession_isNotEnough_andErasesNoRange() {
-        node.create(ClaimFixture.Layout.POOL, FeatureLevel.LEVEL_5);
+        node.create(ClaimFixture.Layout.POOL);
         node.fill(16);
         bng.list(OUTSIDE);
         bng.list();
@@ -144,7 +137,7 @@ final class UnplacedSessionsTest {
 
     @Test
     void removedExclusion_waitsLikeAGrowth() {
-        node.create(ClaimFixture.Layout.POOL, FeatureLevel.LEVEL_5);
+        node.create(ClaimFixture.Layout.POOL);
         change("{\"exclusions\":[\"10.0.0.9\"]}");
         node.fill(15);
         bng.list(session("ann", "p", "10.0.0.9"));
@@ -159,7 +152,7 @@ final class UnplacedSessionsTest {
     /** The ids put the new pools into several segments, of which the BNG has called only one. */
     @Test
     void newPoolInAnySegment_waitsEvenBeforeTheBngsKeyReachesIt() {
-        node.create(ClaimFixture.Layout.POOL, FeatureLevel.LEVEL_5);
+        node.create(ClaimFixture.Layout.POOL);
         List<Allocation> sessions = IntStream.range(0, 6)
                 .mapToObj(i -> session("s" + i, "new" + i, "10.7." + i + ".5"))
                 .toList();
@@ -174,7 +167,7 @@ final class UnplacedSessionsTest {
 
     @Test
     void newPoolOfAnotherRangeOrSpace_doesNotWait() {
-        node.create(ClaimFixture.Layout.POOL, FeatureLevel.LEVEL_5);
+        node.create(ClaimFixture.Layout.POOL);
         scopedTo("p")
                 .list(
                         session("ann", "lost", "10.7.0.5").toBuilder()
@@ -190,7 +183,7 @@ final class UnplacedSessionsTest {
 
     @Test
     void releaseOfTheBng_endsTheWait() {
-        node.create(ClaimFixture.Layout.POOL, FeatureLevel.LEVEL_5);
+        node.create(ClaimFixture.Layout.POOL);
         node.fill(16);
         bng.list(OUTSIDE);
         change("{\"cidr\":\"10.0.0.0/27\"}");
