@@ -29,11 +29,6 @@ public final class BngMapper {
                 && bng.getIdentities(0).getSource().equals(Bng.ofApi("").source());
     }
 
-    /** True if the BNG calls {@code SyncGateway}. A node of an older release sets only {@code sync}. */
-    public static boolean synchronizes(io.nexus.api.v1.BngStatus bng) {
-        return bng.getSynchronizes() || bng.hasSync();
-    }
-
     public static ListBngsResponse response(Listing listing) {
         ListBngsResponse.Builder response = ListBngsResponse.newBuilder()
                 .setTotal(listing.total())

@@ -135,8 +135,7 @@ final class SimulatedNode {
                 ages);
         gateways = new BngReleaseService(router, ages, InstantSource.system());
         sync = new SyncService(router, ages, allocations.reclaimConflicts(), clock);
-        listings =
-                new ListingService(router, sync, new BngQueryService(ages, router::featureLevel, clock, Runnable::run));
+        listings = new ListingService(router, sync, new BngQueryService(ages, clock, Runnable::run));
     }
 
     private CallContextFactory newContexts() {

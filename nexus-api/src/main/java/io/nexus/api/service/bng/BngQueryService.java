@@ -11,7 +11,6 @@ import io.nexus.api.service.read.ReplicaFreshness;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.ClusterPlan;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Parsed;
 import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Prefix;
@@ -26,7 +25,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -42,15 +40,12 @@ public final class BngQueryService {
     private static final int MATCHES_MAX = 20;
 
     private final ReplicaFreshness replicas;
-    private final IntSupplier featureLevel;
     private final InstantSource clock;
     private final Executor executor;
 
     /** @param clock the lease clock */
-    public BngQueryService(
-            ReplicaFreshness replicas, IntSupplier featureLevel, InstantSource clock, Executor executor) {
+    public BngQueryService(ReplicaFreshness replicas, InstantSource clock, Executor executor) {
         this.replicas = replicas;
-        this.featureLevel = featureLevel;
         this.clock = clock;
         this.executor = executor;
     }
@@ -83,11 +78,6 @@ public final class BngQueryService {
             String nameOrAddress, int limit, Requests.Freshness freshness, CallContext context) {
         return guarded(() -> replicas.await(freshness, true, () -> segments(context), context.deadlineNanos())
                 .thenApplyAsync(caughtUp -> listing(nameOrAddress, limit, caughtUp.positions(), context), executor));
-    }
-
-    /** Returns whether the feature level records which sessions depend on copied accounting. */
-    public boolean showsCopies() {
-        return featureLevel.getAsInt() >= FeatureLevel.LEVEL_3;
     }
 
     private Set<Integer> segments(CallContext context) {

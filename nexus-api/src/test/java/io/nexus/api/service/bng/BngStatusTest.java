@@ -22,7 +22,6 @@ import io.nexus.api.v1.BngPool;
 import io.nexus.api.v1.BngStatus;
 import io.nexus.api.v1.ListBngsResponse;
 import io.nexus.statemachine.model.Bng;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.rows.BngPaths;
 import io.nexus.statemachine.rows.BngRow;
 import java.lang.reflect.Proxy;
@@ -52,7 +51,8 @@ final class BngStatusTest {
                     : method.invoke(cluster.directory, args));
     private final CallContextFactory contexts =
             new CallContextFactory(directory, LocalCluster.deadline().resolver(), new CommandIds());
-    private final BngQueryService service = service(FeatureLevel.LEVEL_2);
+    private final BngQueryService service =
+            new BngQueryService(cluster.catalogue.replicaFreshness(), () -> Instant.ofEpochMilli(now()), Runnable::run);
     private final BngMonitor monitor = new BngMonitor(service, directory, meters, () -> true);
     private final Logger logger = (Logger) LoggerFactory.getLogger(BngMonitor.class);
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
@@ -248,14 +248,6 @@ final class BngStatusTest {
         assertThat(metrics().lines().filter(line -> line.startsWith("nexus_bng_silent{")))
                 .hasSize(200);
         assertThat(metrics()).contains("nexus_bng_silent{bng=\"z\"", "nexus_bngs{state=\"reporting\"} 1100");
-    }
-
-    private BngQueryService service(int featureLevel) {
-        return new BngQueryService(
-                cluster.catalogue.replicaFreshness(),
-                () -> featureLevel,
-                () -> Instant.ofEpochMilli(now()),
-                Runnable::run);
     }
 
     private void createPool(String id, String cidr) {

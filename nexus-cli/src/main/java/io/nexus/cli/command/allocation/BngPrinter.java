@@ -1,7 +1,6 @@
 package io.nexus.cli.command.allocation;
 
 import static io.nexus.api.mapping.BngMapper.isOnApi;
-import static io.nexus.api.mapping.BngMapper.synchronizes;
 import static io.nexus.cli.command.option.Texts.orDash;
 
 import io.nexus.api.common.DurationText;
@@ -33,8 +32,8 @@ record BngPrinter(ServerOptions server) {
     void printList(List<BngStatus> bngs) {
         List<Table> tables = new ArrayList<>();
         addTable(tables, bngs, bng -> !isOnApi(bng), BngPrinter::radiusTable);
-        addTable(tables, bngs, bng -> isOnApi(bng) && !synchronizes(bng), BngPrinter::renewingTable);
-        addTable(tables, bngs, BngMapper::synchronizes, BngPrinter::synchronizingTable);
+        addTable(tables, bngs, bng -> isOnApi(bng) && !bng.getSynchronizes(), BngPrinter::renewingTable);
+        addTable(tables, bngs, BngStatus::getSynchronizes, BngPrinter::synchronizingTable);
         for (int i = 0; i < tables.size(); i++) {
             if (i > 0) {
                 server.print("");
@@ -157,7 +156,7 @@ record BngPrinter(ServerOptions server) {
             return "This BNG keeps its leases while it is silent." + RELEASE_ADVICE
                     + " If other BNGs have the same name, give its NAS address instead.";
         }
-        return (synchronizes(bng)
+        return (bng.getSynchronizes()
                         ? "This BNG keeps its addresses while it is silent."
                         : "This BNG's leases expire at their deadlines, and their addresses then become suspect.")
                 + RELEASE_ADVICE + " If other BNGs have the same id, use `--bng NAME --pool POOL` instead.";
@@ -169,7 +168,7 @@ record BngPrinter(ServerOptions server) {
         table.row("kind", kind(bng)).row("state", state(bng));
         if (isOnApi(bng)) {
             table.row("last call", lastCall(bng.getLastReportMs()));
-            if (!synchronizes(bng) && bng.getRequestedIntervalSeconds() > 0) {
+            if (!bng.getSynchronizes() && bng.getRequestedIntervalSeconds() > 0) {
                 table.row(
                         "renewals due",
                         "every " + interval(bng.getRequestedIntervalSeconds()) + " (half the lease time)");
@@ -187,7 +186,7 @@ record BngPrinter(ServerOptions server) {
             table.row("unmeasured sessions", bng.getUnmeasuredSessions())
                     .row("inference disproved", time(bng.getDisprovedMs()));
         }
-        if (synchronizes(bng)) {
+        if (bng.getSynchronizes()) {
             table.row("kept", bng.getKept() + " without a lease");
         }
         if (bng.getReachedPoolsCount() > 0) {
@@ -204,9 +203,9 @@ record BngPrinter(ServerOptions server) {
 
     private static String kind(BngStatus bng) {
         if (isOnApi(bng)) {
-            return synchronizes(bng) ? "API, synchronizes" : "API, does not synchronize";
+            return bng.getSynchronizes() ? "API, synchronizes" : "API, does not synchronize";
         }
-        return synchronizes(bng) ? "RADIUS, and synchronizes over the API" : "RADIUS";
+        return bng.getSynchronizes() ? "RADIUS, and synchronizes over the API" : "RADIUS";
     }
 
     private static void addLastTable(Table table, BngSync sync) {
@@ -248,14 +247,14 @@ record BngPrinter(ServerOptions server) {
 
     private static Table apiPools(BngStatus bng) {
         Table table =
-                new Table("POOL", "LEASES", "CONFLICTS", "LAST CALL", synchronizes(bng) ? "KEPT" : "RENEWALS DUE");
+                new Table("POOL", "LEASES", "CONFLICTS", "LAST CALL", bng.getSynchronizes() ? "KEPT" : "RENEWALS DUE");
         for (BngPool pool : bng.getPoolsList()) {
             table.row(
                     pool.getPoolId(),
                     pool.getLeases(),
                     pool.getConflicts(),
                     lastCall(pool.getLastReportMs()),
-                    synchronizes(bng) ? pool.getKept() : interval(pool.getRequestedIntervalSeconds()));
+                    bng.getSynchronizes() ? pool.getKept() : interval(pool.getRequestedIntervalSeconds()));
         }
         return table;
     }

@@ -4,7 +4,6 @@ import static io.nexus.cli.common.Responses.await;
 
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.client.NexusClientException;
-import io.nexus.api.mapping.BngMapper;
 import io.nexus.api.v1.BngStatus;
 import io.nexus.api.v1.Group;
 import io.nexus.api.v1.ListBngsRequest;
@@ -101,7 +100,7 @@ final class PoolRemovalWarnings {
         ListBngsRequest request =
                 ListBngsRequest.newBuilder().setNameOrAddress(name).build();
         return await(client.listBngs(request)).getBngsList().stream()
-                .filter(BngMapper::synchronizes)
+                .filter(BngStatus::getSynchronizes)
                 .toList();
     }
 }

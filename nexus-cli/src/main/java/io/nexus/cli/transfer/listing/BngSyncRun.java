@@ -156,7 +156,7 @@ public final class BngSyncRun {
         }
         String requestTable =
                 Remedy.nexus("bng request-table").operand(options.bng()).text();
-        String advice = found.stream().anyMatch(BngMapper::synchronizes)
+        String advice = found.stream().anyMatch(BngStatus::getSynchronizes)
                 ? "The BNG sends its session table itself. To ask for it now, run `" + requestTable + "`."
                 : "The BNG does not call SyncGateway either, so `nexus bng request-table` cannot ask for its session table.";
         throw new CommandException(
