@@ -50,28 +50,6 @@ public record ClientSettings(
         Objects.requireNonNull(security, "security");
     }
 
-    /** Creates settings for plaintext connections without credentials. */
-    public ClientSettings(
-            List<String> servers,
-            Duration timeout,
-            Duration attemptTimeout,
-            boolean ringAware,
-            boolean learnsNodes,
-            int nodesMax,
-            int underWayMax,
-            double hedgeShare) {
-        this(
-                servers,
-                timeout,
-                attemptTimeout,
-                ringAware,
-                learnsNodes,
-                nodesMax,
-                underWayMax,
-                hedgeShare,
-                ClientSecurity.plaintext());
-    }
-
     /**
      * Returns settings for a long-lived client, which discovers all nodes and the leader of each pool. The attempt
      * timeout is a third of {@code timeout}, but at most two seconds. The client allows 10,000 calls in flight and does
@@ -86,7 +64,8 @@ public record ClientSettings(
                 true,
                 Math.max(DEFAULT_MAX_NODES, servers.size()),
                 DEFAULT_MAX_IN_FLIGHT,
-                0);
+                0,
+                ClientSecurity.plaintext());
     }
 
     /**
@@ -102,7 +81,8 @@ public record ClientSettings(
                 false,
                 Math.max(DEFAULT_MAX_NODES, servers.size()),
                 DEFAULT_MAX_IN_FLIGHT,
-                0);
+                0,
+                ClientSecurity.plaintext());
     }
 
     /** Returns a copy that uses the given TLS settings and credentials for every node, including discovered ones. */

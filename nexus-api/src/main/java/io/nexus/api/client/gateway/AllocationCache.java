@@ -112,11 +112,6 @@ final class AllocationCache implements WatchListener {
         return byHolder.getOrDefault(canonical, byCanonicalHolder.get(canonical));
     }
 
-    /** Finds the allocation of an exact address, or of the prefix with that base address. */
-    synchronized @Nullable Cached findByAddress(String poolOrGroup, String ip) {
-        return findFirst(poolOrGroup, pool -> key(pool, ip));
-    }
-
     private @Nullable Cached findFirst(String poolOrGroup, Function<String, @Nullable String> key) {
         Cached found = unlessExpired(byKey.get(key.apply(poolOrGroup)));
         for (String pool : found == null ? groups.pools(poolOrGroup) : List.<String>of()) {
@@ -175,12 +170,8 @@ final class AllocationCache implements WatchListener {
                 : Duration.between(clock.instant(), Instant.ofEpochSecond(allocation.getExpiresAt()));
     }
 
-    synchronized long ageMillis() {
+    private long ageMillis() {
         return stalenessKnown ? Math.max(0, (nanoClock.getAsLong() - freshAsOfNanos) / 1_000_000) : -1;
-    }
-
-    synchronized int size() {
-        return byKey.size();
     }
 
     /** Returns true while the watch is connected and has completed a snapshot. */

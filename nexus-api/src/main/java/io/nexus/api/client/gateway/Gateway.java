@@ -17,7 +17,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +65,6 @@ public final class Gateway implements AutoCloseable {
 
     private final HolderSequencer sequencer = new HolderSequencer();
 
-    private final LongAdder refused = new LongAdder();
     private volatile boolean closed;
 
     /**
@@ -146,30 +144,18 @@ public final class Gateway implements AutoCloseable {
         return Optional.ofNullable(cache.find(holder));
     }
 
-    /**
-     * Returns the cached, unexpired allocation of an address, or of the prefix with that base address. Makes no network
-     * call.
-     *
-     * @param pool a pool or pool group id
-     */
-    public Optional<Cached> findByAddress(String pool, String ip) {
-        return Optional.ofNullable(cache.findByAddress(pool, ip));
-    }
-
     /** Returns true while the watch is connected and has completed a snapshot. */
     public boolean isCurrent() {
         return cache.isCurrent();
     }
 
-    /** Returns a snapshot of the cache, renewal and queue counters. */
-    public GatewayStats stats() {
-        return new GatewayStats(
-                cache.size(),
-                cache.isCurrent(),
-                cache.ageMillis(),
-                renewer.trackedCount(),
-                queue.size(),
-                refused.sum());
+    /** Returns the number of leases that the gateway keeps renewing. */
+    int keptCount() {
+        return renewer.trackedCount();
+    }
+
+    int queuedCount() {
+        return queue.size();
     }
 
     /* --------------- Requests --------------- */
@@ -330,8 +316,8 @@ public final class Gateway implements AutoCloseable {
      * @return a future that completes when the lease ends; the BNG must then end the subscriber's session. The lease ends
      *     by the BNG's monotonic clock, counted from when the gateway sent the request that last renewed it, so the future
      *     completes before the address can go to another subscriber, also during an outage. It also completes once the
-     *     cluster refuses a reclaim, or reports that the lease has moved to another BNG or that there is none. {@link #release},
-     *     {@link #leave} and {@link #close} cancel it.
+     *     cluster refuses a reclaim, or reports that the lease has moved to another BNG or that there is none. {@link #release}
+     *     and {@link #close} cancel it.
      */
     public CompletableFuture<Void> keep(Holder holder, long ttlSeconds) {
         CompletableFuture<Void> lost = renewer.track(holder, ttlSeconds);
@@ -339,11 +325,6 @@ public final class Gateway implements AutoCloseable {
             renewer.close(); // A concurrent close() may have missed this lease.
         }
         return lost;
-    }
-
-    /** Stops renewing the holder's lease without releasing it, and cancels the future from {@link #keep}. */
-    public void leave(Holder holder) {
-        renewer.untrack(holder);
     }
 
     /**
@@ -426,7 +407,6 @@ public final class Gateway implements AutoCloseable {
     private Reply enqueue(PendingRequest pending) {
         Reply.Queued queued = queue.offer(pending);
         if (queued == null) {
-            refused.increment();
             return new Reply.Refused(
                     Reply.QUEUE_FULL,
                     "The cluster is unreachable and the offline queue is full (" + settings.queueMax()

@@ -89,17 +89,17 @@ final class AllocationCacheTest {
         Allocation now = lease("mary", "10.0.0.1", 1, 60);
         cache.put(inLife(1, former), null);
         cache.put(inLife(2, now), null);
-        assertThat(cache.findByAddress("p", "10.0.0.1").allocation().getSubscriberId())
-                .isEqualTo("mary");
+        assertThat(address(Holder.of("mary", "p"))).isEqualTo("10.0.0.1");
 
         cache.delete("/nexus/allocations/by-pool/p/10.0.0.1", inLife(1, former));
         cache.put(inLife(1, former), null);
-        assertThat(cache.findByAddress("p", "10.0.0.1").allocation().getSubscriberId())
+        assertThat(address(Holder.of("mary", "p")))
                 .as("the segment of the former life tells late")
-                .isEqualTo("mary");
+                .isEqualTo("10.0.0.1");
 
         cache.delete("/nexus/allocations/by-pool/p/10.0.0.1", inLife(2, now));
-        assertThat(cache.findByAddress("p", "10.0.0.1")).isNull();
+        assertThat(address(Holder.of("mary", "p"))).isEmpty();
+        assertThat(address(WALTER)).isEmpty();
     }
 
     private static KeyValue inLife(int instance, Allocation allocation) {
@@ -116,12 +116,10 @@ final class AllocationCacheTest {
         assertThat(address(WALTER)).as("the watch is behind").isEqualTo("10.0.0.2");
         delete(first);
         assertThat(address(WALTER)).isEqualTo("10.0.0.2");
-        assertThat(cache.findByAddress("p", "10.0.0.1")).isNull();
 
         cache.onAllocated(lease("mary", "10.0.0.1", 5, 60), "p");
         delete(first);
-        assertThat(cache.findByAddress("p", "10.0.0.1").allocation().getSubscriberId())
-                .isEqualTo("mary");
+        assertThat(address(Holder.of("mary", "p"))).isEqualTo("10.0.0.1");
     }
 
     @Test
@@ -229,7 +227,6 @@ final class AllocationCacheTest {
         assertThat(address(asked)).isEmpty();
         group("p", "q");
         assertThat(address(asked)).isEqualTo("10.1.0.1");
-        assertThat(cache.findByAddress("g", "10.1.0.1")).isNotNull();
         assertThat(cache.aliases(asked)).containsExactlyInAnyOrder(asked, Holder.of("walter", "q"));
     }
 

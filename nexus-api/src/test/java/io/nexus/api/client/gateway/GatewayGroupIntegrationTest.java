@@ -39,7 +39,6 @@ final class GatewayGroupIntegrationTest extends WiredGateway {
                 () -> holders.stream().allMatch(holder -> gateway.find(holder).isPresent()));
         Allocation had = gateway.find(holders.get(4)).orElseThrow().allocation();
         assertThat(had.getPoolId()).isEqualTo("large");
-        assertThat(gateway.findByAddress(GROUP, had.getIp())).isPresent();
 
         allCut();
         AllocateRequest again = allocate(holders.get(4).subscriber());
@@ -69,7 +68,7 @@ final class GatewayGroupIntegrationTest extends WiredGateway {
                         .isPresent());
         reply(gateway.release(release(Holder.of(holder.subscriber(), given.getPoolId()))));
         assertThat(gateway.find(holder)).isEmpty();
-        assertThat(gateway.stats().kept()).isZero();
+        assertThat(gateway.keptCount()).isZero();
     }
 
     @Test

@@ -78,8 +78,7 @@ final class GatewayReclaimTest {
         nextReclaim(LEASE).refuse(Reason.ADDRESS_TAKEN);
 
         assertThat(lost).succeedsWithin(TIMEOUT);
-        assertThat(gateway.findByAddress("p", "10.0.0.2").map(Cached::allocation))
-                .contains(lease("ann", 2, 1));
+        assertThat(gateway.find(Holder.of("ann", "p")).map(Cached::allocation)).contains(lease("ann", 2, 1));
         assertThat(gateway.find(BOB).map(Cached::allocation)).contains(lease("bob", 3, 1));
     }
 

@@ -227,7 +227,7 @@ final class GatewayTest {
         pools.ended(lease(WALTER, 5));
         pools.next().refuse(Reason.NO_SUCH_ALLOCATION); // the reclaim
         assertThat(lost).succeedsWithin(LONG);
-        assertThat(gateway.stats().kept()).isZero();
+        assertThat(gateway.keptCount()).isZero();
     }
 
     @Test
@@ -244,7 +244,7 @@ final class GatewayTest {
     void closedGateway_keepsNothing_andSaysSo() {
         gateway.close();
         assertThat(gateway.keep(WALTER, 0)).isCancelled();
-        assertThat(gateway.stats().kept()).isZero();
+        assertThat(gateway.keptCount()).isZero();
     }
 
     @Test
@@ -316,7 +316,7 @@ final class GatewayTest {
 
         assertThat(lost).succeedsWithin(LONG);
         assertThat(gateway.find(WALTER)).isEmpty();
-        assertThat(gateway.stats().kept()).isZero();
+        assertThat(gateway.keptCount()).isZero();
     }
 
     @Test

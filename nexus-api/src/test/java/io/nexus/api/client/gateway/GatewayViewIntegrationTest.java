@@ -44,9 +44,6 @@ final class GatewayViewIntegrationTest extends WiredGateway {
         assertThat(cached.left()).isBetween(Duration.ofSeconds(TTL - 120), Duration.ofSeconds(TTL));
         long age = cached.ageMillis();
         await("it grows older", () -> gateway.find(walter).orElseThrow().ageMillis() > age);
-        assertThat(gateway.stats().ageMillis()).isGreaterThan(age);
-        assertThat(gateway.findByAddress(POOL, had.getIp()).orElseThrow().allocation())
-                .isEqualTo(cached.allocation());
 
         Reply again = reply(gateway.allocate(allocate(life + "walter")));
         assertThat(((Reply.FromCache) again).cached().allocation()).isEqualTo(cached.allocation());
@@ -80,14 +77,14 @@ final class GatewayViewIntegrationTest extends WiredGateway {
         }
         Reply tooMany = reply(gateway.allocate(allocate(life + "too-many")));
         assertThat(((Reply.Refused) tooMany).reason()).isEqualTo(Reply.QUEUE_FULL);
-        assertThat(gateway.stats().queued()).isEqualTo(5);
+        assertThat(gateway.queuedCount()).isEqualTo(5);
 
         wires.forEach(Wire::mend);
         assertThat(later(released)).extracting(Allocation::getGeneration).containsExactly(old.getGeneration());
         Allocation now = later(anew).get(0);
         assertThat(now.getGeneration()).as("given after the release").isGreaterThan(old.getGeneration());
         assertThat(later(fresh)).hasSize(1);
-        await("nothing waits any more", () -> gateway.stats().queued() == 0);
+        await("nothing waits any more", () -> gateway.queuedCount() == 0);
         assertThat(held(life + "mover")).containsExactly(now.getIp());
     }
 
@@ -132,7 +129,7 @@ final class GatewayViewIntegrationTest extends WiredGateway {
                         .isPresent());
         reply(gateway.release(release(holder(life + "kept"))));
         assertThat(gateway.find(holder)).isEmpty();
-        assertThat(gateway.stats().kept()).isZero();
+        assertThat(gateway.keptCount()).isZero();
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.nexus.api.client.ClientSettings;
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.client.gateway.Gateway;
 import io.nexus.api.client.gateway.GatewaySettings;
+import io.nexus.api.client.gateway.Holder;
 import io.nexus.api.client.gateway.Reply;
 import io.nexus.api.local.LocalCluster;
 import io.nexus.api.transport.grpc.AllocationEndpoint;
@@ -136,13 +137,12 @@ final class ScopedWatchTest {
         Limits limits = new Limits(List.of("acme-all"), List.of(), List.of());
         isps.http.cluster.access.put(
                 new Credential("bng", Credential.Kind.NETWORK, List.of("127.0.0.0/8"), Role.BNG, limits, 0, 1, 0, 0));
-        String ip = isps.http.get("/api/v1/allocations/acme-bob").text("ip");
         try (GrpcServer server = serveGrpc();
                 NexusClient client = new NexusClient(
                         ClientSettings.only(List.of("127.0.0.1:" + server.port()), Duration.ofSeconds(20)));
                 Gateway gateway = new Gateway(client, GatewaySettings.of(List.of("acme-all")))) {
-            eventually(() ->
-                    gateway.isCurrent() && gateway.findByAddress("acme-all", ip).isPresent());
+            eventually(() -> gateway.isCurrent()
+                    && gateway.find(Holder.of("acme-bob", "acme-all")).isPresent());
             assertThat(gateway.allocate(AllocateRequest.newBuilder()
                                     .setSubscriberId("cy")
                                     .setPoolId("acme-all")
@@ -151,11 +151,11 @@ final class ScopedWatchTest {
                     .isInstanceOf(Reply.Done.class);
 
             isps.write("PUT", "groups/acme-all", "{'pools':['acme-1']}");
-            String later = isps.http.allocate("dee", "acme-1").text("ip");
+            isps.http.allocate("dee", "acme-1");
 
             eventually(() -> gateway.isCurrent()
-                    && gateway.findByAddress("acme-2", ip).isEmpty()
-                    && gateway.findByAddress("acme-all", later).isPresent());
+                    && gateway.find(Holder.of("acme-bob", "acme-2")).isEmpty()
+                    && gateway.find(Holder.of("dee", "acme-all")).isPresent());
         }
     }
 
