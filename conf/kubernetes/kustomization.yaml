@@ -13,4 +13,4 @@ images:
   # Set newName and newTag to the image that you built from the Containerfile.
   - name: nexus
     newName: nexus
-    newTag: 0.5.0
+    newTag: 0.6.0

@@ -25,11 +25,14 @@ public final class FeatureLevel {
     /** The level of the fifth release. It gains no further commands, fields or row formats. */
     public static final int LEVEL_4 = 4;
 
-    /** The level of everything that no release has yet. */
+    /** The level of the sixth release. It gains no further commands, fields or row formats. */
     public static final int LEVEL_5 = 5;
 
+    /** The level of everything that no release has yet. */
+    public static final int LEVEL_6 = 6;
+
     /** The highest level that this build supports. A new cluster starts at it. */
-    public static final int HIGHEST = LEVEL_5;
+    public static final int HIGHEST = LEVEL_6;
 
     private static final int BASE_FORMAT_VERSION = 2;
 
