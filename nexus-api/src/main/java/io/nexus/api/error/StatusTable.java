@@ -188,6 +188,8 @@ public final class StatusTable {
                         reason,
                         503,
                         "retry after the given delay; a recovery or restore is in progress, or the pool is learning after one");
+            case UPGRADE_NOT_FINALIZED ->
+                unavailable(reason, 503, "upgrade every node and run `nexus upgrade finalize`, then retry");
             case UNIMPLEMENTED ->
                 nonRetryable(reason, Status.Code.UNIMPLEMENTED, 501, "use the alternative named in the message");
             case INVARIANT_BROKEN ->

@@ -197,7 +197,7 @@ public final class RaftSubsystem implements AutoCloseable {
                 dependencies.timestamps,
                 dependencies.random,
                 tuning.expiry(),
-                () -> featureLevel() < FeatureLevel.LEVEL_2
+                () -> featureLevel() < FeatureLevel.LOWEST_SERVED
                         ? null
                         : expiryLimits.at(featureLevel(), mayMissReports(dependencies)),
                 metrics);

@@ -15,6 +15,7 @@ import io.nexus.api.cluster.LocalState;
 import io.nexus.api.cluster.PeerReport;
 import io.nexus.api.cluster.TopologyTracker;
 import io.nexus.api.cluster.address.PeerChannels;
+import io.nexus.api.cluster.bootstrap.FeatureLevelProbe;
 import io.nexus.api.cluster.bootstrap.PeerServer;
 import io.nexus.api.cluster.clock.ClockGuard;
 import io.nexus.api.cluster.clock.LeaseClock;
@@ -129,12 +130,7 @@ final class RunningNode implements AutoCloseable {
                 new Incarnations(store.segment(META_SEGMENT), base.recovery().files());
         channels = new PeerChannels(self, topology, base.peerTls());
         clock = new ClockGuard(InstantSource.system(), System::nanoTime, setup.clock());
-        leaseClock = new LeaseClock(
-                clock,
-                System::nanoTime,
-                setup.clock().max(),
-                this::latestAppliedTimestamp,
-                () -> topology.current().featureLevel() >= FeatureLevel.LEVEL_3);
+        leaseClock = new LeaseClock(clock, System::nanoTime, setup.clock().max(), this::latestAppliedTimestamp);
         segmentClocks = new SegmentClocks(
                 leaseClock,
                 System::nanoTime,
@@ -218,6 +214,7 @@ final class RunningNode implements AutoCloseable {
                 new RecoveryGroupAccess(raft.groups()),
                 handoff,
                 raft.router(),
+                new UpgradeService(view, new FeatureLevelProbe(base.identity(), () -> channels)::probe, raft.router()),
                 membership.reports(),
                 repairs,
                 incarnations,

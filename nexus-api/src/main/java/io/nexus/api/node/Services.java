@@ -273,7 +273,7 @@ final class Services implements AutoCloseable {
         upgrades =
                 new UpgradeService(gate.cluster(), new FeatureLevelProbe(base.identity(), gate::peers)::probe, router);
         members.refuseJoinsWhile(() -> gate.leaseClock().needsConfirmation());
-        clocks = new ClockService(gate::leaseClock, router::featureLevel);
+        clocks = new ClockService(gate::leaseClock);
         radiusSettings = new RadiusSettingsProbe(base.radiusClients(), this::memberChannels);
         diagnostics = newDiagnostics(replication);
         keyspace = new Keyspace(subtrees(), freshness, keyspaceThreads);

@@ -49,7 +49,8 @@ public interface CommandRouter {
 
     /**
      * The cluster's {@link FeatureLevel} as this node knows it. {@link #submit} fails with UPGRADE_REQUIRED for a
-     * command that needs a higher one. A router that stands in front of another one must delegate this method.
+     * command that needs a higher one. Below {@link FeatureLevel#LOWEST_SERVED}, it fails with UPGRADE_NOT_FINALIZED for every write
+     * of a client.
      */
     default int featureLevel() {
         return FeatureLevel.HIGHEST;

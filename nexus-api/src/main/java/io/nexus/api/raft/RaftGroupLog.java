@@ -14,6 +14,12 @@ public interface RaftGroupLog {
     String leader();
 
     /**
+     * True while the segment's leases may still follow the rules of a feature level that this version does not serve. Called only
+     * on a leader that is ready. Thread-safe and non-blocking.
+     */
+    boolean mayHaveOutdatedRules();
+
+    /**
      * Proposes a batch. For each Raft group, only one thread at a time may call this method. It may block briefly on
      * the group's lock, and never throws.
      *

@@ -37,11 +37,11 @@ public interface StateMachineFactory {
         boolean installing();
 
         /** See {@link io.nexus.statemachine.engine.Engine#due}. */
-        List<Command> dueCommands(long nowMillis, int limit);
+        List<Command> dueCommands(long nowMillis, int limit, ExpiryLimits limits);
 
-        /** The same for a cluster at feature level 2 or higher. */
-        default List<Command> dueCommands(long nowMillis, int limit, ExpiryLimits limits) {
-            return dueCommands(nowMillis, limit);
+        /** See {@link StoreStateMachine#mayHaveOutdatedRules}. */
+        default boolean mayHaveOutdatedRules() {
+            return false;
         }
 
         /** See {@link io.nexus.statemachine.engine.Engine#dedupWindowMillis}. */

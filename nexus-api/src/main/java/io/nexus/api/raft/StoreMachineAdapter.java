@@ -21,13 +21,13 @@ record StoreMachineAdapter(StoreStateMachine machine) implements StateMachineFac
     }
 
     @Override
-    public List<Command> dueCommands(long nowMillis, int limit) {
-        return machine.engine().due(nowMillis, limit);
+    public List<Command> dueCommands(long nowMillis, int limit, ExpiryLimits limits) {
+        return machine.engine().due(nowMillis, limit, limits);
     }
 
     @Override
-    public List<Command> dueCommands(long nowMillis, int limit, ExpiryLimits limits) {
-        return machine.engine().due(nowMillis, limit, limits);
+    public boolean mayHaveOutdatedRules() {
+        return machine.mayHaveOutdatedRules();
     }
 
     @Override

@@ -131,7 +131,7 @@ final class MemberNode {
                         (segment, term, node) -> owners.put(segment, node),
                         ForkJoinPool.commonPool(),
                         new LeaseClock(
-                                guard, System::nanoTime, ClockGuard.Settings.DEFAULT.max(), () -> 0, () -> false)),
+                                guard, System::nanoTime, ClockGuard.Settings.DEFAULT.max(), System::currentTimeMillis)),
                 QUICK);
         membership = joined;
         beforeServing.run();

@@ -56,7 +56,7 @@ final class StalenessNode {
         TopologyTracker layout = new TopologyTracker(identity, store.segment(0), Runnable::run);
         LocalState self = new LocalState(id, groups, store, segment -> true, this::nanos);
         ClockGuard guard = new ClockGuard(() -> Instant.EPOCH, this::nanos, ClockGuard.Settings.DEFAULT);
-        LeaseClock clock = new LeaseClock(guard, this::nanos, ClockGuard.Settings.DEFAULT.max(), () -> 0, () -> false);
+        LeaseClock clock = new LeaseClock(guard, this::nanos, ClockGuard.Settings.DEFAULT.max(), () -> 1);
         FailureDetector watch = new FailureDetector(HeartbeatSettings.DEFAULT, this::nanos, name -> name);
         EventThread events = new EventThread(thread);
         HeartbeatTransport wire = this::send;

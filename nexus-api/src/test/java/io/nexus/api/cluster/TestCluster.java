@@ -8,6 +8,7 @@ import io.nexus.api.raft.TestNode;
 import io.nexus.api.raft.election.LeaderBalancer;
 import io.nexus.crdt.TestPorts;
 import io.nexus.statemachine.model.ClusterPlan;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.NodeEntry;
 import io.nexus.statemachine.storage.SegmentStore;
 import java.io.IOException;
@@ -57,7 +58,15 @@ public final class TestCluster implements AutoCloseable {
         for (String name : names) {
             entries.add(entry(name));
         }
-        plan = new ClusterPlan(1, id.toString(), entries, seats.size() - 1, 7, 1, 150, seats);
+        plan = new ClusterPlan(
+                1,
+                id.toString(),
+                entries,
+                seats.size() - 1,
+                7,
+                FeatureLevel.formatVersion(FeatureLevel.HIGHEST),
+                150,
+                seats);
         entries.forEach(entry -> nodes.put(entry.nodeId(), new TestNode(this, entry)));
         RECEIVE.forEach(point -> CodeInjectionForTesting.put(point, (local, remote, args) -> {
             if (isCut(String.valueOf(local), String.valueOf(remote))) {

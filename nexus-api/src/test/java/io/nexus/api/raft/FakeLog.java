@@ -14,6 +14,7 @@ public final class FakeLog implements RaftGroupLog {
     private volatile LeaderStatus standing = LeaderStatus.READY;
     private volatile boolean answering;
     private volatile @Nullable String leader = "leader";
+    private volatile boolean hasOutdatedRules;
     private long seq;
 
     public record Proposal(Batch batch, ProposalCallback sink, Thread thread) {
@@ -61,6 +62,15 @@ public final class FakeLog implements RaftGroupLog {
                 .toList();
         long now = System.nanoTime();
         proposal.sink().applied(new BatchMessage.Result(outcomes, new Token(1, 1, at), now, now));
+    }
+
+    public void outdatedRules(boolean now) {
+        hasOutdatedRules = now;
+    }
+
+    @Override
+    public boolean mayHaveOutdatedRules() {
+        return hasOutdatedRules;
     }
 
     @Override

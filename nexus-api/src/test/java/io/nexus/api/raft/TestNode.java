@@ -16,6 +16,7 @@ import io.nexus.api.raft.metrics.ConsensusMetrics;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.codec.BatchCodec;
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.model.NodeEntry;
 import io.nexus.statemachine.ratis.GroupHooks;
 import io.nexus.statemachine.ratis.StoreStateMachine;
@@ -142,8 +143,8 @@ public final class TestNode implements Peers, AutoCloseable {
         }
 
         @Override
-        public List<Command> dueCommands(long nowMillis, int limit) {
-            return machine.dueCommands(nowMillis, limit);
+        public List<Command> dueCommands(long nowMillis, int limit, ExpiryLimits limits) {
+            return machine.dueCommands(nowMillis, limit, limits);
         }
 
         @Override

@@ -51,8 +51,7 @@ final class NodeClocks {
                 () -> IntStream.rangeClosed(1, LocalCluster.SEGMENTS)
                         .mapToLong(this::loggedMillis)
                         .max()
-                        .orElseThrow(),
-                () -> true);
+                        .orElseThrow());
         segments = new SegmentClocks(
                 lease,
                 nanos,

@@ -18,6 +18,7 @@ import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.engine.Applied;
 import io.nexus.statemachine.engine.Engine;
 import io.nexus.statemachine.model.ExpiryLimits;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Invariant;
 import io.nexus.statemachine.rows.ExpiryGuardRow;
 import io.nexus.statemachine.storage.RowUpdate;
@@ -183,6 +184,12 @@ public final class SegmentEngine implements Engine {
         boolean isOutdated = state.hasPools
                 && (guarded == null || !guarded.withLimits(limits, nowMillis).equals(guarded));
         return isOutdated ? List.of(new ExpiryCommand.SetLimits(limits)) : due(nowMillis, limit);
+    }
+
+    @Override
+    public boolean hasOutdatedRules() {
+        ExpiryGuardRow guarded = state.guard.row();
+        return state.hasPools && (guarded == null || guarded.limits().featureLevel() < FeatureLevel.LOWEST_SERVED);
     }
 
     @Override

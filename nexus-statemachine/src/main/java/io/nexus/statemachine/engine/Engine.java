@@ -42,9 +42,17 @@ public interface Engine {
         return List.of();
     }
 
-    /** Like {@link #due(long, int)}, for a cluster at feature level 2 or higher with these limits. */
+    /** Like {@link #due(long, int)}, but first brings the segment's limits and its feature level up to date. */
     default List<Command> due(long nowMillis, int limit, ExpiryLimits limits) {
         return due(nowMillis, limit);
+    }
+
+    /**
+     * True if the segment has pools, and its log has not reached {@link io.nexus.statemachine.model.FeatureLevel#LOWEST_SERVED}.
+     * Thread-safe and cheap.
+     */
+    default boolean hasOutdatedRules() {
+        return false;
     }
 
     /**

@@ -34,6 +34,12 @@ public final class FeatureLevel {
     /** The highest level that this build supports. A new cluster starts at it. */
     public static final int HIGHEST = LEVEL_6;
 
+    /**
+     * The level of the previous release, from which a rolling upgrade starts. Below it, a node replays its log and answers lookups,
+     * but refuses writes until the upgrade is finalized. The services therefore need only the rules of this level and of later ones.
+     */
+    public static final int LOWEST_SERVED = LEVEL_5;
+
     private static final int BASE_FORMAT_VERSION = 2;
 
     private FeatureLevel() {}

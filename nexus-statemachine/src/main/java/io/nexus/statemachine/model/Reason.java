@@ -46,6 +46,7 @@ public enum Reason {
     UNIMPLEMENTED(37),
     NODE_STOPPING(38),
     SEGMENT_RECOVERING(44),
+    UPGRADE_NOT_FINALIZED(49),
 
     // The request conflicts with another ISP configuration.
     REALM_TAKEN(45),

@@ -126,6 +126,11 @@ public final class StoreStateMachine extends LogOnlyStateMachine {
         }
     }
 
+    /** True until the engine is loaded, and then while it {@linkplain Engine#hasOutdatedRules has outdated rules}. Any thread. */
+    public boolean mayHaveOutdatedRules() {
+        return !applier.isLoaded() || engine().hasOutdatedRules();
+    }
+
     /** Marks the rows as corrupt, so that they are pulled again before the next entry is applied. Any thread. */
     public void renew() {
         catchUp.markCorrupt();

@@ -10,6 +10,7 @@ import io.nexus.api.raft.RaftGroupControl;
 import io.nexus.api.raft.RaftGroupView;
 import io.nexus.api.raft.group.RecoveryGroupAccess;
 import io.nexus.api.replication.FeedListener;
+import io.nexus.api.service.cluster.UpgradeService;
 import io.nexus.crdt.Position;
 import io.nexus.statemachine.storage.NodeStore;
 import java.nio.file.Path;
@@ -36,6 +37,7 @@ public record RecoveryContext(
         RecoveryGroupAccess logs,
         RaftGroupControl control,
         CommandRouter router,
+        UpgradeService upgrades,
         PeerReports reports,
         ReplicaIntegrity integrity,
         Incarnations incarnations,

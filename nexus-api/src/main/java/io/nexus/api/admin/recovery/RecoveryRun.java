@@ -399,9 +399,6 @@ final class RecoveryRun implements RecoverySequencer.Steps {
 
     /** Tells each pool of the unsettled segment that it may have lost writes. A repeated recovery names the same loss. */
     private void beginLearning(Incarnation next) throws InterruptedException {
-        if (context.router().featureLevel() < FeatureLevel.LEVEL_3) {
-            return;
-        }
         for (PoolEntry pool : poolCatchUp.servedPools(next.segment())) {
             Command begin = new LearningCommand.Begin(
                     pool.instance(), next.nonce(), waitMillis, 0, next.parent().clockMillis());
@@ -497,8 +494,29 @@ final class RecoveryRun implements RecoverySequencer.Steps {
         throw Problem.of(rejected.reason(), "%s", rejected.detail()).exception();
     }
 
+    /**
+     * A segment accepts no command below the lowest served level, and only today's rules keep its pools from giving out the addresses
+     * of lost writes. The cluster refuses all writes at such a level, so the recovery finalizes the upgrade.
+     */
+    private void finalizeUpgrade(int segment) {
+        long deadlineNanos = System.nanoTime() + COMMAND_TIMEOUT_NANOS;
+        if (context.upgrades()
+                .finalizeWithSurvivors(random.nextLong(), deadlineNanos)
+                .join()) {
+            reportProgress(
+                    segment,
+                    "finalized the upgrade, because the recovery needs feature level " + FeatureLevel.LOWEST_SERVED);
+        }
+        while (context.router().featureLevel() < FeatureLevel.LOWEST_SERVED && System.nanoTime() - deadlineNanos < 0) {
+            LockSupport.parkNanos(POLL_INTERVAL_NANOS);
+        }
+    }
+
     private Outcome execute(int segment, Command command, long commandId) {
         try {
+            if (segment != META_SEGMENT && context.router().featureLevel() < FeatureLevel.LOWEST_SERVED) {
+                finalizeUpgrade(segment);
+            }
             return context.router()
                     .submit(segment, commandId, command, System.nanoTime() + COMMAND_TIMEOUT_NANOS)
                     .join()

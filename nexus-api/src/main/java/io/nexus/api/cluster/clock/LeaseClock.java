@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -43,8 +42,7 @@ public final class LeaseClock implements TimestampSource {
     /** A reading lasts until the next heartbeat is overdue, because the peer's clock may be slewing. */
     private static final long READING_TTL_NANOS = TimeUnit.MILLISECONDS.toNanos(750);
 
-    /** A peer that returns after so long a silence may change the wall time. The leaders report the new offset within this time,
-     * which feature level 3 needs before a step. */
+    /** A peer that returns after so long a silence may change the wall time. The leaders report the new offset within this time. */
     private static final long RETURN_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /** How long a starting node waits for the rest once a majority responded: one of them may have a lease clock. */
@@ -60,7 +58,6 @@ public final class LeaseClock implements TimestampSource {
     private final LongSupplier nanos;
     private final Duration tolerance;
     private final LongSupplier loggedMillis;
-    private final BooleanSupplier checksStart;
     private final long startedNanos;
     private final Map<String, Reading> peers = new HashMap<>();
     private @Nullable SlewingClock clock;
@@ -96,19 +93,12 @@ public final class LeaseClock implements TimestampSource {
      * @param nanos {@link System#nanoTime}
      * @param tolerance clocks that differ by no more than this agree
      * @param loggedMillis the latest timestamp that this node has applied in any segment; must not block
-     * @param checksStart false below feature level 3, where a starting node trusts any wall time
      */
-    public LeaseClock(
-            ClockGuard wall,
-            LongSupplier nanos,
-            Duration tolerance,
-            LongSupplier loggedMillis,
-            BooleanSupplier checksStart) {
+    public LeaseClock(ClockGuard wall, LongSupplier nanos, Duration tolerance, LongSupplier loggedMillis) {
         this.wall = wall;
         this.nanos = nanos;
         this.tolerance = tolerance;
         this.loggedMillis = loggedMillis;
-        this.checksStart = checksStart;
         this.startedNanos = nanos.getAsLong();
     }
 
@@ -213,7 +203,7 @@ public final class LeaseClock implements TimestampSource {
     /**
      * Records the clocks in a heartbeat reply.
      *
-     * @param leaseMillis the peer's {@link #publishedMillis}; 0 also from a version that has no lease clock
+     * @param leaseMillis the peer's {@link #publishedMillis}
      */
     public synchronized void record(
             String nodeId, long wallMillis, long leaseMillis, long sentNanos, long receivedNanos) {
@@ -250,7 +240,7 @@ public final class LeaseClock implements TimestampSource {
     }
 
     private boolean isImplausible(long millis) {
-        return checksStart.getAsBoolean() && millis - loggedMillis.getAsLong() > ClockRow.PLAUSIBLE_MILLIS_MAX;
+        return millis - loggedMillis.getAsLong() > ClockRow.PLAUSIBLE_MILLIS_MAX;
     }
 
     /**
@@ -279,7 +269,7 @@ public final class LeaseClock implements TimestampSource {
             long earliest = lowerMedian(others.stream().mapToLong(peer -> peer.earliest(now)));
             long latest = lowerMedian(others.stream().mapToLong(peer -> peer.latest(now)));
             time = earliest <= target && target <= latest + DEVIATION_MILLIS_MAX ? target : earliest;
-        } else if (enoughPeersReplied(now) && (hasSeenLog || !checksStart.getAsBoolean())) {
+        } else if (enoughPeersReplied(now) && hasSeenLog) {
             established = true;
             startedFromLog = isImplausible(target);
             time = startedFromLog ? before : target;

@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * priority: while they are active, a round uses a quarter of the limits, and a fortieth under CPU pressure. Late expiry
  * does no harm, because a full pool gives an address with an expired lease to the next request.
  *
+ * <p>While the cluster's feature level is too low for writes, no holder can renew a lease, so the leader proposes nothing. The log
+ * then shows that time as an outage, and the leases that ran out meanwhile are kept as after any other outage.
+ *
  * <p>Called by one thread at a time.
  */
 public final class ExpiryScheduler {
@@ -87,7 +90,7 @@ public final class ExpiryScheduler {
                 Duration.ofSeconds(60));
     }
 
-    /** @param expiryLimits supplies the configured limits, or null while the cluster is below feature level 2 */
+    /** @param expiryLimits supplies the configured limits, or null while the cluster refuses writes because of its feature level */
     public ExpiryScheduler(
             RatisGroups groups,
             SegmentBatchers batchers,
@@ -112,13 +115,14 @@ public final class ExpiryScheduler {
      */
     public Duration round(long nowNanos) {
         OptionalLong now = timestamps.millis();
-        if (now.isPresent()) {
-            round(nowNanos, now.getAsLong());
+        ExpiryLimits configured = expiryLimits.get();
+        if (now.isPresent() && configured != null) {
+            round(configured, nowNanos, now.getAsLong());
         }
         return states.values().stream().anyMatch(SegmentState::isBusy) ? limits.busyInterval : limits.idleInterval;
     }
 
-    private void round(long nowNanos, long nowMillis) {
+    private void round(ExpiryLimits configured, long nowNanos, long nowMillis) {
         List<HostedGroup> hosted = List.copyOf(groups.hosted());
         double fraction = areClientsIdle(nowNanos)
                 ? 1
@@ -145,6 +149,7 @@ public final class ExpiryScheduler {
                         group,
                         batcher,
                         state,
+                        configured,
                         Math.min(budget, slice),
                         nowNanos,
                         timestamps.millis(group.segment()).orElse(nowMillis));
@@ -171,14 +176,17 @@ public final class ExpiryScheduler {
 
     /** Proposes the segment's due expiries or a tick, and returns the number of leases proposed for expiry. */
     private int proposeDue(
-            HostedGroup group, SegmentBatcher batcher, SegmentState state, int limit, long nowNanos, long nowMillis) {
+            HostedGroup group,
+            SegmentBatcher batcher,
+            SegmentState state,
+            ExpiryLimits configured,
+            int limit,
+            long nowNanos,
+            long nowMillis) {
         Optional<Command> offset = timestamps.offsetCommand(group.segment());
         offset.ifPresent(
                 command -> propose(batcher, command, state, nowNanos)); // first, because it may postpone expiries
-        ExpiryLimits configured = expiryLimits.get();
-        List<Command> due = configured == null
-                ? group.machine().dueCommands(nowMillis, limit)
-                : group.machine().dueCommands(nowMillis, limit, configured);
+        List<Command> due = group.machine().dueCommands(nowMillis, limit, configured);
         due.forEach(command -> propose(batcher, command, state, nowNanos));
         int leases = due.stream().mapToInt(ExpiryScheduler::leaseCount).sum();
         state.recordScan(nowNanos, leases >= limit);

@@ -11,6 +11,7 @@ import io.nexus.api.raft.metrics.ConsensusMetrics;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.command.Envelope;
+import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.RestoreCommand;
 import io.nexus.statemachine.model.ClusterPlan;
@@ -149,6 +150,12 @@ public final class SegmentBatcher {
         LeaderStatus status = closed ? LeaderStatus.CLOSED : log.leaderStatus();
         if (status != LeaderStatus.READY) {
             attempt.refused(SubmitRefusal.of(status.failure(), log.leader()));
+            return;
+        }
+        // After an upgrade, the leader raises the segment's level first. Under the old rules, a request could get the
+        // address of a lease that ran out while the cluster refused its renewal.
+        if (log.mayHaveOutdatedRules() && !(attempt.envelope().command() instanceof ExpiryCommand.SetLimits)) {
+            attempt.refused(SubmitRefusal.of(SubmitFailure.NOT_READY));
             return;
         }
         long batchesAhead = queue.batchesAhead(attempt);

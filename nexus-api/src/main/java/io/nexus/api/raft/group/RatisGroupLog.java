@@ -32,6 +32,8 @@ public final class RatisGroupLog implements RaftGroupLog {
 
     private final HostedGroup group;
     private final RatisRequestIds ids;
+    /** Stays true when an empty segment gets its first pool, because that pool has no leases from an earlier level. */
+    private volatile boolean hadCurrentRules;
 
     public RatisGroupLog(HostedGroup group, RatisRequestIds ids) {
         this.group = group;
@@ -46,6 +48,14 @@ public final class RatisGroupLog implements RaftGroupLog {
     @Override
     public @Nullable String leader() {
         return group.leader();
+    }
+
+    @Override
+    public boolean mayHaveOutdatedRules() {
+        if (!hadCurrentRules && !group.machine().mayHaveOutdatedRules()) {
+            hadCurrentRules = true;
+        }
+        return !hadCurrentRules;
     }
 
     @Override

@@ -169,8 +169,13 @@ public final class LeaderCommandRouter implements CommandRouter, RoutedCommand.L
      */
     @Nullable
     Problem admissionProblem(Command command, int encodedBytes) {
-        if (command.requiredFeatureLevel() > featureLevel()) {
-            return Problem.upgradeRequired("This request", command.requiredFeatureLevel(), featureLevel());
+        int level = featureLevel();
+        boolean needsHigherLevel = command.requiredFeatureLevel() > level;
+        if (level < FeatureLevel.LOWEST_SERVED && (needsHigherLevel || !UpgradeCommands.contains(command))) {
+            return problems.upgradeNotFinalized(level);
+        }
+        if (needsHigherLevel) {
+            return Problem.upgradeRequired("This request", command.requiredFeatureLevel(), level);
         }
         if (encodedBytes > limits.maxCommandBytes) {
             return problems.tooLarge(encodedBytes, limits.maxCommandBytes);
@@ -235,7 +240,7 @@ public final class LeaderCommandRouter implements CommandRouter, RoutedCommand.L
             lastLeaders.put(segment, leader);
         }
         String target = target(command, leader);
-        CommandAttempt attempt = command.nextAttempt(target, target != null && target.equals(leader), clusterLevel);
+        CommandAttempt attempt = command.nextAttempt(target, target != null && target.equals(leader));
         if (target == null) {
             attempt.refused(SubmitRefusal.of(SubmitFailure.NOT_LEADER));
         } else if (!target.equals(selfId)) {

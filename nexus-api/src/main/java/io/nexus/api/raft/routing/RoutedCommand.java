@@ -9,11 +9,9 @@ import io.nexus.statemachine.codec.CommandCodec;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand.Retry;
 import io.nexus.statemachine.command.Envelope;
-import io.nexus.statemachine.model.FeatureLevel;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -158,14 +156,10 @@ final class RoutedCommand implements CommandAttempt.Callback {
      * Creates the next attempt and makes it the current one. Must not be called while there is a current attempt.
      *
      * @param isLeader whether the node is believed to be the leader, rather than just a replica
-     * @param featureLevel supplies the cluster's feature level; called only for a retry
      */
-    CommandAttempt nextAttempt(@Nullable String nodeId, boolean isLeader, IntSupplier featureLevel) {
+    CommandAttempt nextAttempt(@Nullable String nodeId, boolean isLeader) {
         Command command = envelope.command();
-        boolean statesAge = command instanceof Retry
-                || (possiblyApplied
-                        && Retry.dependsOnWindow(command)
-                        && featureLevel.getAsInt() >= FeatureLevel.LEVEL_1);
+        boolean statesAge = command instanceof Retry || (possiblyApplied && Retry.dependsOnWindow(command));
         CommandAttempt attempt =
                 statesAge ? agedAttempt() : new CommandAttempt(segment, envelope, encoded, responseDeadlineNanos, this);
         target = nodeId;

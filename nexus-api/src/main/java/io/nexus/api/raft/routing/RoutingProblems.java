@@ -3,6 +3,7 @@ package io.nexus.api.raft.routing;
 import io.nexus.api.error.Problem;
 import io.nexus.api.raft.Author;
 import io.nexus.api.raft.SubmitFailure;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Reason;
 import java.time.Duration;
 import java.util.function.IntFunction;
@@ -103,6 +104,16 @@ public final class RoutingProblems {
     Problem shuttingDown() {
         return Problem.retry(
                 Reason.NO_LEADER, RETRY_AFTER, "This node is shutting down. Nothing was changed. Use another node.");
+    }
+
+    Problem upgradeNotFinalized(int clusterLevel) {
+        return Problem.retry(
+                Reason.UPGRADE_NOT_FINALIZED,
+                RETRY_AFTER,
+                "The cluster is at feature level %d, and this version accepts writes only from level %d on. Nothing was"
+                        + " changed. Upgrade every node, then run `nexus upgrade finalize`.",
+                clusterLevel,
+                FeatureLevel.LOWEST_SERVED);
     }
 
     Problem tooLarge(int bytes, int limit) {

@@ -2,13 +2,11 @@ package io.nexus.api.service.cluster;
 
 import io.nexus.api.cluster.clock.LeaseClock;
 import io.nexus.api.error.Problem;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Reason;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -17,21 +15,14 @@ import java.util.function.Supplier;
  */
 public final class ClockService {
     private final Supplier<LeaseClock> leaseClock;
-    private final IntSupplier featureLevel;
 
-    public ClockService(Supplier<LeaseClock> leaseClock, IntSupplier featureLevel) {
+    public ClockService(Supplier<LeaseClock> leaseClock) {
         this.leaseClock = leaseClock;
-        this.featureLevel = featureLevel;
     }
 
     /** Returns by how many milliseconds the lease clock stepped, or throws a {@code ProblemException}. */
     public long confirm(String date) {
         LeaseClock clock = leaseClock.get();
-        int level = featureLevel.getAsInt();
-        if (level < FeatureLevel.LEVEL_3) {
-            throw Problem.upgradeRequired("Confirming the clock", FeatureLevel.LEVEL_3, level)
-                    .exception();
-        }
         if (clock.publishedMillis() == 0) {
             throw Problem.retry(
                             Reason.NODE_STARTING,

@@ -5,9 +5,11 @@ import static io.nexus.statemachine.model.ClusterPlan.META_SEGMENT;
 import io.nexus.api.cluster.ClusterView;
 import io.nexus.api.cluster.bootstrap.FeatureLevelProbe.Report;
 import io.nexus.api.error.Problem;
+import io.nexus.api.raft.CommandResult;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.service.Outcomes;
 import io.nexus.api.service.access.CallContext;
+import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Command.RaiseFeatureLevel;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.ClusterPlan;
@@ -66,11 +68,14 @@ public final class UpgradeService {
 
     /** The warning for {@code nexus status} while an upgrade is not finalized. */
     public static Optional<String> warning(ClusterPlan topology) {
-        return topology.featureLevel() >= FeatureLevel.HIGHEST
-                ? Optional.empty()
-                : Optional.of("The upgrade is not finalized: the cluster is at feature level " + topology.featureLevel()
-                        + " and this node supports level " + FeatureLevel.HIGHEST
-                        + ". Run `nexus upgrade finalize` when every node is upgraded.");
+        int level = topology.featureLevel();
+        if (level >= FeatureLevel.HIGHEST) {
+            return Optional.empty();
+        }
+        String effect = level < FeatureLevel.LOWEST_SERVED ? ", and this node refuses all writes until it is" : "";
+        return Optional.of("The upgrade is not finalized" + effect + ": the cluster is at feature level " + level
+                + " and this node supports level " + FeatureLevel.HIGHEST
+                + ". Run `nexus upgrade finalize` when every node is upgraded.");
     }
 
     public CompletableFuture<Status> status() {
@@ -94,12 +99,31 @@ public final class UpgradeService {
 
     /** Raises the level to {@link FeatureLevel#HIGHEST}; completes with false if the cluster was there already. */
     public CompletableFuture<Boolean> finalizeUpgrade(CallContext context) {
-        return status().thenCompose(status ->
-                status.finalized() ? CompletableFuture.completedFuture(false) : raise(status, context));
+        return status().thenCompose(status -> raise(
+                status,
+                status.blockers(),
+                command -> router.submit(META_SEGMENT, context.ids().next(), command, context)));
     }
 
-    private CompletableFuture<Boolean> raise(Status status, CallContext context) {
-        List<String> blockers = status.blockers();
+    /**
+     * Raises the level during a forced recovery, for which a node that does not answer counts as lost. If such a node returns with
+     * an older version, it stops when it learns the level, and leaves its data unchanged.
+     */
+    public CompletableFuture<Boolean> finalizeWithSurvivors(long commandId, long deadlineNanos) {
+        return status().thenCompose(status -> raise(
+                status,
+                status.nodes().stream()
+                        .filter(Status::isTooOld)
+                        .map(Status::blocker)
+                        .toList(),
+                command -> router.submit(META_SEGMENT, commandId, command, deadlineNanos)));
+    }
+
+    private static CompletableFuture<Boolean> raise(
+            Status status, List<String> blockers, Function<Command, CompletableFuture<CommandResult>> submit) {
+        if (status.finalized()) {
+            return CompletableFuture.completedFuture(false);
+        }
         if (!blockers.isEmpty()) {
             boolean tooOld = status.nodes().stream().anyMatch(Status::isTooOld);
             throw Problem.of(
@@ -111,11 +135,7 @@ public final class UpgradeService {
         }
         List<String> confirmed =
                 status.nodes().stream().map(report -> report.node().nodeId()).toList();
-        return router.submit(
-                        META_SEGMENT,
-                        context.ids().next(),
-                        new RaiseFeatureLevel(FeatureLevel.HIGHEST, confirmed),
-                        context)
+        return submit.apply(new RaiseFeatureLevel(FeatureLevel.HIGHEST, confirmed))
                 .thenApply(result -> {
                     if (result.outcome() instanceof Outcome.Rejected rejected) {
                         throw Outcomes.problem(rejected);

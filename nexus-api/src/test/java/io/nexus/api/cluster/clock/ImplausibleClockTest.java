@@ -41,14 +41,6 @@ final class ImplausibleClockTest {
     }
 
     @Test
-    void belowLevel3_theWrongClockReachesTheLog() {
-        LeaseClockSimulation cluster = restarted(1, Duration.ZERO, YEAR);
-        cluster.isAtLevel3 = false;
-        cluster.run(MINUTE);
-        assertThat(cluster.logOffsetMillis()).isEqualTo(YEAR.toMillis());
-    }
-
-    @Test
     void nodeWithAnEmptyStore_doesNotPullItsPeersForward() {
         LeaseClockSimulation cluster = restarted(3, Duration.ZERO, YEAR);
         cluster.node(0).hasLog = false;

@@ -35,8 +35,6 @@ final class LeaseClockSimulation {
     /** Receives the entries of all segments. */
     Consumer<Batch> entries = batch -> {};
 
-    boolean isAtLevel3 = true;
-
     /** One host. The fields without an accessor are the faults that a test injects. */
     final class Node {
         long wallOffsetMillis;
@@ -76,12 +74,7 @@ final class LeaseClockSimulation {
         }
 
         private LeaseClock newClock(ClockGuard wall) {
-            return new LeaseClock(
-                    wall,
-                    this::nanos,
-                    ClockGuard.Settings.DEFAULT.max(),
-                    () -> hasLog ? logMillis : 0,
-                    () -> isAtLevel3);
+            return new LeaseClock(wall, this::nanos, ClockGuard.Settings.DEFAULT.max(), () -> hasLog ? logMillis : 0);
         }
 
         private long nanos() {

@@ -28,8 +28,7 @@ final class SegmentClocksTest {
             new ClockGuard(() -> Instant.ofEpochMilli(wallMillis), this::nanos, ClockGuard.Settings.DEFAULT),
             this::nanos,
             ClockGuard.Settings.DEFAULT.max(),
-            () -> Math.max(logs[0], logs[1]),
-            () -> true);
+            () -> Math.max(logs[0], logs[1]));
     private final SegmentClocks clocks =
             new SegmentClocks(leaseClock, this::nanos, segment -> logs[segment], this::row);
 

@@ -13,7 +13,6 @@ import io.nexus.api.peer.v1.ForwardedOutcome;
 import io.nexus.api.raft.FakeLog;
 import io.nexus.statemachine.codec.CommandCodec;
 import io.nexus.statemachine.command.Command;
-import io.nexus.statemachine.command.DedupCommand;
 import io.nexus.statemachine.model.FeatureLevel;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -59,14 +58,15 @@ final class ForwardAdmissionTest {
     }
 
     @Test
-    void commandAboveTheLeadersFeatureLevel_passesOnceTheLeaderKnowsTheLevel() {
-        byte[] levelOne = CommandCodec.encode(new DedupCommand.Once(VALID, 7));
-        assertThat(forward(1, levelOne)).isEqualTo("NOT_READY");
+    void writeBelowTheServedLevel_passesOnceTheLeaderKnowsThatTheUpgradeIsFinalized() {
+        byte[] write = CommandCodec.encode(new Command.RemovePool(1));
+        leader.router().clusterLevel(() -> FeatureLevel.LOWEST_SERVED - 1);
+        assertThat(forward(1, write)).isEqualTo("NOT_READY");
         assertThat(log.proposals()).isEmpty();
 
-        leader.router().clusterLevel(() -> FeatureLevel.LEVEL_1);
+        leader.router().clusterLevel(() -> FeatureLevel.HIGHEST);
 
-        assertThat(forward(1, levelOne)).isEmpty();
+        assertThat(forward(1, write)).isEmpty();
     }
 
     @Test

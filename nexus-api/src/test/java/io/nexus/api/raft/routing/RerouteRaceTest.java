@@ -11,7 +11,6 @@ import io.nexus.api.raft.SubmitRefusal;
 import io.nexus.api.raft.batch.CommandAttempt;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.Envelope;
-import io.nexus.statemachine.model.FeatureLevel;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -59,13 +58,13 @@ final class RerouteRaceTest {
         Envelope envelope = new Envelope(1, new Command.FindPool("p"));
         RoutedCommand command =
                 new RoutedCommand(1, envelope, new byte[0], now + TIMEOUT.toNanos(), Author.NONE, new IdleListener());
-        CommandAttempt first = command.nextAttempt("a", true, () -> FeatureLevel.BASE);
+        CommandAttempt first = command.nextAttempt("a", true);
 
         command.pauseUntil(now);
         first.refused(SubmitRefusal.of(SubmitFailure.NOT_LEADER));
         assertThat(command.isRetryDue(now)).isTrue();
 
-        command.nextAttempt("b", true, () -> FeatureLevel.BASE).refused(SubmitRefusal.of(SubmitFailure.NOT_READY));
+        command.nextAttempt("b", true).refused(SubmitRefusal.of(SubmitFailure.NOT_READY));
         assertThat(command.isRetryDue(now))
                 .as("each attempt needs its own pause")
                 .isFalse();

@@ -11,7 +11,6 @@ import io.nexus.statemachine.codec.CommandCodec;
 import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.DedupCommand.Retry;
 import io.nexus.statemachine.command.Envelope;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.Identity;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
@@ -27,17 +26,17 @@ final class RoutedCommandAgeTest implements RoutedCommand.Listener {
                 1, new Envelope(7, command), CommandCodec.encode(command), answerBy, Author.NONE, this);
     }
 
-    private CommandAttempt secondAttempt(Command command, SubmitFailure failure, int level) {
+    private CommandAttempt secondAttempt(Command command, SubmitFailure failure) {
         RoutedCommand routed = routed(command);
-        CommandAttempt first = routed.nextAttempt("a", true, () -> level);
+        CommandAttempt first = routed.nextAttempt("a", true);
         assertThat(first.envelope().command()).isSameAs(command);
         first.refused(SubmitRefusal.of(failure));
-        return routed.nextAttempt("a", true, () -> level);
+        return routed.nextAttempt("a", true);
     }
 
     @Test
     void retryAfterAnUnknownOutcome_statesAnAgeThatCoversItsDeadline() {
-        CommandAttempt retry = secondAttempt(RELEASE, SubmitFailure.UNKNOWN, FeatureLevel.LEVEL_1);
+        CommandAttempt retry = secondAttempt(RELEASE, SubmitFailure.UNKNOWN);
 
         Retry sent = (Retry) CommandCodec.decode(ByteBuffer.wrap(retry.encoded()));
         assertThat(retry.envelope()).isEqualTo(new Envelope(7, new Retry(RELEASE, sent.ageMillis())));
@@ -46,20 +45,14 @@ final class RoutedCommandAgeTest implements RoutedCommand.Listener {
     }
 
     @Test
-    void retry_atLevel0_orAfterACertainFailure_isUnchanged() {
-        assertThat(secondAttempt(RELEASE, SubmitFailure.UNKNOWN, FeatureLevel.BASE)
-                        .envelope()
-                        .command())
-                .isSameAs(RELEASE);
-        assertThat(secondAttempt(RELEASE, SubmitFailure.NOT_LEADER, FeatureLevel.LEVEL_1)
-                        .envelope()
-                        .command())
+    void retry_afterACertainFailure_isUnchanged() {
+        assertThat(secondAttempt(RELEASE, SubmitFailure.NOT_LEADER).envelope().command())
                 .isSameAs(RELEASE);
     }
 
     @Test
     void ageOfTheCaller_growsByTheTimeInTheRouter() {
-        CommandAttempt first = routed(new Retry(RELEASE, 50_000)).nextAttempt("a", true, () -> FeatureLevel.LEVEL_1);
+        CommandAttempt first = routed(new Retry(RELEASE, 50_000)).nextAttempt("a", true);
 
         assertThat(((Retry) first.envelope().command()).ageMillis()).isGreaterThanOrEqualTo(52_000);
     }

@@ -17,6 +17,7 @@ import io.nexus.api.raft.batch.SegmentBatcher;
 import io.nexus.api.raft.batch.SegmentBatchers;
 import io.nexus.api.raft.metrics.ConsensusMetrics;
 import io.nexus.statemachine.command.Command;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.NodeEntry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -85,6 +86,7 @@ final class RoutingNode implements AutoCloseable, RaftGroupView, Peers {
                 metrics,
                 ROUTING,
                 new Random(1));
+        router.clusterLevel(() -> FeatureLevel.HIGHEST);
         server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
                 .addService(new ForwardEndpoint(clusterId, batchers, router, forwarder, pauses, metrics))
                 .build();

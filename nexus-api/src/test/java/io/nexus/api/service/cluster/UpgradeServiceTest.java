@@ -106,6 +106,29 @@ final class UpgradeServiceTest {
     }
 
     @Test
+    void finalizeWithSurvivors_ignoresALostNode_butNotAnOldOne() {
+        down.add("n3");
+        old.add("n2");
+        assertThatThrownBy(() -> upgrades.finalizeWithSurvivors(1, 0).join())
+                .hasMessageContaining("Node n2 supports only feature level 0")
+                .hasMessageNotContaining("n3");
+        assertThat(proposed).isEmpty();
+
+        old.clear();
+
+        assertThat(upgrades.finalizeWithSurvivors(1, 0).join()).isTrue();
+        assertThat(proposed).containsExactly(new RaiseFeatureLevel(FeatureLevel.HIGHEST, List.of("n1", "n2", "n3")));
+    }
+
+    @Test
+    void warning_mentionsRefusedWrites_onlyBelowTheServedLevel() {
+        assertThat(UpgradeService.warning(plan).orElseThrow()).contains("refuses all writes");
+        assertThat(UpgradeService.warning(plan.withFeatureLevel(FeatureLevel.LOWEST_SERVED))
+                        .orElseThrow())
+                .doesNotContain("refuses");
+    }
+
+    @Test
     void warning_lastsUntilTheUpgradeIsFinalized() {
         assertThat(UpgradeService.warning(plan).orElseThrow()).contains("nexus upgrade finalize");
         assertThat(UpgradeService.warning(plan.withFeatureLevel(FeatureLevel.HIGHEST)))
