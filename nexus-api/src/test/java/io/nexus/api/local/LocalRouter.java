@@ -4,6 +4,7 @@ import io.nexus.api.error.Problem;
 import io.nexus.api.raft.CommandResult;
 import io.nexus.api.raft.CommandRouter;
 import io.nexus.api.raft.TimestampSource.Stamp;
+import io.nexus.api.raft.routing.UpgradeCommands;
 import io.nexus.crdt.Position;
 import io.nexus.crdt.RowChange;
 import io.nexus.crdt.Step;
@@ -83,6 +84,7 @@ public final class LocalRouter implements CommandRouter {
         return featureLevel;
     }
 
+    /** Below {@link FeatureLevel#LOWEST_SERVED}, this router refuses writes and ends no lease, as a node does. */
     public void featureLevel(int level) {
         featureLevel = level;
     }
@@ -181,7 +183,7 @@ public final class LocalRouter implements CommandRouter {
         }
     }
 
-    /** From now on {@link #expire} sets these limits, as a leader at feature level 2 does. */
+    /** From now on {@link #expire} sets these limits, as a leader does. */
     public void expiryLimits(ExpiryLimits limits) {
         expiryLimits = limits;
     }
@@ -195,6 +197,9 @@ public final class LocalRouter implements CommandRouter {
 
     /** Ends the leases of one segment that are over. */
     public void expire(int segment) {
+        if (featureLevel < FeatureLevel.LOWEST_SERVED) {
+            return;
+        }
         Engine engine = engines.get(segment);
         long now = clockMillis.applyAsLong(segment);
         for (Command command : expiryLimits == null ? engine.due(now, 1_000) : engine.due(now, 1_000, expiryLimits)) {
@@ -204,7 +209,13 @@ public final class LocalRouter implements CommandRouter {
 
     @Override
     public CompletableFuture<CommandResult> submit(int segment, long commandId, Command proposed, long deadlineNanos) {
-        if (proposed.requiredFeatureLevel() > featureLevel) {
+        boolean needsHigherLevel = proposed.requiredFeatureLevel() > featureLevel;
+        if (featureLevel < FeatureLevel.LOWEST_SERVED && (needsHigherLevel || !UpgradeCommands.contains(proposed))) {
+            return CompletableFuture.failedFuture(
+                    Problem.of(Reason.UPGRADE_NOT_FINALIZED, "Run `nexus upgrade finalize`.")
+                            .exception());
+        }
+        if (needsHigherLevel) {
             throw new AssertionError(proposed + " is above feature level " + featureLevel);
         }
         Command command = DedupCommand.unwrap(proposed);

@@ -11,10 +11,10 @@ import io.nexus.statemachine.model.FeatureLevel;
  * lookups, make a backup or finalize its upgrade, even after it has lost nodes. All of them belong to the meta group, so no
  * lease changes before the upgrade is finalized.
  */
-final class UpgradeCommands {
+public final class UpgradeCommands {
     private UpgradeCommands() {}
 
-    static boolean contains(Command command) {
+    public static boolean contains(Command command) {
         return readsCatalogue(command)
                 || changesMembership(command)
                 || recoversGroup(command)

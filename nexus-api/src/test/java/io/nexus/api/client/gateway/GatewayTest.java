@@ -231,6 +231,19 @@ final class GatewayTest {
     }
 
     @Test
+    void upgradeThatIsNotFinalized_isRetried_andEndsNoSession() throws InterruptedException {
+        given(WALTER, 5);
+        CompletableFuture<Void> lost = gateway.keep(WALTER, 0);
+        seconds.addAndGet(40);
+
+        pools.next().refuse(Reason.UPGRADE_NOT_FINALIZED);
+        renew(pools.next(), START + 40);
+
+        assertThat(lost).isNotDone();
+        assertThat(gateway.keptCount()).isOne();
+    }
+
+    @Test
     void leaseThatThisGatewayReleases_isNotLost() throws InterruptedException {
         given(WALTER, 5);
         CompletableFuture<Void> lost = gateway.keep(WALTER, 0);

@@ -10,6 +10,9 @@ import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.client.Outcome;
+import io.nexus.api.client.call.Failure;
+import io.nexus.api.error.GrpcErrors;
+import io.nexus.api.error.Problem;
 import io.nexus.api.v1.AllocateRequest;
 import io.nexus.api.v1.AllocateResponse;
 import io.nexus.api.v1.Allocation;
@@ -23,6 +26,7 @@ import io.nexus.api.v1.SyncServiceGrpc;
 import io.nexus.api.v1.TablePage;
 import io.nexus.api.v1.TablePageResult;
 import io.nexus.api.v1.UnplacedSession;
+import io.nexus.statemachine.model.Reason;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -118,6 +122,23 @@ final class SyncingGatewayTest {
         AllocateRequest sent = allocates.take().request;
         assertThat(sent.getSynchronizes()).isTrue();
         assertThat(sent.getRequestId()).isNotEqualTo("reused");
+    }
+
+    @Test
+    void upgradeThatIsNotFinalized_isRetried_andEndsNoSession() throws Exception {
+        SessionLease ann = dial("t1");
+        var bob = gateway.allocate(DIAL.toBuilder().setSubscriberId("bob").build());
+        Problem refusal = Problem.of(Reason.UPGRADE_NOT_FINALIZED, "Run `nexus upgrade finalize`.");
+
+        firstCall.observer.onError(GrpcErrors.of(refusal));
+        allocates.take().observer.onError(GrpcErrors.of(refusal));
+
+        assertThat(syncs.take().request).isEqualTo(firstCall.request);
+        assertThat(allocates.take().request.getSubscriberId()).isEqualTo("bob");
+        assertThat(bob).isNotDone();
+        assertThat(ended).isEmpty();
+        assertThat(gateway.leases()).containsExactly(ann);
+        assertThat(Failure.of(GrpcErrors.of(refusal), true).kind()).isEqualTo(Failure.Kind.NOT_DONE);
     }
 
     @Test
