@@ -8,8 +8,6 @@ import java.util.regex.Pattern;
 public final class Duids {
     public static final int OCTETS_MAX = 130;
 
-    private static final int BASE_LEVEL_OCTETS_MAX = 128;
-
     private static final Pattern BARE = Pattern.compile("(?:0[xX])?((?:\\p{XDigit}{2})+)");
     private static final Pattern SEPARATED = Pattern.compile(
             "\\p{XDigit}{2}([: -])\\p{XDigit}{2}(?:\\1\\p{XDigit}{2})*|\\p{XDigit}{1,2}(?::\\p{XDigit}{1,2}){2,}");
@@ -36,11 +34,6 @@ public final class Duids {
         return octets.length <= OCTETS_MAX
                 ? Parsed.ok(octets)
                 : Parsed.bad("%s has %d octets, but the limit is %d", Quoted.of(text), octets.length, OCTETS_MAX);
-    }
-
-    /** The lowest {@link FeatureLevel} at which a command may name a holder with this DUID. */
-    public static int requiredFeatureLevel(byte[] octets) {
-        return octets.length > BASE_LEVEL_OCTETS_MAX ? FeatureLevel.LEVEL_1 : FeatureLevel.BASE;
     }
 
     /** Lower case with colons; the empty text for no octets. */
