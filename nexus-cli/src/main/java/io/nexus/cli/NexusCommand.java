@@ -68,7 +68,7 @@ public final class NexusCommand {
         commandLine.setExecutionExceptionHandler((failure, command, parsed) -> report(failure, command));
         commandLine.setParameterExceptionHandler((failure, arguments) -> {
             CommandLine command = failure.getCommandLine();
-            String message = ApiKeys.redact(UsageErrors.message(failure));
+            String message = ApiKeys.redact(String.valueOf(failure.getMessage()));
             if (logsJson(command)) {
                 LogFormat.JSON.apply();
                 LoggerFactory.getLogger(NexusCommand.class).error(message);

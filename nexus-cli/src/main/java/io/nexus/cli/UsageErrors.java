@@ -3,31 +3,15 @@ package io.nexus.cli;
 import io.nexus.api.common.ShellWords;
 import java.util.List;
 import java.util.Optional;
-import picocli.CommandLine.MissingParameterException;
-import picocli.CommandLine.Model.ArgSpec;
-import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** Improves picocli's messages about a command line that it cannot parse. */
+/** Adds hints to picocli's messages about a command line that it cannot parse. */
 final class UsageErrors {
     /** The shape of an IPv4 or IPv6 address. It selects only a hint, so it need not reject every invalid address. */
     private static final String ADDRESS = "(\\d{1,3}(\\.\\d{1,3}){3}|\\p{XDigit}*:\\p{XDigit}*:[\\p{XDigit}:.]*)";
 
     private UsageErrors() {}
-
-    /** Picocli calls a missing option by its longest name, which for {@code --bng} would be the alias {@code --gateway}. */
-    static String message(ParameterException failure) {
-        String message = String.valueOf(failure.getMessage());
-        if (failure instanceof MissingParameterException missing) {
-            for (ArgSpec argument : missing.getMissing()) {
-                if (argument instanceof OptionSpec option && option.names()[0].startsWith("--")) {
-                    message = message.replace("'" + option.longestName(), "'" + option.names()[0]);
-                }
-            }
-        }
-        return message;
-    }
 
     /** Returns a hint if an address, a CIDR or a range was typed without the option that the command has for it. */
     static Optional<String> forgottenOption(ParameterException failure) {

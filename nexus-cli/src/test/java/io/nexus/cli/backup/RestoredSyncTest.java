@@ -32,7 +32,7 @@ class RestoredSyncTest {
         try (EmbeddedNode node = new EmbeddedNode(dir.resolve("first"));
                 NexusClient client = client(node)) {
             run(node, "pool", "create", "homes", "--cidr", "100.64.0.0/28", "--ttl", "60");
-            run(node, "key", "create", "edge", "--role", "bng", "--gateway", "bng-1");
+            run(node, "key", "create", "edge", "--role", "bng", "--bng", "bng-1");
             client.allocate(AllocateRequest.newBuilder()
                             .setPoolId("homes")
                             .setSubscriberId("ann")

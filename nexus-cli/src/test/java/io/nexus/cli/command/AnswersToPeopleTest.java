@@ -110,7 +110,7 @@ final class AnswersToPeopleTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"--gateway", "--circuit"})
+    @ValueSource(strings = {"--bng", "--circuit"})
     void renewAll_refusesAnAttachment(String option) {
         assertThat(run(ExitCode.USAGE, "renew", "anna", "--all", option, "bng2"))
                 .contains("--all can be combined only");
@@ -282,13 +282,13 @@ final class AnswersToPeopleTest {
     @Test
     void whatWouldBeLeftOutOfAccount_isRefused() {
         run(ExitCode.OK, "pool", "create", "cafes", "--cidr", "10.3.0.0/28");
-        run(ExitCode.OK, "allocate", "bea", "--pool", "cafes", "--gateway", "bng-1");
-        assertThat(run(ExitCode.USAGE, "release", "--gateway", "bng-1", "--pool", "cafes", "--ip", "10.3.0.9"))
+        run(ExitCode.OK, "allocate", "bea", "--pool", "cafes", "--bng", "bng-1");
+        assertThat(run(ExitCode.USAGE, "release", "--bng", "bng-1", "--pool", "cafes", "--ip", "10.3.0.9"))
                 .contains("--ip");
         assertThat(run(ExitCode.USAGE, "release", "bea", "--pool", "cafes", "--duid", "000300", "--iaid", "4294967297"))
                 .contains("4294967297", "4294967295");
         assertThat(run(ExitCode.USAGE, "release", "bea", "--all", "--pool", "")).contains("--pool", "it is empty");
-        for (String unset : List.of("--gateway", "--ip", "--duid", "--request-id")) {
+        for (String unset : List.of("--bng", "--ip", "--duid", "--request-id")) {
             assertThat(run(ExitCode.USAGE, "release", "bea", "--pool", "cafes", unset, ""))
                     .contains(unset, "it is empty");
         }

@@ -44,9 +44,9 @@ final class ApiBngCommandsTest {
 
     @Test
     void releaseIfSilent_refusesUnlessTheBngIsKnownToBeSilent() {
-        nexus.ok("allocate amy --pool homes --gateway working");
-        nexus.ok("allocate amy --pool fixed --gateway idle");
-        String release = "release --if-silent --all-of-gateway";
+        nexus.ok("allocate amy --pool homes --bng working");
+        nexus.ok("allocate amy --pool fixed --bng idle");
+        String release = "release --if-silent --all-of-bng";
 
         assertThat(nexus.ok("bng list")).containsPattern("working +reporting").doesNotContain("INTERVAL");
         assertThat(nexus.ok("bng show working"))
@@ -60,7 +60,7 @@ final class ApiBngCommandsTest {
     @Test
     void addressOfASilentBng_delaysShrinkAndDeletionUntilTheBngIsReleased() {
         nexus.ok("pool create brief --cidr 10.2.0.0/24 --ttl 2");
-        nexus.ok("allocate sam --pool brief --gateway gone --ip 10.2.0.200");
+        nexus.ok("allocate sam --pool brief --bng gone --ip 10.2.0.200");
         awaitOutput("explain 10.2.0.200", "while the BNG was silent");
         awaitOutput("alerts", "BNG gone is silent", "It does not synchronize");
         assertThat(nexus.ok("bng show gone"))
@@ -71,7 +71,7 @@ final class ApiBngCommandsTest {
         assertThat(nexus.run(ExitCode.REFUSED, "pool delete brief")).contains("release-suspects");
         nexus.ok("pool update brief --cidr 10.2.0.0/25");
         assertThat(nexus.ok("pool show brief")).contains("no address outside is suspect");
-        nexus.ok("release --all-of-gateway gone --if-silent");
+        nexus.ok("release --all-of-bng gone --if-silent");
         await().atMost(Duration.ofMinutes(1))
                 .untilAsserted(() -> assertThat(nexus.ok("pool show brief")).doesNotContain("shrinking"));
         nexus.ok("pool delete brief");
@@ -80,7 +80,7 @@ final class ApiBngCommandsTest {
     @Test
     void releaseUnderASession_warnsAndLeavesASuspectAddressThatAnExportCarries() throws IOException {
         nexus.ok("pool create flats --cidr 10.3.0.0/24");
-        nexus.ok("allocate ann --pool flats --gateway bng-1");
+        nexus.ok("allocate ann --pool flats --bng bng-1");
 
         assertThat(nexus.ok("release ann --pool flats")).contains("had a session (at bng-1)");
         assertThat(nexus.ok("explain 10.3.0.2")).contains("possibly still used by ann at bng-1", "before the BNG did");
@@ -98,28 +98,28 @@ final class ApiBngCommandsTest {
 
     @Test
     void disconnect_refusesTheNextRenewalOfEachLease() {
-        nexus.ok("allocate bob --pool homes --gateway bng-1");
-        nexus.ok("allocate bob --pool homes --gateway bng-2");
-        nexus.ok("allocate bob --pool fixed --gateway bng-2");
+        nexus.ok("allocate bob --pool homes --bng bng-1");
+        nexus.ok("allocate bob --pool homes --bng bng-2");
+        nexus.ok("allocate bob --pool fixed --bng bng-2");
         assertThat(nexus.ok("explain bob"))
                 .contains("an earlier session at bng-1", "the grant rule MOVE decided for bob at bng-2");
         assertThat(nexus.ok("disconnect bob")).contains("dry run for 2 sessions");
-        nexus.ok("renew bob --pool homes --gateway bng-2");
+        nexus.ok("renew bob --pool homes --bng bng-2");
 
         assertThat(nexus.ok("disconnect bob --apply"))
                 .contains("at bng-2: SCHEDULED", "at its next renewal", "a permanent allocation has none");
-        assertThat(nexus.run(ExitCode.NOT_FOUND, "renew bob --pool homes --gateway bng-2"))
+        assertThat(nexus.run(ExitCode.NOT_FOUND, "renew bob --pool homes --bng bng-2"))
                 .contains("An operator has disconnected");
         assertThat(nexus.ok("explain bob")).contains("allocated to bob until", "its next renewal fails");
-        nexus.ok("allocate bob --pool homes --gateway bng-2");
-        nexus.ok("renew bob --pool homes --gateway bng-2");
+        nexus.ok("allocate bob --pool homes --bng bng-2");
+        nexus.ok("renew bob --pool homes --bng bng-2");
     }
 
     @Test
     void poolThatDeclinesHaveEmptied_raisesAnAlertAndCanBeFreed() {
         nexus.ok("pool create small --cidr 10.4.0.0/29 --ttl 3600");
         for (int i = 0; i < 5; i++) {
-            nexus.ok("allocate --pool small --gateway bng-1", "router" + i);
+            nexus.ok("allocate --pool small --bng bng-1", "router" + i);
             nexus.ok("release --pool small --decline", "router" + i);
         }
 
@@ -141,8 +141,8 @@ final class ApiBngCommandsTest {
         SyncGatewayRequest.Builder emptyTable = call("edge");
         emptyTable.getTableBuilder().setToken(sync("edge").getTableToken()).setLast(true);
         send(emptyTable); // Nexus names no session to end while a table is due
-        assertThat(nexus.ok("allocate kim --pool homes --gateway edge")).contains("with its session");
-        nexus.ok("allocate lee --pool fixed --gateway edge");
+        assertThat(nexus.ok("allocate kim --pool homes --bng edge")).contains("with its session");
+        nexus.ok("allocate lee --pool fixed --bng edge");
 
         assertThat(nexus.ok("disconnect lee")).contains("SCHEDULED", "at its next call");
         assertThat(nexus.ok("explain lee")).contains("learns at its next call");
@@ -169,7 +169,7 @@ final class ApiBngCommandsTest {
     void learningPool_canWaiveABng() {
         nexus.ok("pool create lost --cidr 10.5.0.0/24 --ttl 3600");
         sync("far");
-        nexus.ok("allocate max --pool lost --gateway far");
+        nexus.ok("allocate max --pool lost --bng far");
         assertThat(nexus.ok("pool learn lost")).containsPattern("awaits +far");
 
         nexus.run(ExitCode.USAGE, "pool resume lost --waive far");
@@ -204,14 +204,14 @@ final class ApiBngCommandsTest {
         nexus.ok("group create town old spare");
         nexus.ok("isp set red --pool town");
         sync("west");
-        nexus.ok("allocate rex --pool old --gateway west");
-        nexus.ok("allocate sue --pool spare --gateway renewing");
+        nexus.ok("allocate rex --pool old --bng west");
+        nexus.ok("allocate sue --pool spare --bng renewing");
 
         assertThat(nexus.ok("isp set red --pool old")).doesNotContain("warning");
         assertThat(nexus.ok("isp set red --pool spare")).contains("warning: pool old has left ISP red", "west");
         assertThat(nexus.ok("group update town spare")).contains("warning: pool old has left group town");
         assertThat(nexus.ok("release rex --pool old")).contains("released");
-        assertThat(nexus.ok("release --all-of-gateway west")).contains("and 1 address that it kept without a lease");
+        assertThat(nexus.ok("release --all-of-bng west")).contains("and 1 address that it kept without a lease");
     }
 
     @Test
@@ -219,8 +219,8 @@ final class ApiBngCommandsTest {
         String create = "pool create moved --cidr 10.6.0.0/24 --ttl 60";
         nexus.ok(create);
         sync("core");
-        nexus.ok("allocate ned --pool moved --gateway core");
-        nexus.ok("allocate oli --pool moved --gateway core");
+        nexus.ok("allocate ned --pool moved --bng core");
+        nexus.ok("allocate oli --pool moved --bng core");
         nexus.ok("release oli --pool moved");
         Path file = Files.write(
                 dir.resolve("moved.jsonl"),
@@ -228,7 +228,7 @@ final class ApiBngCommandsTest {
                         .lines()
                         .filter(line -> line.startsWith("{"))
                         .toList());
-        nexus.ok("release --all-of-gateway core");
+        nexus.ok("release --all-of-bng core");
         nexus.ok("pool delete moved");
         nexus.ok(create);
         nexus.ok("import --apply", file);

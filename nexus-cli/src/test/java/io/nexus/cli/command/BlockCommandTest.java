@@ -54,18 +54,18 @@ class BlockCommandTest {
     void blocks_areBoundListedAndReleased() throws IOException {
         admin.ok("pool create homes --cidr 10.0.0.0/24 --block-length 28");
         assertThat(admin.ok("block list --pool homes")).contains("There are no such blocks");
-        String bind = "block bind 10.0.0.16/28 --pool homes --gateway ";
+        String bind = "block bind 10.0.0.16/28 --pool homes --bng ";
         assertThat(admin.ok(bind + "bng-1")).startsWith("bound 10.0.0.16/28 to bng-1");
         assertThat(admin.ok(bind + "bng-1")).startsWith("already bound");
         assertThat(admin.run(ExitCode.REFUSED, bind + "bng-2")).contains("is bound to bng-1");
-        admin.ok("block bind 10.0.0.32/28 --pool homes --gateway bng-2");
-        admin.ok("allocate jane --pool homes --gateway bng-1");
-        assertThat(admin.ok("block list --pool homes --gateway bng-1"))
+        admin.ok("block bind 10.0.0.32/28 --pool homes --bng bng-2");
+        admin.ok("allocate jane --pool homes --bng bng-1");
+        assertThat(admin.ok("block list --pool homes --bng bng-1"))
                 .containsPattern("10.0.0.16/28 +homes +bng-1 +1 +0 +bound")
                 .doesNotContain("bng-2");
 
         admin.run(ExitCode.USAGE, "block release --pool homes");
-        assertThat(admin.ok("block release --pool homes --gateway bng-1")).startsWith("released 1 block,");
+        assertThat(admin.ok("block release --pool homes --bng bng-1")).startsWith("released 1 block,");
         assertThat(admin.blocks("homes")).containsExactly("10.0.0.16/28 - RESTING", "10.0.0.32/28 bng-2 BOUND");
         assertThat(admin.run(ExitCode.REFUSED, bind + "bng-2")).contains("may still announce it");
     }
@@ -73,7 +73,7 @@ class BlockCommandTest {
     @Test
     void shrink_saysThatItWaitsForARestingBlock() throws IOException {
         admin.ok("pool create small --cidr 10.4.0.0/24 --block-length 28");
-        admin.ok("block bind 10.4.0.128/28 --pool small --gateway bng-1");
+        admin.ok("block bind 10.4.0.128/28 --pool small --bng bng-1");
         admin.ok("block release 10.4.0.128/28 --pool small");
 
         assertThat(admin.ok("pool update small --cidr 10.4.0.0/25"))
@@ -84,12 +84,12 @@ class BlockCommandTest {
     void limitedKey_listsOnlyTheBlocksOfItsPools() throws IOException {
         admin.ok("pool create red --cidr 10.1.0.0/24 --block-length 28");
         admin.ok("pool create blue --cidr 10.2.0.0/24 --block-length 28");
-        admin.ok("block bind 10.1.0.0/28 --pool red --gateway shared");
-        admin.ok("block bind 10.2.0.0/28 --pool blue --gateway shared");
+        admin.ok("block bind 10.1.0.0/28 --pool red --bng shared");
+        admin.ok("block bind 10.2.0.0/28 --pool blue --bng shared");
         NodeCommands red = withKey("red", "--role bng --pool red");
 
         assertThat(red.json("block list").findValuesAsText("prefix")).containsExactly("10.1.0.0/28");
-        assertThat(red.json("block list --gateway shared").findValuesAsText("prefix"))
+        assertThat(red.json("block list --bng shared").findValuesAsText("prefix"))
                 .containsExactly("10.1.0.0/28");
         assertThat(red.run(ExitCode.DENIED, "block list --pool blue").replace("blue", "absent"))
                 .isEqualTo(red.run(ExitCode.DENIED, "block list --pool absent"));
@@ -107,9 +107,9 @@ class BlockCommandTest {
         assertThat(provisioner.ok("export --pool green")).contains("10.3.0.5").doesNotContain("block_length");
 
         provisioner.ok("pool update green --block-length 28");
-        provisioner.run(ExitCode.DENIED, "block bind 10.3.0.0/28 --pool green --gateway bng-1");
+        provisioner.run(ExitCode.DENIED, "block bind 10.3.0.0/28 --pool green --bng bng-1");
         assertThat(admin.blocks("green")).isEmpty();
-        admin.ok("block bind 10.3.0.0/28 --pool green --gateway bng-1");
+        admin.ok("block bind 10.3.0.0/28 --pool green --bng bng-1");
         provisioner.run(ExitCode.DENIED, "block release --pool green --all");
         assertThat(admin.blocks("green")).containsExactly("10.3.0.0/28 bng-1 BOUND");
     }

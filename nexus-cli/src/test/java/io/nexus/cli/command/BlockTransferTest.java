@@ -40,10 +40,10 @@ class BlockTransferTest {
     /** Creates the pool 10.N.1.0/24 with jane's lease, the blocks .16 and .32 of bng-1, and the block .48 of bng-2. */
     private static void createSource(String pool, int n) {
         source.ok("pool create %s --cidr 10.%d.1.0/24 --all-addresses --block-length 28".formatted(pool, n));
-        source.ok("block bind 10.%d.1.16/28 --pool %s --gateway bng-1".formatted(n, pool));
-        source.ok("block bind 10.%d.1.32/28 --pool %s --gateway bng-1".formatted(n, pool));
-        source.ok("block bind 10.%d.1.48/28 --pool %s --gateway bng-2".formatted(n, pool));
-        source.ok("allocate jane --pool %s --ip 10.%d.1.50 --gateway bng-2".formatted(pool, n));
+        source.ok("block bind 10.%d.1.16/28 --pool %s --bng bng-1".formatted(n, pool));
+        source.ok("block bind 10.%d.1.32/28 --pool %s --bng bng-1".formatted(n, pool));
+        source.ok("block bind 10.%d.1.48/28 --pool %s --bng bng-2".formatted(n, pool));
+        source.ok("allocate jane --pool %s --ip 10.%d.1.50 --bng bng-2".formatted(pool, n));
     }
 
     private static List<String> paused(int n) {
@@ -72,7 +72,7 @@ class BlockTransferTest {
             NodeCommands third = NodeCommands.of(node.grpc());
             third.ok("restore", backup);
             third.ok("pool resume empty --accept-risk"); // the pool learns, because its lease names a BNG
-            third.ok("allocate john --pool empty --gateway bng-3");
+            third.ok("allocate john --pool empty --bng bng-3");
 
             assertThat(third.blocks("empty")).isEqualTo(paused(1));
             assertThat(third.ok("block list --pool empty")).containsPattern("10.1.1.48/28 +empty +bng-2 +1 ");
@@ -86,7 +86,7 @@ class BlockTransferTest {
         Path backup = backup("for-grown");
         source.ok("pool update grown --cidr 10.2.0.0/23");
         source.ok("block release 10.2.1.16/28 --pool grown");
-        source.ok("block bind 10.2.0.16/28 --pool grown --gateway bng-3");
+        source.ok("block bind 10.2.0.16/28 --pool grown --bng bng-3");
 
         assertThat(source.run(ExitCode.REFUSED, "restore --pool grown --again", backup))
                 .contains("Skipped 1 item", "different settings");
@@ -104,7 +104,7 @@ class BlockTransferTest {
     void restore_intoAWiderPoolOfAnotherCluster_bindsTheSamePrefixes() throws IOException {
         createSource("wider", 3);
         target.ok("pool create wider --cidr 10.3.0.0/23 --all-addresses --block-length 28");
-        target.ok("block bind 10.3.1.32/28 --pool wider --gateway bng-3");
+        target.ok("block bind 10.3.1.32/28 --pool wider --bng bng-3");
 
         assertThat(target.run(ExitCode.REFUSED, "restore --pool wider --again", backup("for-wider")))
                 .contains("Skipped 1 item", "different settings");
@@ -117,8 +117,8 @@ class BlockTransferTest {
     @Test
     void import_bindsAndPausesTheExportedBlocks() throws IOException {
         createSource("moved", 4);
-        source.ok("block bind 10.4.1.64/28 --pool moved --gateway bng-3");
-        source.ok("block release --pool moved --gateway bng-3");
+        source.ok("block bind 10.4.1.64/28 --pool moved --bng bng-3");
+        source.ok("block release --pool moved --bng bng-3");
         Path file = export("moved");
 
         assertThat(target.ok("import", file))
@@ -141,7 +141,7 @@ class BlockTransferTest {
 
         assertThat(target.ok("import --apply", export("died"))).contains("binds and publishes no block for an hour");
 
-        target.ok("allocate john --pool died --gateway bng-3");
+        target.ok("allocate john --pool died --bng bng-3");
         assertThat(target.blocks("died")).isEqualTo(paused(9));
         assertThat(target.ok("export --pool died"))
                 .contains("10.9.1.50", "north", "operations")
@@ -152,10 +152,10 @@ class BlockTransferTest {
     void import_skipsBlocksThatAreInUseOrInvalid_andBringsTheAddresses() throws IOException {
         createSource("taken", 5);
         target.ok("pool create taken --cidr 10.5.1.0/24 --all-addresses --block-length 28");
-        target.ok("block bind 10.5.1.16/28 --pool taken --gateway bng-1");
-        target.ok("block bind 10.5.1.32/28 --pool taken --gateway bng-4");
-        target.ok("block release --pool taken --gateway bng-4");
-        target.ok("block bind 10.5.1.48/28 --pool taken --gateway bng-3");
+        target.ok("block bind 10.5.1.16/28 --pool taken --bng bng-1");
+        target.ok("block bind 10.5.1.32/28 --pool taken --bng bng-4");
+        target.ok("block release --pool taken --bng bng-4");
+        target.ok("block bind 10.5.1.48/28 --pool taken --bng bng-3");
         Path file = export("taken");
         Files.writeString(file, Files.readString(file) + """
                 {"block":{"pool_id":"taken","prefix":"10.5.1.64/28","gateway_id":"a"}}
@@ -190,7 +190,7 @@ class BlockTransferTest {
         source.ok("export --pool plain --pool csv --pools-only -f csv --to", file);
         target.ok("import --apply", file);
         assertThat(target.ok("export --pool csv")).contains("\"block_length\":28");
-        target.ok("allocate john --pool csv --gateway bng-3");
+        target.ok("allocate john --pool csv --bng bng-3");
         assertThat(target.blocks("csv"))
                 .as("the file has no bindings, so the new pool is paused")
                 .isEmpty();

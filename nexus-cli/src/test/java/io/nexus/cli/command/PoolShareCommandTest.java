@@ -143,7 +143,7 @@ class PoolShareCommandTest {
                 .containsPattern("p4,10.4.0.2,192.0.2.4,,02-AB-00-00-04-02,[^,]+,eve@ISP.example,2\n")
                 .doesNotContain("--nas", "--mac-format");
 
-        nexus.ok("allocate other --pool p4 --gateway unknown --mac 02:ab:00:00:00:09");
+        nexus.ok("allocate other --pool p4 --bng unknown --mac 02:ab:00:00:00:09");
         assertThat(nexus.ok("export --pool p4 -f radippool")).contains("--nas", "--mac-format", "--pool-key port");
     }
 

@@ -56,10 +56,7 @@ public final class AllocationsCommand implements Callable<Integer> {
     @Mixin
     PrefixOption prefix = new PrefixOption();
 
-    @Option(
-            names = {"--bng", "--gateway"},
-            paramLabel = "BNG",
-            description = "List only allocations of this BNG.")
+    @Option(names = "--bng", paramLabel = "BNG", description = "List only allocations of this BNG.")
     String gateway = "";
 
     @Option(names = "--circuit", paramLabel = "CIRCUIT", description = "List only allocations on this circuit.")
@@ -109,11 +106,11 @@ public final class AllocationsCommand implements Callable<Integer> {
             switch (output) {
                 case table -> table(client, pages, filter);
                 case json ->
-                    pages.forEach(filter, limit, checked(row -> cluster.out().println(JsonOutput.line(row))));
+                    pages.forEach(filter, limit, flushing(row -> cluster.out().println(JsonOutput.line(row))));
                 case csv -> {
                     ExportWriter export = new ExportWriter(cluster.out(), ExportWriter.Format.csv);
                     export.header(ExportWriter.Kind.ALLOCATION);
-                    pages.forEach(filter, limit, checked(export::allocation));
+                    pages.forEach(filter, limit, flushing(export::allocation));
                 }
             }
         }
@@ -121,9 +118,8 @@ public final class AllocationsCommand implements Callable<Integer> {
         return 0;
     }
 
-    private Consumer<Allocation> checked(Consumer<Allocation> printer) {
+    private Consumer<Allocation> flushing(Consumer<Allocation> printer) {
         return row -> {
-            prefix.requireApplied(row.getIp(), row.getPrefixLength());
             printer.accept(row);
             cluster.flush();
         };
@@ -133,7 +129,7 @@ public final class AllocationsCommand implements Callable<Integer> {
         long max = limit == 0 ? DEFAULT_TABLE_ROWS : limit;
         Table table = new Table("ADDRESS", "SUBSCRIBER", "POOL", "TYPE", "GATEWAY", "CIRCUIT", "EXPIRES");
         int[] rows = {0};
-        ListAllocationsResponse last = pages.forEach(filter, max, checked(row -> {
+        ListAllocationsResponse last = pages.forEach(filter, max, flushing(row -> {
             rows[0]++;
             add(table, row);
         }));

@@ -23,10 +23,7 @@ final class LeaseOptions {
             description = "DHCPv6 identity association id.")
     int iaid;
 
-    @Option(
-            names = {"--bng", "--gateway"},
-            paramLabel = "BNG",
-            description = "BNG id, stored with the allocation.")
+    @Option(names = "--bng", paramLabel = "BNG", description = "BNG id, stored with the allocation.")
     String gateway = "";
 
     @Option(names = "--circuit", paramLabel = "ID", description = "Circuit id, stored with the allocation.")

@@ -75,14 +75,14 @@ public final class ReleaseCommand implements Callable<Integer> {
     boolean all;
 
     @Option(
-            names = {"--bng", "--gateway"},
+            names = "--bng",
             paramLabel = "BNG",
             converter = NonEmptyConverter.class,
             description = "Release all allocations of this BNG in --pool.")
     String gateway = "";
 
     @Option(
-            names = {"--all-of-bng", "--all-of-gateway"},
+            names = "--all-of-bng",
             paramLabel = "BNG",
             converter = NonEmptyConverter.class,
             description = "Release all allocations of this BNG in all pools.")
@@ -160,7 +160,7 @@ public final class ReleaseCommand implements Callable<Integer> {
     private void requireSilent(String bngId) {
         ListBngsRequest request =
                 ListBngsRequest.newBuilder().setNameOrAddress(bngId).build();
-        ListBngsResponse found = server.callRecent(client -> client.listBngs(request), "does not list BNGs.");
+        ListBngsResponse found = server.call(client -> client.listBngs(request));
         if (found.getTotal() == 0) {
             throw new CommandException(
                     ExitCode.REFUSED,

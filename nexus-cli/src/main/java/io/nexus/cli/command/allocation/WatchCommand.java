@@ -68,7 +68,7 @@ public final class WatchCommand implements Callable<Integer> {
     List<String> prefixes = List.of();
 
     @Option(
-            names = {"--bng", "--gateway"},
+            names = "--bng",
             paramLabel = "BNG",
             converter = NonEmptyConverter.class,
             description = "Limit the allocations to those of this BNG.")

@@ -65,7 +65,7 @@ final class KeyCreateCommand implements Callable<Integer> {
     List<String> isps = new ArrayList<>();
 
     @Option(
-            names = {"--bng", "--gateway"},
+            names = "--bng",
             paramLabel = "BNG",
             converter = NonEmptyConverter.class,
             description = "Let a credential with the role bng change leases only under this gateway id.")

@@ -56,7 +56,7 @@ public final class BlockCommand {
         String pool = "";
 
         @Option(
-                names = {"--bng", "--gateway"},
+                names = "--bng",
                 paramLabel = "BNG",
                 converter = NonEmptyConverter.class,
                 description = "List only the blocks of this BNG.")
@@ -124,11 +124,7 @@ public final class BlockCommand {
         @Option(names = "--pool", paramLabel = "POOL", required = true, description = "Pool id.")
         String pool = "";
 
-        @Option(
-                names = {"--bng", "--gateway"},
-                paramLabel = "BNG",
-                required = true,
-                description = "Gateway id of the BNG.")
+        @Option(names = "--bng", paramLabel = "BNG", required = true, description = "Gateway id of the BNG.")
         String gateway = "";
 
         @Override
@@ -179,7 +175,7 @@ public final class BlockCommand {
         String pool = "";
 
         @Option(
-                names = {"--bng", "--gateway"},
+                names = "--bng",
                 paramLabel = "BNG",
                 converter = NonEmptyConverter.class,
                 description = "Release only blocks of this BNG.")

@@ -124,11 +124,10 @@ final class KeyCommandIntegrationTest {
 
     @Test
     void boundKey_needsTheRoleBng_andIsListedWithItsGateway() throws IOException {
-        assertThat(run(ExitCode.USAGE, "key create edge --role admin --gateway bng-1").err)
+        assertThat(run(ExitCode.USAGE, "key create edge --role admin --bng bng-1").err)
                 .contains("role bng");
-        String key = run(ExitCode.OK, "key create edge --role bng --gateway bng-1")
-                .out
-                .strip();
+        String key =
+                run(ExitCode.OK, "key create edge --role bng --bng bng-1").out.strip();
 
         assertThat(run(ExitCode.OK, "key list").out).contains("gateway=bng-1");
         runWith(node, key, ExitCode.DENIED, "key create other --role bng");
