@@ -19,6 +19,7 @@ import io.nexus.api.v1.RestoreStage;
 import io.nexus.cli.backup.BackupSegment.PoolSummary;
 import io.nexus.cli.backup.BackupSegment.RowConsumer;
 import io.nexus.cli.common.Plurals;
+import io.nexus.cli.common.ServedLevel;
 import io.nexus.crdt.RowChange;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.GroupEntry;
@@ -157,8 +158,8 @@ public final class RestoreRun {
     private void requireSuitableCluster() {
         DescribeBackupResponse cluster = node.describeBackup(DescribeBackupRequest.getDefaultInstance());
         int level = Objects.requireNonNullElse(backup.manifest().featureLevel(), FeatureLevel.BASE);
-        // Up to level 3, the form of each row shows its level, and the cluster refuses only those that it cannot store.
-        if (level > Math.max(FeatureLevel.LEVEL_3, cluster.getFeatureLevel())) {
+        ServedLevel.require(cluster.getFeatureLevel());
+        if (level > cluster.getFeatureLevel()) {
             throw new BackupException("The backup has feature level " + level + ", but the cluster has level "
                     + cluster.getFeatureLevel() + ". Upgrade all nodes, and run `nexus upgrade finalize`.");
         }
@@ -271,12 +272,7 @@ public final class RestoreRun {
                 request.addCredentials(entry);
                 bytes += entry.size();
             }
-            RestoreCatalogueResponse response = sendCatalogue(target, request);
-            if (response.getCredentials() + response.getConflictsCount() == 0) {
-                throw new BackupException(
-                        "The node runs an older version that cannot restore credentials. Finish the upgrade, then resume with --again.");
-            }
-            credentials += response.getCredentials();
+            credentials += sendCatalogue(target, request).getCredentials();
         }
     }
 

@@ -5,6 +5,7 @@ import io.nexus.api.error.ProblemException;
 import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.GroupEntry;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,8 +21,8 @@ public record PoolChanges(List<PoolUpdate> beforeRows, List<PoolUpdate> afterRow
     public static final PoolChanges NONE = new PoolChanges(List.of(), List.of(), List.of());
 
     /** Returns a sentence for each change that the cluster would refuse. */
-    public List<String> refusals(int featureLevel) {
-        int groupPoolsMax = GroupEntry.poolsMax(featureLevel);
+    public List<String> refusals() {
+        int groupPoolsMax = GroupEntry.poolsMax(FeatureLevel.LOWEST_SERVED);
         List<String> refusals = new ArrayList<>();
         Stream.concat(beforeRows.stream(), afterRows.stream()).forEach(update -> {
             try {
@@ -33,7 +34,7 @@ public record PoolChanges(List<PoolUpdate> beforeRows, List<PoolUpdate> afterRow
         groups.stream()
                 .filter(group -> group.pools().size() > groupPoolsMax)
                 .forEach(group -> refusals.add("Pool group " + group.id() + " would need "
-                        + group.pools().size() + " pools, but the limit at the cluster's feature level is "
+                        + group.pools().size() + " pools, but the limit is "
                         + groupPoolsMax + "."));
         return refusals;
     }

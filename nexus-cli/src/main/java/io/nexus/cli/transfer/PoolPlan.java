@@ -152,17 +152,9 @@ public final class PoolPlan {
         for (PoolSpec pool : newPools()) {
             if (pool.getBlockLength() == 0) {
                 create(client, pool);
-                continue;
-            }
-            try {
+            } else {
                 create(client, asUnfinished(pool));
                 finish(client, pool);
-            } catch (NexusClientException refusal) {
-                if (!Reason.UPGRADE_REQUIRED.name().equals(refusal.reason())) {
-                    throw refusal;
-                }
-                create(client, pool.toBuilder().clearBlockLength().build());
-                notes.add("Pool " + pool.getId() + " was created without its block length: " + refusal.getMessage());
             }
         }
     }

@@ -29,7 +29,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Decides whether a pool may be {@linkplain PoolSplit split}, and runs splits under a journal. Needs feature level 3, and blocks. */
+/** Decides whether a pool may be {@linkplain PoolSplit split}, and runs splits under a journal. Blocks. */
 public final class PoolSplitter {
     /** Limits the memory for one pool's rows. */
     private static final int ALLOCATIONS_MAX = 100_000;
@@ -82,7 +82,7 @@ public final class PoolSplitter {
                     .forEach(group -> deleted.add(group.getId()));
             return split.rows().addresses().stream().allMatch(address -> closed.addressRefusal(address) == null)
                     && split.groupsAfter().stream()
-                            .allMatch(group -> group.getPoolsCount() <= GroupEntry.poolsMax(FeatureLevel.LEVEL_3))
+                            .allMatch(group -> group.getPoolsCount() <= GroupEntry.poolsMax(FeatureLevel.LOWEST_SERVED))
                     && hasUnlimitedCredential(client)
                     && Responses.await(client.catalogue().listIsps()).getIspsList().stream()
                             .allMatch(isp -> Collections.disjoint(deleted, isp.getPoolsList()));

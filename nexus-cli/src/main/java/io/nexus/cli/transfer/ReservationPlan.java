@@ -3,7 +3,6 @@ package io.nexus.cli.transfer;
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.client.NexusClientException;
 import io.nexus.api.v1.Allocation;
-import io.nexus.api.v1.ReserveRequest;
 import io.nexus.api.v1.ReserveResponse;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
@@ -11,7 +10,6 @@ import io.nexus.cli.common.Plurals;
 import io.nexus.cli.common.Responses;
 import io.nexus.cli.transfer.TargetPool.Refusal;
 import io.nexus.statemachine.model.Claimant;
-import io.nexus.statemachine.model.Reason;
 import io.nexus.statemachine.model.StaticOrigin;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,7 +19,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -185,25 +182,14 @@ public final class ReservationPlan {
                 pending.stream().filter(row -> selected.test(row.unit())).toList();
         for (int from = 0; from < due.size(); from += MAX_IN_FLIGHT) {
             List<ReservedRow> rows = due.subList(from, Math.min(due.size(), from + MAX_IN_FLIGHT));
-            List<CompletableFuture<ReserveResponse>> responses =
-                    rows.stream().map(row -> reserve(client, row.request())).toList();
+            List<CompletableFuture<ReserveResponse>> responses = rows.stream()
+                    .map(row -> client.reservations().reserve(row.request()))
+                    .toList();
             for (int i = 0; i < rows.size(); i++) {
                 recordOutcome(rows.get(i), responses.get(i));
             }
         }
         pending.removeIf(row -> selected.test(row.unit()));
-    }
-
-    /** Below feature level 3, a static address becomes a plain reservation. */
-    private static CompletableFuture<ReserveResponse> reserve(NexusClient client, ReserveRequest request) {
-        return client.reservations().reserve(request).exceptionallyCompose(thrown -> {
-            Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
-            return cause instanceof NexusClientException failure
-                            && Reason.UPGRADE_REQUIRED.name().equals(failure.reason())
-                    ? client.reservations()
-                            .reserve(request.toBuilder().clearStaticOrigin().build())
-                    : CompletableFuture.failedFuture(thrown);
-        });
     }
 
     private void recordOutcome(ReservedRow row, CompletableFuture<ReserveResponse> response) {

@@ -2,8 +2,6 @@ package io.nexus.cli.transfer;
 
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.client.NexusClientException;
-import io.nexus.api.client.ReadAt;
-import io.nexus.api.v1.ListReservationsRequest;
 import io.nexus.api.v1.ReserveRequest;
 import io.nexus.cli.common.Plurals;
 import io.nexus.cli.common.Responses;
@@ -32,7 +30,7 @@ final class StaticMarks {
         List<ImportRow> rows = candidates.stream()
                 .filter(row -> row.state() != ImportRow.State.CONFLICTING)
                 .toList();
-        if (rows.isEmpty() || !probe(rows.get(0))) {
+        if (rows.isEmpty() || !markFirst(rows.get(0))) {
             refused.addAndGet(rows.size());
             return;
         }
@@ -41,28 +39,18 @@ final class StaticMarks {
         window.drain();
     }
 
-    /** Returns whether the cluster takes marks. A node before 0.3.0 ignores the origin, so its plain reservation is removed again. */
-    private boolean probe(ImportRow row) {
+    /** Marks the first row alone, and returns whether the cluster accepts marks from this credential. */
+    private boolean markFirst(ImportRow row) {
         try {
             Responses.await(mark(row));
+            return true;
         } catch (NexusClientException failure) {
             if (RequestWindow.isRefusal(failure)
-                    || Reason.UPGRADE_REQUIRED.name().equals(failure.reason())
                     || Reason.PERMISSION_DENIED.name().equals(failure.reason())) {
                 return false;
             }
             throw failure;
         }
-        ListReservationsRequest all = ListReservationsRequest.newBuilder()
-                .setPoolId(row.poolId())
-                .setConsistency(ReadAt.OWNER.consistency())
-                .build();
-        boolean isStored = Responses.await(client.reservations().list(all)).getReservationsList().stream()
-                .anyMatch(reservation -> !reservation.getStaticOrigin().isEmpty());
-        if (!isStored) {
-            Responses.await(client.reservations().unreserve(row.poolId(), row.address()));
-        }
-        return isStored;
     }
 
     private CompletableFuture<?> mark(ImportRow row) {
@@ -80,6 +68,6 @@ final class StaticMarks {
                 ? Optional.empty()
                 : Optional.of(
                         "Warning: Billing cannot move the static address of " + Plurals.count(refused.get(), "row")
-                                + " until you run `nexus release`. A move needs feature level 3, and a reservation that the import could not make.");
+                                + " until you run `nexus release`. A move needs a reservation that the import could not make.");
     }
 }

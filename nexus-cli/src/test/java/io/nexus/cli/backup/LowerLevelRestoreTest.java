@@ -1,5 +1,6 @@
 package io.nexus.cli.backup;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.CallOptions;
@@ -11,6 +12,9 @@ import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.nexus.api.v1.DescribeBackupResponse;
+import io.nexus.cli.common.CommandException;
+import io.nexus.cli.common.ExitCode;
+import io.nexus.statemachine.model.FeatureLevel;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,24 +24,35 @@ import org.junit.jupiter.api.io.TempDir;
 /** Restores into a cluster whose upgrade is not finalized, so that its nodes may be unable to read the backup's rows. */
 final class LowerLevelRestoreTest {
     @Test
-    void backupOfLevelFour_isRefused(@TempDir Path dir) throws IOException {
+    void backupAboveTheClustersLevel_isRefused_andSoIsAClusterBelowTheLowestServedLevel(@TempDir Path dir)
+            throws IOException {
         Path backup = dir.resolve("backup");
         try (OneNodeCluster node = new OneNodeCluster(dir.resolve("node"))) {
             node.pool("homes", "100.70.0.0/30");
             new BackupRun(node.stub, backup, null, new AgeLimit(Duration.ofMinutes(1)), (rows, all, what) -> {}).run();
-            RestoreRun restore = new RestoreRun(
-                    node.stub.withInterceptors(new LevelThree()),
-                    BackupChain.open(backup),
-                    new RestoreRun.Options(null, true, false),
-                    (rows, all, what) -> {},
-                    conflict -> {});
 
-            assertThatThrownBy(restore::run)
-                    .hasMessageContainingAll("the cluster has level 3", "nexus upgrade finalize");
+            assertThatThrownBy(() -> restore(node, backup, FeatureLevel.LOWEST_SERVED))
+                    .hasMessageContainingAll(
+                            "the cluster has level " + FeatureLevel.LOWEST_SERVED, "nexus upgrade finalize");
+            assertThatThrownBy(() -> restore(node, backup, FeatureLevel.LOWEST_SERVED - 1))
+                    .hasMessageContaining("nexus upgrade finalize")
+                    .isInstanceOfSatisfying(
+                            CommandException.class,
+                            failure -> assertThat(failure.code()).isEqualTo(ExitCode.UNAVAILABLE));
         }
     }
 
-    private static final class LevelThree implements ClientInterceptor {
+    private static void restore(OneNodeCluster node, Path backup, int clusterLevel) throws IOException {
+        new RestoreRun(
+                        node.stub.withInterceptors(new ReportedLevel(clusterLevel)),
+                        BackupChain.open(backup),
+                        new RestoreRun.Options(null, true, false),
+                        (rows, all, what) -> {},
+                        conflict -> {})
+                .run();
+    }
+
+    private record ReportedLevel(int level) implements ClientInterceptor {
         @Override
         public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
             return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
@@ -51,7 +66,7 @@ final class LowerLevelRestoreTest {
                                     super.onMessage(
                                             message instanceof DescribeBackupResponse cluster
                                                     ? (R) cluster.toBuilder()
-                                                            .setFeatureLevel(3)
+                                                            .setFeatureLevel(level)
                                                             .build()
                                                     : message);
                                 }

@@ -21,7 +21,6 @@ import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.output.ProgressBar;
 import io.nexus.cli.output.Table;
 import io.nexus.cli.output.Terminal;
-import io.nexus.statemachine.model.FeatureLevel;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -108,7 +107,7 @@ public final class BackupCommand implements Callable<Integer> {
         Path target = withNode(server, this::backUp);
         Manifest manifest = BackupChain.open(target).manifest();
         if (!anyAge) {
-            record(manifest);
+            record();
         }
         if (server.json()) {
             server.print(new String(
@@ -160,11 +159,7 @@ public final class BackupCommand implements Callable<Integer> {
     }
 
     /** Tells the cluster of the backup. A failure is only a warning, because the backup itself needs no quorum. */
-    private void record(Manifest manifest) {
-        if (Objects.requireNonNullElse(manifest.featureLevel(), FeatureLevel.BASE) < FeatureLevel.LEVEL_3) {
-            server.warnIgnored("the cluster is below feature level 3", "--alert-after");
-            return;
-        }
+    private void record() {
         RecordBackupRequest.Builder request = RecordBackupRequest.newBuilder();
         if (alertAfterSeconds != null) {
             request.setAlertAfterSeconds((int) Math.min(alertAfterSeconds, Integer.MAX_VALUE));

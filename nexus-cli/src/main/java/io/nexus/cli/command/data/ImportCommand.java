@@ -2,11 +2,15 @@ package io.nexus.cli.command.data;
 
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.mapping.CsvLine;
+import io.nexus.api.v1.GetUpgradeStatusRequest;
 import io.nexus.api.v1.PoolSpec;
+import io.nexus.api.v1.UpgradeServiceGrpc;
 import io.nexus.cli.command.option.ClusterOptions;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.Plurals;
+import io.nexus.cli.common.Responses;
+import io.nexus.cli.common.ServedLevel;
 import io.nexus.cli.common.TerminalText;
 import io.nexus.cli.transfer.AtomicFile;
 import io.nexus.cli.transfer.ImportResult;
@@ -79,6 +83,9 @@ public final class ImportCommand implements Callable<Integer> {
         }
         try (NexusClient client = cluster.client();
                 ImportSource source = new ImportSource(file, reading, applying.createPools)) {
+            if (applying.apply) {
+                ServedLevel.require(featureLevel(client));
+            }
             Importer importer = new Importer(client, applying.settings(), cluster.rawErr());
             ImportPreparation.Prepared prepared =
                     prepare(client, importer, new ImportPreparation(client, source, settings));
@@ -92,6 +99,12 @@ public final class ImportCommand implements Callable<Integer> {
             printResult(input, prepared.report(), prepared.proposal(), result);
             return result.hasConflicts() ? ExitCode.REFUSED.code() : ExitCode.OK.code();
         }
+    }
+
+    private static int featureLevel(NexusClient client) {
+        return Responses.await(client.ask(
+                        UpgradeServiceGrpc.getGetUpgradeStatusMethod(), GetUpgradeStatusRequest.getDefaultInstance()))
+                .getFeatureLevel();
     }
 
     /** Validates the file, and then splits the pools that are in its way. */

@@ -1,14 +1,9 @@
 package io.nexus.cli.command.data;
 
-import io.grpc.Status;
 import io.nexus.api.client.NexusClient;
-import io.nexus.api.client.NexusClientException;
-import io.nexus.api.v1.GetUpgradeStatusRequest;
 import io.nexus.api.v1.PoolSpec;
-import io.nexus.api.v1.UpgradeServiceGrpc;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
-import io.nexus.cli.common.Responses;
 import io.nexus.cli.common.TerminalText;
 import io.nexus.cli.transfer.ImportPoolReader;
 import io.nexus.cli.transfer.PoolChanges;
@@ -20,7 +15,6 @@ import io.nexus.cli.transfer.proposal.PoolProposal;
 import io.nexus.cli.transfer.report.ImportReport;
 import io.nexus.cli.transfer.validation.ImportFile;
 import io.nexus.statemachine.catalogue.CatalogueEngine;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.GroupEntry;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -37,7 +31,6 @@ final class ImportPreparation {
     private final NexusClient client;
     private final ImportSource source;
     private final ImportFile.Settings settings;
-    private final int featureLevel;
 
     /** A file whose rows are validated against the pools as they are after the splits and the proposal. */
     record Prepared(ImportFile input, ImportReport report, List<PoolSplit> splits, PoolProposal proposal) {}
@@ -46,21 +39,6 @@ final class ImportPreparation {
         this.client = client;
         this.source = source;
         this.settings = settings;
-        this.featureLevel = featureLevel(client);
-    }
-
-    private static int featureLevel(NexusClient client) {
-        try {
-            return Responses.await(client.ask(
-                            UpgradeServiceGrpc.getGetUpgradeStatusMethod(),
-                            GetUpgradeStatusRequest.getDefaultInstance()))
-                    .getFeatureLevel();
-        } catch (NexusClientException failure) {
-            if (failure.code() != Status.Code.UNIMPLEMENTED) {
-                throw failure;
-            }
-            return FeatureLevel.BASE;
-        }
     }
 
     /**
@@ -83,7 +61,7 @@ final class ImportPreparation {
             encoding = source.readInto(input);
             // An invalid line may be the definition of a missing pool.
             proposal = input.problemCount() == 0
-                    ? PoolProposal.of(input, new ImportPoolReader(client, splits)::contents, featureLevel)
+                    ? PoolProposal.of(input, new ImportPoolReader(client, splits)::contents)
                     : PoolProposal.NONE;
             Set<String> names = new HashSet<>(input.pools().keySet());
             input.networks().forEach(network -> names.add(network.name()));
@@ -118,7 +96,7 @@ final class ImportPreparation {
     }
 
     private void requireCreatable(PoolProposal proposal, Map<String, PoolSpec> existing, int groupCount) {
-        List<String> conflicts = proposal.changes().refusals(featureLevel);
+        List<String> conflicts = proposal.changes().refusals();
         if (groupCount > GroupEntry.GROUPS_MAX
                 || existing.size() + proposal.pools().size() > CatalogueEngine.POOLS_MAX) {
             conflicts = List.of("The file needs more pools or pool groups than a cluster can have.");

@@ -152,11 +152,6 @@ final class PoolDraft {
         return members;
     }
 
-    /** Returns the fixed addresses outside the dynamic ranges that this import adds to a pool with stated ranges. */
-    List<AddressRange> newFixedMembers(AddressSet blocked) {
-        return isStated ? List.copyOf(members(blocked).without(dynamicMembers()).ranges()) : List.of();
-    }
-
     /** Returns the addresses that a newcomer may get if they are members: the stated ranges, or else the leased addresses. */
     AddressSet dynamicMembers() {
         AddressSet dynamic = existing != null && wasStated == isStated ? dynamicMembers(existing) : new AddressSet();

@@ -4,7 +4,6 @@ import io.nexus.api.v1.PoolSpec;
 import io.nexus.cli.transfer.PoolChanges;
 import io.nexus.cli.transfer.PoolContents;
 import io.nexus.cli.transfer.validation.ImportFile;
-import io.nexus.statemachine.model.FeatureLevel;
 import java.util.List;
 import java.util.function.Function;
 
@@ -19,7 +18,7 @@ public record PoolProposal(List<PoolSpec> pools, PoolChanges changes, List<PoolC
 
     /** Proposes pools for a file that has been read, as if the existing pools were empty. */
     public static PoolProposal of(ImportFile file) {
-        return of(file, id -> PoolContents.EMPTY, FeatureLevel.LEVEL_3);
+        return of(file, id -> PoolContents.EMPTY);
     }
 
     /**
@@ -27,8 +26,8 @@ public record PoolProposal(List<PoolSpec> pools, PoolChanges changes, List<PoolC
      *
      * @param contents reads the pool with an id; it is called only for pools of earlier imports
      */
-    public static PoolProposal of(ImportFile file, Function<String, PoolContents> contents, int featureLevel) {
-        return new ProposalBuilder(file, contents, featureLevel).build();
+    public static PoolProposal of(ImportFile file, Function<String, PoolContents> contents) {
+        return new ProposalBuilder(file, contents).build();
     }
 
     public boolean isEmpty() {

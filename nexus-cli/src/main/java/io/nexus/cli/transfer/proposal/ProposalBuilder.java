@@ -17,7 +17,6 @@ import io.nexus.cli.transfer.validation.StatedNetwork;
 import io.nexus.cli.transfer.validation.UncoveredAddress;
 import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.Family;
-import io.nexus.statemachine.model.FeatureLevel;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -39,10 +38,8 @@ final class ProposalBuilder {
     private final Set<String> notes = new LinkedHashSet<>();
     private final PoolNames names;
     private final List<PoolCut> cuts = new ArrayList<>();
-    private final boolean isLevel3;
 
-    ProposalBuilder(ImportFile file, Function<String, PoolContents> contents, int featureLevel) {
-        this.isLevel3 = featureLevel >= FeatureLevel.LEVEL_3;
+    ProposalBuilder(ImportFile file, Function<String, PoolContents> contents) {
         this.file = file;
         this.contents = contents;
         this.names = new PoolNames(file, notes);
@@ -122,17 +119,10 @@ final class ProposalBuilder {
         }
         layout.drafts().forEach(draft -> add(space, draft, blocked, networks));
         describe(layout);
-        List<AddressRange> unpooled = layout.drafts().stream()
-                .flatMap(draft -> draft.newFixedMembers(blocked).stream())
-                .toList();
-        if (!isLevel3 && !unpooled.isEmpty()) {
-            notes.add("Warning: The old system did not pool the fixed addresses " + examples(unpooled)
-                    + ". A newcomer can get one that is released, or whose row conflicts, unless you exclude it.");
-        }
     }
 
     private void addCut(PoolDraft draft) {
-        if (isLevel3 && draft.existing != null) {
+        if (draft.existing != null) {
             PoolCut cut = new PoolCut(draft.existing, draft.claims, PoolDraft.piecesMax(draft.span));
             if (cut.isNeeded() || names.isOutgrown(draft.id)) {
                 cuts.add(cut);
@@ -151,7 +141,7 @@ final class ProposalBuilder {
                 return;
             }
         }
-        AddressSet dynamic = isLevel3 ? draft.dynamicMembers() : withLeases;
+        AddressSet dynamic = draft.dynamicMembers();
         PoolSpec forRows = draft.build(space, withLeases, dynamic, networks);
         if (draft.existing == null) {
             pools.add(forRows);

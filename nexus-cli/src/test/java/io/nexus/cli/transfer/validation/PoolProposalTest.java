@@ -20,6 +20,8 @@ import io.nexus.cli.transfer.source.SourceLayout;
 import io.nexus.cli.transfer.source.SourceRow;
 import io.nexus.cli.transfer.source.Vacancy;
 import io.nexus.statemachine.model.AddressText;
+import io.nexus.statemachine.model.FeatureLevel;
+import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.Prefix;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -332,14 +334,18 @@ final class PoolProposalTest {
 
     @Test
     void nameThatNeedsMorePoolsThanAGroupCanHaveIsRefusedInThePlan() {
-        for (int i = 0; i < 130; i++) {
+        int poolsMax = GroupEntry.poolsMax(FeatureLevel.LOWEST_SERVED);
+        for (int i = 0; i < 2 * poolsMax; i++) {
             range(i % 2 == 0 ? "homes" : "shops", address(i), 0);
         }
+        assertThat(PoolProposal.of(read()).changes().refusals()).isEmpty();
 
-        PoolProposal proposal = create();
+        range("homes", address(2 * poolsMax), 0);
 
-        assertThat(proposal.changes().refusals(2)).hasSize(2).allMatch(text -> text.contains("65 pools"));
-        assertThat(proposal.changes().refusals(3)).isEmpty();
+        assertThat(PoolProposal.of(read()).changes().refusals())
+                .singleElement()
+                .asString()
+                .contains(poolsMax + 1 + " pools");
     }
 
     @Test
