@@ -24,14 +24,12 @@ import java.util.function.Function;
  */
 public final class ClusterSurveyor {
     private final Executor executor = Threads.daemons("doctor")::start;
-    private final boolean plaintext;
     private final NodeCaller caller;
 
     /**
      * @param timeout the limit of each call
      */
     public ClusterSurveyor(ClientSecurity security, Duration timeout) {
-        this.plaintext = security.isPlaintext();
         this.caller = new NodeCaller(security, timeout, executor);
     }
 
@@ -63,7 +61,7 @@ public final class ClusterSurveyor {
                 .findFirst()
                 .map(node -> caller.radiusSenders(dialed(node), DropCheck.PERIOD))
                 .orElse(List.of());
-        return new Survey(List.copyOf(all), plaintext, Instant.now(), facts, senders);
+        return new Survey(List.copyOf(all), Instant.now(), facts, senders);
     }
 
     /** Lists the members, and before bootstrap the peers that responded to a node's probe. */
@@ -128,7 +126,7 @@ public final class ClusterSurveyor {
                 .build();
     }
 
-    static boolean isLoopback(String address) {
+    private static boolean isLoopback(String address) {
         return address.matches("(127(\\.\\d+){3}|localhost|\\[::1]|\\[(0:){7}1]):\\d+");
     }
 

@@ -100,9 +100,7 @@ final class NodeCaller {
                     ? first
                     : diagnose(node, channel);
         } catch (StatusRuntimeException e) {
-            return e.getStatus().getCode() == Status.Code.UNIMPLEMENTED
-                    ? node
-                    : new NodeSurvey(node.member(), node.ports(), node.status(), null, null, error(e));
+            return new NodeSurvey(node.member(), node.ports(), node.status(), null, null, error(e));
         }
     }
 
@@ -128,9 +126,7 @@ final class NodeCaller {
                     .listAlerts(ListAlertsRequest.getDefaultInstance());
             return new ClusterFacts(segments, alerts, "");
         } catch (StatusRuntimeException e) {
-            boolean isTooOld = e.getStatus().getCode() == Status.Code.UNIMPLEMENTED;
-            return new ClusterFacts(
-                    segments, ListAlertsResponse.getDefaultInstance(), isTooOld ? "" : error(e).message());
+            return new ClusterFacts(segments, ListAlertsResponse.getDefaultInstance(), error(e).message());
         } finally {
             channel.shutdownNow();
         }
@@ -155,12 +151,14 @@ final class NodeCaller {
 
     private static CallError error(StatusRuntimeException failure) {
         Status status = failure.getStatus();
-        return new CallError(
-                Failure.isAccessDenied(Failure.of(failure, true).reason()),
-                status.getCode() == Status.Code.DEADLINE_EXCEEDED
-                        ? "timeout"
-                        : Objects.requireNonNullElse(
-                                status.getDescription(), status.getCode().name()));
+        String message = switch (status.getCode()) {
+            case DEADLINE_EXCEEDED -> "timeout";
+            case UNIMPLEMENTED -> "the node runs an old release and must be upgraded";
+            default ->
+                Objects.requireNonNullElse(
+                        status.getDescription(), status.getCode().name());
+        };
+        return new CallError(Failure.isAccessDenied(Failure.of(failure, true).reason()), message);
     }
 
     /** Requests {@code /health}. Any HTTP status counts as success, because other checks cover the node's state. */

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param member the node's name and advertised addresses; for an unknown node, only the dialed address as both
  * @param ports the probes of the gRPC and HTTP ports from this machine
  * @param status null if the node did not respond
- * @param report null if the node did not respond, is too old, or failed the call
- * @param error the failure of a call that reached the node; null if there was none or the node is too old
+ * @param report null if the node did not respond or failed the call
+ * @param error the failure of a call that reached the node; null if there was none
  */
 record NodeSurvey(
         NodeStatus member,
@@ -53,11 +53,6 @@ record NodeSurvey(
     /** Returns whether the node responded and has bootstrapped or joined a cluster. */
     boolean isInCluster() {
         return status != null && !status.getClusterId().isEmpty();
-    }
-
-    /** Returns whether the node's version has no Diagnose call. */
-    boolean isTooOld() {
-        return status != null && report == null && error == null;
     }
 
     StatusResponse requireStatus() {

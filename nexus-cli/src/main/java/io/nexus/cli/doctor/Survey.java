@@ -10,12 +10,10 @@ import java.util.Optional;
  * The input of all checks.
  *
  * @param nodes every node that was named or discovered, once
- * @param plaintext whether this machine called the nodes without TLS
  * @param facts one entry for each responding member
  * @param senders the recent sources of RADIUS packets, for {@link DropCheck}
  */
-public record Survey(
-        List<NodeSurvey> nodes, boolean plaintext, Instant time, List<ClusterFacts> facts, List<RadiusSender> senders) {
+public record Survey(List<NodeSurvey> nodes, Instant time, List<ClusterFacts> facts, List<RadiusSender> senders) {
     List<NodeSurvey> responding() {
         return nodes.stream().filter(NodeSurvey::responded).toList();
     }

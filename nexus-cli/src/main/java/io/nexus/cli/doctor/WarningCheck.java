@@ -1,13 +1,12 @@
 package io.nexus.cli.doctor;
 
 import io.nexus.api.common.Warning.Kind;
-import io.nexus.api.v1.StatusResponse;
+import io.nexus.api.v1.WarningDetail;
 import io.nexus.cli.doctor.Finding.Check;
 import io.nexus.cli.doctor.Finding.Severity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /**
  * Quotes the nodes' own warnings, each under the check that its kind belongs to. It omits a warning that repeats another
@@ -49,28 +48,20 @@ final class WarningCheck {
         List<Finding> findings = new ArrayList<>();
         Phrases.namesBy(
                         survey.responding(),
-                        node -> warnings(node)
+                        node -> node.requireStatus().getWarningDetailsList().stream()
                                 .filter(warning -> others.stream().noneMatch(other -> covers(other, warning, survey)))
                                 .map(warning -> new Quote(
-                                        CHECKS.getOrDefault(warning.kind(), Check.WARNINGS), warning.message())))
+                                        CHECKS.getOrDefault(warning.getKind(), Check.WARNINGS), warning.getMessage())))
                 .forEach((quote, reporters) -> findings.add(quote.finding(reporters)));
         return findings;
     }
 
-    private static Stream<NodeWarning> warnings(NodeSurvey node) {
-        StatusResponse status = node.requireStatus();
-        return status.getWarningDetailsCount() > 0
-                ? status.getWarningDetailsList().stream()
-                        .map(detail -> new NodeWarning(detail.getKind(), detail.getNodeId(), detail.getMessage()))
-                : status.getWarningsList().stream().map(text -> UntypedWarnings.classify(text, node.id()));
-    }
-
-    private static boolean covers(Finding finding, NodeWarning warning, Survey survey) {
+    private static boolean covers(Finding finding, WarningDetail warning, Survey survey) {
         Kind kind = finding.covers();
         return kind != null
-                && kind.name().equals(warning.kind())
-                && (warning.nodeId().isEmpty()
-                        || survey.byId(warning.nodeId())
+                && kind.name().equals(warning.getKind())
+                && (warning.getNodeId().isEmpty()
+                        || survey.byId(warning.getNodeId())
                                 .filter(node -> finding.nodes().contains(node.name()))
                                 .isPresent());
     }

@@ -23,6 +23,7 @@ import io.nexus.cli.doctor.Finding.Check;
 import io.nexus.cli.doctor.Finding.Severity;
 import io.nexus.cli.doctor.NodeSurvey.CallError;
 import io.nexus.cli.doctor.NodeSurvey.ClockOffset;
+import io.nexus.statemachine.model.FeatureLevel;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -84,7 +85,11 @@ final class DiagnosisTest {
     @Test
     void stoppedNode_isOneFindingDespiteItsPortsAndTheWarningsOfItsPeers() {
         stop(n3);
-        n1.status.addWarnings("node n3 does not answer: segments [0] (0 is the meta group) are under-replicated");
+        warn(
+                n1,
+                "NODE_UNREACHABLE",
+                "n3",
+                "node n3 does not answer: segments [0] (0 is the meta group) are under-replicated");
 
         assertThat(only(FAILURE, Check.NODES).nodes()).containsExactly("n3");
         assertThat(diagnose().exitCode(false)).isEqualTo(ExitCode.VIOLATED);
@@ -186,7 +191,7 @@ final class DiagnosisTest {
         assertThat(diagnose().findings()).isEmpty();
 
         n2.clock = new ClockOffset(900, 5);
-        n2.status.addWarnings("this node's clock is 901 ms ahead of the median of the cluster's clocks");
+        warn(n2, "CLOCK_OFFSET", "n2", "this node's clock is 901 ms ahead of the median of the cluster's clocks");
         assertThat(only(WARNING, Check.CLOCKS).problem()).contains("n2 is 900 ms ahead");
 
         n2.report.putSettings("limits.clock_offset_max", "800ms");
@@ -213,7 +218,11 @@ final class DiagnosisTest {
     @Test
     void certificate_warnsOnceBeforeItExpiresAndFailsAfterwards() {
         n2.report.addCertificates(certificate("node", "leaf", 13)).addCertificates(certificate("api", "leaf", 13));
-        n2.status.addWarnings("In node.crt, the certificate CN=leaf expires at 2030-01-14T00:00:00Z. Replace it.");
+        warn(
+                n2,
+                "CERTIFICATE_EXPIRY",
+                "n2",
+                "In node.crt, the certificate CN=leaf expires at 2030-01-14T00:00:00Z. Replace it.");
         assertThat(only(WARNING, Check.CERTIFICATES).action()).contains("nexus cert renew");
 
         n2.report.removeCertificates(2).setCertificates(1, certificate("node", "leaf", -1));
@@ -231,14 +240,13 @@ final class DiagnosisTest {
     }
 
     @Test
-    void oldNode_isReportedAsUncheckedDuringAnUnfinalizedUpgrade() {
-        n3.isOld = true;
-        nodes.forEach(node -> node.report.setFeatureLevel(0));
-        n1.status.addWarnings("The upgrade is not finalized: the cluster is at feature level 0");
+    void unfinalizedUpgrade_failsOnlyIfTheNodesRefuseWrites() {
+        nodes.forEach(node -> node.report.setFeatureLevel(FeatureLevel.LOWEST_SERVED));
+        warn(n1, "UPGRADE_NOT_FINALIZED", "", "The upgrade is not finalized");
+        assertThat(only(WARNING, Check.VERSIONS).action()).contains("nexus upgrade finalize");
 
-        assertThat(diagnose().findings()).hasSize(2).allMatch(finding -> finding.check() == Check.VERSIONS);
-        assertThat(diagnose().findings().get(0).problem()).contains("n3", "not checked");
-        assertThat(diagnose().findings().get(1).action()).contains("nexus upgrade finalize");
+        nodes.forEach(node -> node.report.setFeatureLevel(FeatureLevel.LOWEST_SERVED - 1));
+        assertThat(only(FAILURE, Check.VERSIONS).problem()).contains("refuse all writes");
     }
 
     @Test
@@ -260,7 +268,7 @@ final class DiagnosisTest {
 
     @Test
     void warningOfSeveralNodes_isQuotedOnce() {
-        nodes.forEach(node -> node.status.addWarnings("security.auth is off"));
+        nodes.forEach(node -> warn(node, "INSECURE_CONFIGURATION", node.name, "security.auth is off"));
 
         assertThat(only(WARNING, Check.SECURITY).problem()).isEqualTo("Reported by n1, n2, n3: security.auth is off.");
     }
@@ -283,24 +291,21 @@ final class DiagnosisTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-            NO_MAJORITY            | FAILURE | QUORUM       | as seen from this node, segments [1] have no majority
-            NODE_UNREACHABLE       | WARNING | NODES        | node n2 does not answer: segments [1] are under-replicated
-            CLOCK_OFFSET           | WARNING | CLOCKS       | this node's clock is 1 ms behind the median of the cluster's clocks
-            UPGRADE_NOT_FINALIZED  | WARNING | VERSIONS     | The upgrade is not finalized
-            PEER_TLS_FAILED        | WARNING | PORTS        | cannot call node n2: the TLS handshake failed: bad certificate
-            CERTIFICATE_EXPIRY     | WARNING | CERTIFICATES | In node.crt, CN=n1 expired at 2029-01-01T00:00:00Z
-            TLS_FILES              | WARNING | CERTIFICATES | The node keeps its previous TLS files
-            INSECURE_CONFIGURATION | WARNING | SECURITY     | security.auth is optional
-            DISK_STALLED           | WARNING | WARNINGS     | the disk of node n2 is stalled
+    @CsvSource(delimiter = '|', textBlock = """
+            NO_MAJORITY            | FAILURE | QUORUM
+            NODE_UNREACHABLE       | WARNING | NODES
+            CLOCK_OFFSET           | WARNING | CLOCKS
+            UPGRADE_NOT_FINALIZED  | WARNING | VERSIONS
+            PEER_TLS_FAILED        | WARNING | PORTS
+            CERTIFICATE_EXPIRY     | WARNING | CERTIFICATES
+            TLS_FILES              | WARNING | CERTIFICATES
+            INSECURE_CONFIGURATION | WARNING | SECURITY
+            DISK_STALLED           | WARNING | WARNINGS
             """)
-    void warning_isFiledByItsKind_orByTheTextOfAnOlderNode(Kind kind, Severity severity, Check check, String oldText) {
-        n1.status.addWarnings(oldText);
-        assertThat(only(severity, check).problem()).contains(oldText);
+    void warning_isFiledByItsKind(Kind kind, Severity severity, Check check) {
+        warn(n1, kind.name(), "", "any wording");
 
-        n1.status.clearWarnings();
-        warn(n1, kind.name(), "", "another wording");
-        assertThat(only(severity, check).problem()).isEqualTo("Reported by n1: another wording.");
+        assertThat(only(severity, check).problem()).isEqualTo("Reported by n1: any wording.");
     }
 
     @Test
@@ -342,14 +347,6 @@ final class DiagnosisTest {
         warn(n2, "CLOCK_OFFSET", "n2", "clock");
 
         assertThat(diagnose().findings()).isEqualTo(withoutWarnings);
-    }
-
-    @Test
-    void olderAndNewerNode_shareTheFindingOfOneWarning() {
-        n1.status.addWarnings("security.auth is off");
-        warn(n2, "INSECURE_CONFIGURATION", "n2", "security.auth is off");
-
-        assertThat(only(WARNING, Check.SECURITY).nodes()).containsExactly("n1", "n2");
     }
 
     private static void warn(Node reporter, String kind, String nodeId, String message) {
@@ -422,7 +419,6 @@ final class DiagnosisTest {
     private Diagnosis diagnose(RadiusSender... senders) {
         return Diagnosis.of(new Survey(
                 nodes.stream().map(Node::survey).toList(),
-                false,
                 NOW,
                 List.of(new ClusterFacts(1, alerts.build(), "")),
                 List.of(senders)));
@@ -460,15 +456,14 @@ final class DiagnosisTest {
                 .setReady(true)
                 .addSegments(SegmentStatus.newBuilder().setOwner("n1").addAllMembers(NAMES));
         final NodeReport.Builder report = NodeReport.newBuilder()
-                .setFeatureLevel(1)
-                .setSupportedFeatureLevel(1)
+                .setFeatureLevel(FeatureLevel.HIGHEST)
+                .setSupportedFeatureLevel(FeatureLevel.HIGHEST)
                 .setDisk(DiskProbe.newBuilder().setTotalBytes(100 * GIB).setFreeBytes(50 * GIB))
                 .addCertificates(certificate("ca", "root", 999))
                 .putSettings("clset.peer_ttl", "30s");
         Result grpc = Result.OK;
         ClockOffset clock = new ClockOffset(0, 5);
         CallError error;
-        boolean isOld;
 
         Node(String name) {
             this.name = name;
@@ -492,7 +487,7 @@ final class DiagnosisTest {
         }
 
         NodeSurvey survey() {
-            boolean reports = grpc == Result.OK && !isOld && error == null;
+            boolean reports = grpc == Result.OK && error == null;
             return new NodeSurvey(
                     NodeStatus.newBuilder().setNodeId(name).setName(name).build(),
                     List.of(PortProbe.newBuilder()

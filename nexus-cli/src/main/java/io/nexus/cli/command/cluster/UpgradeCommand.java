@@ -14,6 +14,7 @@ import io.nexus.cli.command.option.DurationConverter;
 import io.nexus.cli.command.option.ServerOptions;
 import io.nexus.cli.common.CommandException;
 import io.nexus.cli.common.ExitCode;
+import io.nexus.cli.common.ServedLevel;
 import io.nexus.cli.output.Table;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,6 +50,9 @@ public final class UpgradeCommand {
                 return ExitCode.OK.code();
             }
             server.print("The cluster is at feature level " + status.getFeatureLevel() + ".");
+            if (ServedLevel.refusesWrites(status.getFeatureLevel(), status.getTargetLevel())) {
+                server.print(ServedLevel.refusalNotice());
+            }
             server.print("");
             Table nodes = new Table("NODE", "SUPPORTS", "STORED");
             for (NodeFeatureLevel node : status.getNodesList()) {
