@@ -31,7 +31,7 @@ public record Profile(
 
     /**
      * The revocation list that applies without {@code tls_crl}, if it exists beside the profile. {@code nexus init} relies
-     * on this default, because an older CLI refuses a profile that has the key.
+     * on this default.
      */
     public static final String CRL_FILE_NAME = "crl.pem";
 

@@ -52,9 +52,7 @@ public final class BngCommand {
                     .setNameOrAddress(nameOrAddress)
                     .setConsistency(freshness.consistency())
                     .build();
-            return server.callRecent(
-                    client -> client.listBngs(request),
-                    "does not list BNGs. Upgrade every node, then run `nexus upgrade finalize`.");
+            return server.call(client -> client.listBngs(request));
         }
 
         /** Prints the matching BNGs, and returns their number. */
@@ -156,9 +154,8 @@ public final class BngCommand {
         public Integer call() {
             RequestTableRequest request =
                     RequestTableRequest.newBuilder().setGatewayId(gateway).build();
-            RequestTableResponse response = server.callRecent(
-                    client -> client.ask(BngServiceGrpc.getRequestTableMethod(), request),
-                    "lacks this command. Finish the upgrade.");
+            RequestTableResponse response =
+                    server.call(client -> client.ask(BngServiceGrpc.getRequestTableMethod(), request));
             if (server.json()) {
                 server.show(response);
             } else if (response.getRequested()) {

@@ -1,8 +1,6 @@
 package io.nexus.cli.command.allocation;
 
-import io.grpc.Status;
 import io.nexus.api.client.NexusClient;
-import io.nexus.api.client.NexusClientException;
 import io.nexus.api.v1.BngIdentity;
 import io.nexus.api.v1.DisconnectRequest;
 import io.nexus.api.v1.DisconnectResponse;
@@ -122,12 +120,6 @@ public final class DisconnectCommand implements Callable<Integer> {
                 return ExitCode.OK.code();
             }
             return disconnect(client, sessions).code();
-        } catch (NexusClientException e) {
-            if (e.code() != Status.Code.UNIMPLEMENTED) {
-                throw e;
-            }
-            throw new CommandException(
-                    ExitCode.REFUSED, "The node runs an older version that cannot disconnect sessions. Upgrade it.");
         }
     }
 

@@ -46,8 +46,7 @@ public final class EventsCommand implements Callable<Integer> {
                 .setSinceSeconds(filter.sinceSeconds)
                 .setLimit(filter.limit)
                 .build();
-        ListEventsResponse response =
-                server.callRecent(client -> client.listEvents(request), "records no events. Upgrade it.");
+        ListEventsResponse response = server.call(client -> client.listEvents(request));
         if (server.json()) {
             server.show(response);
             return ExitCode.OK.code();

@@ -80,9 +80,7 @@ public final class RadiusCommand {
             GetRadiusReportRequest request = GetRadiusReportRequest.newBuilder()
                     .setSinceSeconds(sinceSeconds)
                     .build();
-            return server.callRecent(
-                    client -> client.radiusReport(request),
-                    "lacks this report. Upgrade every node, then run `nexus upgrade finalize`.");
+            return server.call(client -> client.radiusReport(request));
         }
 
         private void printTraffic(RadiusReport report) {

@@ -49,8 +49,7 @@ public final class RefusalsCommand implements Callable<Integer> {
                 .setSinceSeconds(filter.sinceSeconds)
                 .setLimit(filter.limit)
                 .build();
-        ListRefusalsResponse response =
-                server.callRecent(client -> client.listRefusals(request), "records no refusals. Upgrade it.");
+        ListRefusalsResponse response = server.call(client -> client.listRefusals(request));
         if (server.json()) {
             server.show(response);
             return ExitCode.OK.code();

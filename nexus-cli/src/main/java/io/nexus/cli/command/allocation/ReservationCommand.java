@@ -124,7 +124,6 @@ public final class ReservationCommand {
                             .setPoolId(pool)
                             .setConsistency(freshness.consistency())
                             .build()));
-            response.getReservationsList().forEach(row -> prefix.requireApplied(row.getIp(), row.getPrefixLength()));
             if (server.json()) {
                 server.show(response);
                 return 0;

@@ -63,8 +63,7 @@ public final class SearchCommand implements Callable<Integer> {
                 .setQ(text)
                 .setConsistency(freshness.consistency())
                 .build();
-        return server.callRecent(
-                client -> client.search(request), "cannot search. Upgrade it, or use `nexus explain`.");
+        return server.call(client -> client.search(request));
     }
 
     /** Gives each lease a row. */

@@ -28,8 +28,7 @@ public final class AlertsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        ListAlertsResponse response =
-                server.callRecent(NexusClient::listAlerts, "does not list alerts. Run `nexus status`.");
+        ListAlertsResponse response = server.call(NexusClient::listAlerts);
         if (server.json()) {
             server.show(response);
         } else {

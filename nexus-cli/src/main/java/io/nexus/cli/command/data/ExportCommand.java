@@ -292,7 +292,6 @@ public final class ExportCommand implements Callable<Integer> {
     }
 
     private void write(ClusterSource source, List<Pool> selected, PrintWriter out, @Nullable ProgressBar bar) {
-        // A node of an earlier release has no such pool, and so is never asked for blocks.
         List<Pool> withBlocks = selected.stream()
                 .filter(pool -> pool.getSpec().getBlockLength() != 0)
                 .toList();

@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 public final class NodeChannel {
     private static final int MESSAGE_BYTES_MAX = 16 << 20;
     /**
-     * A node that froze or lost power does not close its connections. Current nodes allow a keepalive ping every 10
-     * seconds, but older ones allow only one per 30 seconds.
+     * A node that froze or lost power does not close its connections. A node allows a keepalive ping every 10
+     * seconds, but {@code nexus backup} also reads from nodes of old releases, which allow only one per 30 seconds.
      */
     private static final long KEEP_ALIVE_SECONDS = 35;
 

@@ -1,12 +1,8 @@
 package io.nexus.cli.command.option;
 
 import com.google.protobuf.Message;
-import io.grpc.Status;
 import io.nexus.api.client.ClientSettings;
 import io.nexus.api.client.NexusClient;
-import io.nexus.api.client.NexusClientException;
-import io.nexus.cli.common.CommandException;
-import io.nexus.cli.common.ExitCode;
 import io.nexus.cli.common.Responses;
 import io.nexus.cli.output.JsonOutput;
 import java.time.Duration;
@@ -40,22 +36,6 @@ public final class ServerOptions extends ConnectionOptions {
     /** Makes one call and waits for its response. A failed call throws the client's exception. */
     public <R> R call(Function<NexusClient, CompletableFuture<R>> request) {
         return call(servers(), request);
-    }
-
-    /**
-     * Makes a call that a node of an older version may lack.
-     *
-     * @param lack completes the error "The node runs an older version that", and gives the remedy
-     */
-    public <R> R callRecent(Function<NexusClient, CompletableFuture<R>> request, String lack) {
-        try {
-            return call(request);
-        } catch (NexusClientException e) {
-            if (e.code() != Status.Code.UNIMPLEMENTED) {
-                throw e;
-            }
-            throw new CommandException(ExitCode.REFUSED, "The node runs an older version that " + lack);
-        }
     }
 
     /** Makes the call to the given nodes instead of those of {@code --server}. */

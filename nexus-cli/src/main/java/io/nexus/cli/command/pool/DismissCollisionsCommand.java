@@ -70,6 +70,6 @@ final class DismissCollisionsCommand implements Callable<Integer> {
                 .setAll(all)
                 .setRequestId(id)
                 .build();
-        return server.callRecent(client -> client.dismissCollisions(request), "records no collisions.");
+        return server.call(client -> client.dismissCollisions(request));
     }
 }

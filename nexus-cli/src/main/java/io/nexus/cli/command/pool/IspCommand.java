@@ -83,8 +83,8 @@ public final class IspCommand {
                             String.join(", ", isp.getPoolsList()),
                             String.join(", ", isp.getDnsList()),
                             isp.getRevision(),
-                            secondLine(isp),
-                            partialLogin(isp));
+                            isp.getSecondLine(),
+                            isp.getPartialLogin());
                 }
                 server.show(table);
             }
@@ -304,23 +304,14 @@ public final class IspCommand {
         return values.stream().filter(value -> !value.isBlank()).toList();
     }
 
-    /** An older node sends no policies, and applies the defaults. */
-    private static String secondLine(Isp isp) {
-        return (isp.getSecondLine().isEmpty() ? DEFAULTS : isp).getSecondLine();
-    }
-
-    private static String partialLogin(Isp isp) {
-        return (isp.getPartialLogin().isEmpty() ? DEFAULTS : isp).getPartialLogin();
-    }
-
     private static Table table(Isp isp) {
         Table table = new Table("ISP", isp.getId())
                 .row("name", isp.getName().isEmpty() ? "-" : isp.getName())
                 .row("realm", isp.getRealm().isEmpty() ? "-" : isp.getRealm())
                 .row("pools", isp.getPoolsCount() == 0 ? "-" : String.join(", ", isp.getPoolsList()))
                 .row("dns", isp.getDnsCount() == 0 ? "-" : String.join(", ", isp.getDnsList()))
-                .row("second line", secondLine(isp))
-                .row("partial login", partialLogin(isp))
+                .row("second line", isp.getSecondLine())
+                .row("partial login", isp.getPartialLogin())
                 .row("revision", isp.getRevision());
         isp.getRadiusAttributesMap().forEach((name, value) -> table.row("radius " + name, value));
         return table;

@@ -45,7 +45,7 @@ final class PoolMapCommand implements Callable<Integer> {
                 .setPrefix(prefix)
                 .setConsistency(freshness.consistency())
                 .build();
-        AddressMap map = server.callRecent(client -> client.getAddressMap(request), "cannot map a pool. Upgrade it.");
+        AddressMap map = server.call(client -> client.getAddressMap(request));
         if (server.json()) {
             server.show(map);
             return 0;

@@ -68,7 +68,7 @@ final class PoolRemovalWarnings {
                             + " and drain it first."));
             return warnings;
         } catch (NexusClientException | CommandException e) {
-            return List.of(); // the change itself reports a fault of the cluster, and an older node lacks these lists
+            return List.of(); // the change itself reports a fault of the cluster
         }
     }
 

@@ -216,8 +216,6 @@ final class PoolRepairCommands {
     }
 
     private static RepairPoolResponse send(ServerOptions server, RepairPoolRequest.Builder request) {
-        return server.callRecent(
-                client -> client.ask(PoolServiceGrpc.getRepairPoolMethod(), request.build()),
-                "lacks this command. Finish the upgrade.");
+        return server.call(client -> client.ask(PoolServiceGrpc.getRepairPoolMethod(), request.build()));
     }
 }

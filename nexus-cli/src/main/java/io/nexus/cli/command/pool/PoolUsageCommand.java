@@ -47,7 +47,7 @@ final class PoolUsageCommand implements Callable<Integer> {
                 .setId(id)
                 .setConsistency(freshness.consistency())
                 .build();
-        Usage usage = server.callRecent(client -> client.getUsage(request), "records no utilization. Upgrade it.");
+        Usage usage = server.call(client -> client.getUsage(request));
         if (server.json()) {
             server.show(usage);
             return 0;

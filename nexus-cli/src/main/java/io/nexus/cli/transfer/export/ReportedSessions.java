@@ -1,6 +1,5 @@
 package io.nexus.cli.transfer.export;
 
-import io.grpc.Status;
 import io.nexus.api.client.NexusClient;
 import io.nexus.api.client.NexusClientException;
 import io.nexus.api.mapping.BngMapper;
@@ -43,7 +42,7 @@ public final class ReportedSessions {
 
     ReportedSessions() {}
 
-    /** Reads what the caller may see: a tenant has no session records, and an old node has no list of BNGs. Blocks. */
+    /** Reads what the caller may see, which for a tenant excludes the session records. Blocks. */
     public static ReportedSessions read(NexusClient client, List<Pool> pools) {
         ReportedSessions reported = new ReportedSessions();
         List<Prefix> subnets = pools.stream().map(LeaseExport::subnet).toList();
@@ -64,7 +63,7 @@ public final class ReportedSessions {
                 }
             } while (page.getMore());
         } catch (NexusClientException failure) {
-            if (ExitCode.of(failure) != ExitCode.DENIED && failure.code() != Status.Code.UNIMPLEMENTED) {
+            if (ExitCode.of(failure) != ExitCode.DENIED) {
                 throw failure;
             }
         }

@@ -1,8 +1,6 @@
 package io.nexus.cli.transfer.listing;
 
-import io.grpc.Status;
 import io.nexus.api.client.NexusClient;
-import io.nexus.api.client.NexusClientException;
 import io.nexus.api.client.ReadAt;
 import io.nexus.api.common.Remedy;
 import io.nexus.api.mapping.BngMapper;
@@ -58,47 +56,39 @@ public final class BngSyncRun {
 
     /** Blocks until the listing has been read, compared and, if the options say so, applied. */
     public BngSyncResult run(IntSupplier ageSeconds, ListingReader reader) throws IOException, InterruptedException {
-        try {
-            List<Pool> visible = pools();
-            List<KnownPool> pools = inOneSpace(
-                    visible.stream().map(pool -> KnownPool.of(pool.getSpec())).toList());
-            boolean namesPools = !options.poolIds().isEmpty();
-            Set<String> selected = Set.copyOf(
-                    namesPools
-                            ? options.poolIds()
-                            : pools.stream().map(KnownPool::id).toList());
-            ListingComparison comparison = new ListingComparison(client, options, pools, selected, ageSeconds);
-            comparison.compare(reader.read());
-            boolean isIdle = options.periodSeconds() != 0 && comparison.rows().isEmpty();
-            if (!comparison.isOptedIn() && !options.isForced()) {
-                List<BngStatus> found = matchingBngs();
-                refuseBngOnApi(found);
-                if (found.isEmpty() && !isIdle) {
-                    requireTraceOfBng(comparison.rows());
-                }
+        List<Pool> visible = pools();
+        List<KnownPool> pools = inOneSpace(
+                visible.stream().map(pool -> KnownPool.of(pool.getSpec())).toList());
+        boolean namesPools = !options.poolIds().isEmpty();
+        Set<String> selected = Set.copyOf(
+                namesPools
+                        ? options.poolIds()
+                        : pools.stream().map(KnownPool::id).toList());
+        ListingComparison comparison = new ListingComparison(client, options, pools, selected, ageSeconds);
+        comparison.compare(reader.read());
+        boolean isIdle = options.periodSeconds() != 0 && comparison.rows().isEmpty();
+        if (!comparison.isOptedIn() && !options.isForced()) {
+            List<BngStatus> found = matchingBngs();
+            refuseBngOnApi(found);
+            if (found.isEmpty() && !isIdle) {
+                requireTraceOfBng(comparison.rows());
             }
-            List<String> doubts = comparison.doubts(learning(visible, selected));
-            boolean isRefused = options.isComplete() && !options.isForced() && !doubts.isEmpty();
-            if (options.applies()) {
-                comparison.protect(!isRefused);
-                if (options.isComplete() && !isRefused) {
-                    comparison.complete(learning(visible, selected));
-                }
-            }
-            return new BngSyncResult(
-                    comparison.rows(),
-                    doubts,
-                    isRefused,
-                    learning(pools(), selected),
-                    comparison.usedPools(),
-                    comparison.omittedPools());
-        } catch (NexusClientException e) {
-            throw e.code() == Status.Code.UNIMPLEMENTED
-                    ? new CommandException(
-                            ExitCode.REFUSED,
-                            "The node runs an older version that lacks this command. Finish the upgrade.")
-                    : e;
         }
+        List<String> doubts = comparison.doubts(learning(visible, selected));
+        boolean isRefused = options.isComplete() && !options.isForced() && !doubts.isEmpty();
+        if (options.applies()) {
+            comparison.protect(!isRefused);
+            if (options.isComplete() && !isRefused) {
+                comparison.complete(learning(visible, selected));
+            }
+        }
+        return new BngSyncResult(
+                comparison.rows(),
+                doubts,
+                isRefused,
+                learning(pools(), selected),
+                comparison.usedPools(),
+                comparison.omittedPools());
     }
 
     private List<Pool> pools() {

@@ -33,7 +33,6 @@ public final class ProxySettings {
             Path secret = Files.writeString(dir.resolve("bngs.secret"), FreeRadius.SECRET);
             Files.setPosixFilePermissions(secret, PosixFilePermissions.fromString("rw-------"));
             Files.writeString(dir.resolve("aaa.secret"), "separate-" + FreeRadius.SECRET);
-            // Released nodes do not know upstream_secret_file, so the file has that key only if it is needed.
             Files.writeString(
                     clientsFile,
                     """
