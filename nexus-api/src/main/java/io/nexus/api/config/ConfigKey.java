@@ -99,7 +99,7 @@ public enum ConfigKey {
             ValueKind.count(0, 7),
             "0",
             "Voting replicas per segment, capped at the number of nodes. 0 means 3, or 5 in a cluster that was"
-                    + " bootstrapped with five or more nodes from feature level 3."),
+                    + " bootstrapped with five or more nodes."),
     REBALANCE_DELAY(
             "hashring.rebalance_delay",
             ValueKind.duration("1s", "720h"),

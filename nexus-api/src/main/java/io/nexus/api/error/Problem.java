@@ -31,16 +31,6 @@ public record Problem(
         return new Problem(reason, String.format(Locale.ROOT, format, args), null, after);
     }
 
-    /** Refuses a feature above the cluster's level; {@code feature} is the subject of the message. */
-    public static Problem upgradeRequired(String feature, int requiredLevel, int clusterLevel) {
-        return of(
-                Reason.UPGRADE_REQUIRED,
-                "%s needs feature level %d, but the cluster is at level %d. Upgrade every node, then run `nexus upgrade finalize`.",
-                feature,
-                requiredLevel,
-                clusterLevel);
-    }
-
     public ProblemException exception() {
         return new ProblemException(this);
     }

@@ -388,9 +388,6 @@ paths:
         '400': {$ref: '#/components/responses/InvalidRequest'}
         '401': {$ref: '#/components/responses/Unauthenticated'}
         '403': {$ref: '#/components/responses/Forbidden'}
-        '409':
-          $ref: '#/components/responses/Error'
-          description: The cluster is below feature level 2 (UPGRADE_REQUIRED).
         '429': {$ref: '#/components/responses/RateLimited'}
         '500': {$ref: '#/components/responses/WriteLost'}
         '503': {$ref: '#/components/responses/ReadUnavailable'}
@@ -414,9 +411,6 @@ paths:
         '400': {$ref: '#/components/responses/InvalidRequest'}
         '401': {$ref: '#/components/responses/Unauthenticated'}
         '403': {$ref: '#/components/responses/Forbidden'}
-        '409':
-          $ref: '#/components/responses/Error'
-          description: The cluster is below feature level 2 (UPGRADE_REQUIRED).
         '429': {$ref: '#/components/responses/RateLimited'}
         '500': {$ref: '#/components/responses/WriteLost'}
         '503': {$ref: '#/components/responses/ReadUnavailable'}
@@ -1623,8 +1617,8 @@ paths:
       summary: Process an Accounting-Request
       description: >-
         Nexus keeps or releases the addresses according to Acct-Status-Type. A request with the header
-        X-FreeRADIUS-Section gets 503 instead of 401, 403 or 429, so that FreeRADIUS does not acknowledge it. From feature level 3
-        on, an Interim-Update of a known session and a report outside all pools get 204 even without a quorum.
+        X-FreeRADIUS-Section gets 503 instead of 401, 403 or 429, so that FreeRADIUS does not acknowledge it.
+        An Interim-Update of a known session and a report outside all pools get 204 even without a quorum.
       parameters:
         - $ref: '#/components/parameters/RadiusSubscriber'
         - $ref: '#/components/parameters/RadiusGateway'
@@ -1887,9 +1881,6 @@ paths:
         '400': {$ref: '#/components/responses/InvalidRequest'}
         '401': {$ref: '#/components/responses/Unauthenticated'}
         '403': {$ref: '#/components/responses/Forbidden'}
-        '409':
-          $ref: '#/components/responses/Error'
-          description: The cluster is below feature level 4 (UPGRADE_REQUIRED).
         '413': {$ref: '#/components/responses/TooLarge'}
         '429': {$ref: '#/components/responses/RateLimited'}
         '500': {$ref: '#/components/responses/InternalError'}
@@ -2483,7 +2474,7 @@ components:
           type: boolean
           description: >-
             For imports: a RADIUS session already uses ip. If the lease expires without a login or report, its address
-            becomes suspect. Ignored without ip, in an offer, for a pool group and below feature level 3.
+            becomes suspect. Ignored without ip, in an offer and for a pool group.
         imported:
           type: boolean
           description: >-
@@ -2871,8 +2862,7 @@ components:
           type: integer
           description: >-
             For imports: release only if last_renewed still has this value and no RADIUS session or request of the
-            holder has used the imported allocation, otherwise GENERATION_CHANGED. Ignored if 0, in a decline and below
-            feature level 3.
+            holder has used the imported allocation, otherwise GENERATION_CHANGED. Ignored if 0 and in a decline.
         retry_age_ms: {type: integer, description: 'Ignored. Send the header `X-Nexus-Retry-Age-Ms` instead.'}
 
     EndBodyV1:
@@ -3011,7 +3001,7 @@ components:
         pools:
           type: array
           items: {type: string}
-          description: Up to 512 distinct pool ids (64 below feature level 3) in allocation order, all of one address space and family.
+          description: Up to 512 distinct pool ids in allocation order, all of one address space and family.
         request_id: {type: string, description: Idempotency key of up to 64 bytes.}
 
     GroupChange:
@@ -3021,7 +3011,7 @@ components:
         pools:
           type: array
           items: {type: string}
-          description: Up to 512 distinct pool ids (64 below feature level 3) in allocation order, all of one address space and family.
+          description: Up to 512 distinct pool ids in allocation order, all of one address space and family.
         request_id: {type: string, description: Idempotency key of up to 64 bytes.}
 
     GroupList:
@@ -3040,7 +3030,7 @@ components:
         pools:
           type: array
           items: {type: string}
-          description: Up to 512 distinct pool ids (64 below feature level 3) in allocation order, all of one address space and family.
+          description: Up to 512 distinct pool ids in allocation order, all of one address space and family.
         revision: {type: integer, description: 'Change counter, and the value for the If-Match header.'}
         instance: {type: integer, description: Distinguishes this group from earlier groups with the same id.}
         home: {type: integer, description: The segment that stores the bindings of subscribers to pools.}
@@ -3255,7 +3245,7 @@ components:
         uncovered: {type: array, items: {$ref: '#/components/schemas/RadiusUncoveredRange'}}
         pool_commands: {type: array, items: {type: string}, description: 'POSIX shell commands that create pools for the uncovered ranges.'}
         conflicts: {type: array, items: {$ref: '#/components/schemas/RadiusConflict'}, description: 'Lasting ones first.'}
-        steps: {type: array, items: {$ref: '#/components/schemas/RadiusBngStep'}, description: Empty below feature level 3.}
+        steps: {type: array, items: {$ref: '#/components/schemas/RadiusBngStep'}}
         blind_spots: {type: array, items: {type: string}, description: What copied accounting cannot show.}
         missing_attributes: {type: array, items: {$ref: '#/components/schemas/RadiusMissingAttribute'}, description: By BNG. They are no obstacles.}
 
@@ -4092,7 +4082,7 @@ components:
 
     TablePageResult:
       type: object
-      description: What has become of the sessions of the request's page. Each counts once. All counts are 0 without a page, and below feature level 5.
+      description: What has become of the sessions of the request's page. Each counts once. All counts are 0 without a page.
       required: [agreed, added, conflicts, unplaced, unplaced_sessions]
       properties:
         agreed: {type: integer, description: The sessions that Nexus knew.}
@@ -4145,7 +4135,7 @@ components:
           $ref: '#/components/schemas/Allocation'
           description: >-
             The `allocation` of the latest response. If it was lost or has ended without proof, the cluster creates it again.
-            `pool_id` may name a pool group from level 4. Ignored below feature level 3.
+            `pool_id` may name a pool group.
         retry_age_ms: {type: integer, description: 'Ignored. Send the header `X-Nexus-Retry-Age-Ms` instead.'}
 
     RenewBodyV1:
@@ -4228,7 +4218,7 @@ components:
             `learn`: writes may be lost. `resume`: stop learning, at the risk of duplicate addresses. `complete`: no write is
             missing, so also return to the usual order of addresses. `release_suspects`: no session uses the suspect addresses.
             `release_outside`: no session uses those that a shrink removes. `release_declined`: nobody uses the declined addresses.
-            `waive`: stop waiting for one BNG, at the same risk as `resume`. The last two need feature level 4.
+            `waive`: stop waiting for one BNG, at the same risk as `resume`.
         gateway_id: {type: string, description: 'For `waive`: the gateway id, NAS-Identifier or NAS address.'}
         wait_seconds: {type: integer, description: 'For `learn`: the pool learns at least this long, even without RADIUS.'}
         request_id: {type: string, description: Idempotency key of up to 64 bytes.}
@@ -4409,7 +4399,7 @@ components:
         warning_details:
           type: array
           items: {$ref: '#/components/schemas/WarningDetail'}
-          description: One for each of the warnings; an older node sends none.
+          description: One for each of the warnings.
 
     SubscriberRecord:
       type: object

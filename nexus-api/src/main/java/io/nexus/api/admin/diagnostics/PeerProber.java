@@ -70,9 +70,7 @@ public final class PeerProber {
         } catch (IllegalArgumentException e) {
             return CompletableFuture.completedFuture(ProbeFailures.describe(probe, e));
         }
-        // An older node that waits for bootstrap would report a request without the list as a mismatch.
-        HelloRequest request =
-                HelloRequest.newBuilder().addAllPeers(configured.all()).build();
+        HelloRequest request = HelloRequest.getDefaultInstance();
         CompletableFuture<HelloReply> hello = UnaryCall.of(observer -> ClusterPeerServiceGrpc.newStub(channel.channel())
                 .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .hello(request, observer));

@@ -106,7 +106,7 @@ public final class RadiusSettingsProbe extends RadiusSecretServiceGrpc.RadiusSec
         observer.onCompleted();
     }
 
-    /** Chains the HMACs of all secrets. With only a {@code secret_file}, the proof equals that of earlier releases. */
+    /** Chains the HMACs of all secrets. */
     static byte[] proof(RadiusClient entry, byte[] nonce) {
         SecretTable table = entry.overrides().bySource();
         byte[] proof = extend(nonce, "", entry.secret());

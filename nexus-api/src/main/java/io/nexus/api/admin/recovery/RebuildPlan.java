@@ -369,26 +369,6 @@ record RebuildPlan(
                 .thenComparingLong(LastEntry::index);
     }
 
-    /** A survivor whose version cannot send its log, and would delete entries that no other survivor has; or null. */
-    @Nullable
-    ReplicaReport outdatedSurvivor() {
-        if (source == null) {
-            return null;
-        }
-        TailPlan.Tail replayed = tails().replayed();
-        int incarnation = replayed == null
-                ? positionOf(source).incarnation()
-                : replayed.log().incarnation();
-        long lastIndex =
-                replayed == null ? positionOf(source).index() : replayed.log().lastIndex();
-        return replicas.stream()
-                .filter(replica -> replica.logs() == null
-                        && replica.hostedIncarnation() == incarnation
-                        && replica.logEnd() > lastIndex)
-                .findFirst()
-                .orElse(null);
-    }
-
     /**
      * Makes the replaying node the first voter of the new Raft group, because it has the only copy of the replayed
      * rows.

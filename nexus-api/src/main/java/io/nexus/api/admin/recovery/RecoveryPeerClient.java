@@ -2,7 +2,6 @@ package io.nexus.api.admin.recovery;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.nexus.api.admin.recovery.replay.LogReader;
 import io.nexus.api.admin.recovery.replay.LogSummary;
@@ -140,11 +139,12 @@ final class RecoveryPeerClient implements OrphanCollector.Nodes, TailReplay.Surv
         List<ReplicaReport> described = new ArrayList<>();
         for (ReplicaReport replica : replicas) {
             try {
-                List<LogSummary> logs = replica.reachable() ? logs(replica, segment) : null;
                 described.add(
-                        logs == null
-                                ? replica
-                                : replica.withLogs(logs, context.genesis().apply(segment)));
+                        replica.reachable()
+                                ? replica.withLogs(
+                                        logs(replica, segment),
+                                        context.genesis().apply(segment))
+                                : replica);
             } catch (IOException | StatusRuntimeException e) {
                 throw Problem.of(
                                 Reason.OWNER_UNREACHABLE,
@@ -159,27 +159,19 @@ final class RecoveryPeerClient implements OrphanCollector.Nodes, TailReplay.Surv
         return described;
     }
 
-    /** Returns null if the node's version cannot send its logs. */
-    private @Nullable List<LogSummary> logs(ReplicaReport replica, int segment) throws IOException {
+    private List<LogSummary> logs(ReplicaReport replica, int segment) throws IOException {
         if (replica.nodeId().equals(context.selfId())) {
             return localLogs.summaries(segment);
         }
-        try {
-            return logStub(replica)
-                    .describeLogs(DescribeLogsRequest.newBuilder()
-                            .setClusterId(context.topology().current().clusterId())
-                            .setSegment(segment)
-                            .build())
-                    .getLogsList()
-                    .stream()
-                    .map(LogSummary::of)
-                    .toList();
-        } catch (StatusRuntimeException e) {
-            if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
-                return null;
-            }
-            throw e;
-        }
+        return logStub(replica)
+                .describeLogs(DescribeLogsRequest.newBuilder()
+                        .setClusterId(context.topology().current().clusterId())
+                        .setSegment(segment)
+                        .build())
+                .getLogsList()
+                .stream()
+                .map(LogSummary::of)
+                .toList();
     }
 
     @Override

@@ -102,11 +102,6 @@ final class RecoveryRun implements RecoverySequencer.Steps {
         this.events = events;
         this.random = random;
         this.waitMillis = PoolRepairService.waitMillis(request.getWaitSeconds());
-        int level = context.router().featureLevel();
-        if (waitMillis > 0 && level < FeatureLevel.LEVEL_3) {
-            throw Problem.upgradeRequired("A wait after lost writes", FeatureLevel.LEVEL_3, level)
-                    .exception();
-        }
         this.peerClient = new RecoveryPeerClient(context);
         this.orphans = new OrphanCollector(context.files(), peerClient, request.getAcceptDataLoss());
         this.tails = new TailReplay(context.files(), peerClient);

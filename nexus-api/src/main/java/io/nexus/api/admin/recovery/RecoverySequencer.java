@@ -156,16 +156,6 @@ final class RecoverySequencer {
             throw Problem.of(Reason.NO_LEADER, "Segment %d cannot be recovered: %s.", plan.segment(), plan.reason())
                     .exception();
         }
-        ReplicaReport outdated = plan.outdatedSurvivor();
-        if (outdated != null) {
-            throw Problem.of(
-                            Reason.UPGRADE_REQUIRED,
-                            "Segment %d cannot be recovered yet: only %s has the last log entries, and its version"
-                                    + " cannot send them. Restart it with this version, then repeat the command.",
-                            plan.segment(),
-                            outdated.name())
-                    .exception();
-        }
         if (plan.verdict() == Verdict.LOST && plan.mayLoseData() && !acceptDataLoss) {
             throw Problem.field(
                             "accept_data_loss",

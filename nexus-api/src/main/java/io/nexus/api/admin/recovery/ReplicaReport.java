@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param highestPeerSeq the highest sequence number in the replica's incarnation that peers have reported to the node
  * @param unsettled true if the segment was rebuilt and this replica has not applied the adoption of the orphans
  * @param savedRecoveries the earlier recoveries whose orphans the node has on disk
- * @param logs the segment's Raft logs on the node; null if they were not requested, or if its version cannot send them
+ * @param logs the segment's Raft logs on the node; null if they were not requested
  */
 record ReplicaReport(
         String nodeId,

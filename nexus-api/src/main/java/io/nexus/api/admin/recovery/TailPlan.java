@@ -5,7 +5,6 @@ import io.nexus.crdt.Position;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,9 +38,7 @@ record TailPlan(@Nullable Tail replayed, List<Tail> conflicting, List<String> lo
         List<String> losses = new ArrayList<>();
         for (ReplicaReport replica : replicas) {
             List<LogSummary> logs = replica.logs();
-            if (logs == null) {
-                addUnreadLoss(replica, rows, losses);
-            } else if (!isOfAnotherHistory(replica, rows)) {
+            if (logs != null && !isOfAnotherHistory(replica, rows)) {
                 logs.forEach(log -> classify(replica, log, rows, candidates, losses));
             }
         }
@@ -83,15 +80,6 @@ record TailPlan(@Nullable Tail replayed, List<Tail> conflicting, List<String> lo
         if ((startsLater || log.incarnation() > rows.incarnation()) && log.lastCommand() >= 0) {
             losses.add("entries " + log.firstIndex() + " to " + log.lastIndex() + " in the log of " + replica.name()
                     + " cannot be replayed: no survivor has the rows that precede them");
-        }
-    }
-
-    private static void addUnreadLoss(ReplicaReport replica, Position rows, List<String> losses) {
-        Position own = Objects.requireNonNullElse(replica.position(), Position.start(rows.stream(), 1, 0));
-        long applied = own.incarnation() < replica.hostedIncarnation() ? -1 : own.index();
-        if (replica.reachable() && replica.logEnd() > applied) {
-            losses.add("the log of " + replica.name() + " continues to entry " + replica.logEnd() + ", its rows end at "
-                    + applied + ", and its version cannot send the log: upgrade and restart that node first");
         }
     }
 

@@ -6,7 +6,6 @@ import io.nexus.api.cluster.identity.DataDirectoryException;
 import io.nexus.api.peer.Peers;
 import io.nexus.api.peer.v1.HeartbeatReply;
 import io.nexus.api.peer.v1.HeartbeatRequest;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.NodeEntry;
 import java.util.List;
 import java.util.Set;
@@ -61,9 +60,7 @@ public final class AddressAnnouncer implements HeartbeatTransport {
             return;
         }
         dialingHere.remove(nodeId);
-        if (client.identity().requirePlan().featureLevel() >= FeatureLevel.LEVEL_1) {
-            peers.others().stream().filter(peer -> peer.nodeId().equals(nodeId)).forEach(this::announce);
-        }
+        peers.others().stream().filter(peer -> peer.nodeId().equals(nodeId)).forEach(this::announce);
     }
 
     /** The next heartbeat retries a failed or refused announcement. */

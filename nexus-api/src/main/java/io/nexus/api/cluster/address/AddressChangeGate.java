@@ -7,7 +7,6 @@ import io.nexus.api.common.concurrent.EventThread;
 import io.nexus.api.peer.v1.AnnounceReply;
 import io.nexus.api.peer.v1.HelloReply;
 import io.nexus.statemachine.model.ClusterPlan;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.NodeEntry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -96,7 +95,6 @@ public final class AddressChangeGate implements AutoCloseable {
         ClusterPlan plan = client.identity().plan();
         NodeEntry self = client.self();
         boolean moved = plan != null
-                && plan.featureLevel() >= FeatureLevel.LEVEL_1
                 && plan.node(self.nodeId())
                         .filter(recorded -> !recorded.hasSameInternalAddresses(self))
                         .isPresent();

@@ -95,9 +95,7 @@ public record BootstrapConfig(
     }
 
     List<String> namespaceDifference(String theirs) {
-        return NamespaceCheck.conflicts(namespace, theirs)
-                ? List.of(describe("clset.namespace", theirs, namespace))
-                : List.of();
+        return namespace.equals(theirs) ? List.of() : List.of(describe("clset.namespace", theirs, namespace));
     }
 
     List<String> differences(ImmutableSettings theirs) {

@@ -103,22 +103,6 @@ final class BootstrapPolicy {
                 .orElse(ImmutableSettings.defaultSegments(config.peers().all().size()));
     }
 
-    /**
-     * Returns the segment count for this node's Hello replies. A node of the first release bootstraps only with peers
-     * that report its own count, so a node without a configured count repeats that one.
-     */
-    int advertisedSegmentCount(Map<String, CallResult<HelloReply>> results) {
-        if (config.settings().hasAutoSegments()) {
-            for (CallResult<HelloReply> result : new TreeMap<>(results).values()) {
-                HelloReply reply = result.reply();
-                if (reply != null && reply.getSupportedFeatureLevel() == FeatureLevel.BASE) {
-                    return reply.getSettings().getSegmentCount();
-                }
-            }
-        }
-        return config.settings().segmentCount();
-    }
-
     /** Reports peers that disagree with each other. Each of them matches this node if it configures no count. */
     private static List<String> segmentCountConflicts(Map<String, CallResult<HelloReply>> results) {
         Map<String, Integer> counts = configuredSegmentCounts(results);
@@ -169,6 +153,10 @@ final class BootstrapPolicy {
         }
         if (!reply.getBlank()) {
             return List.of(describeExistingCluster(address, reply));
+        }
+        if (reply.getSupportedFeatureLevel() < FeatureLevel.LOWEST_SERVED) {
+            return List.of("peer " + address + " supports only feature level " + reply.getSupportedFeatureLevel()
+                    + ": upgrade it");
         }
         if (config.autoJoin() && config.peers().others().equals(reply.getPeersList())) {
             return List.of("waiting to join the cluster that peer " + address + " has yet to bootstrap");

@@ -263,7 +263,6 @@ public final class BootstrapProtocol implements AutoCloseable {
     }
 
     private void decide(StoredIdentity stored, Map<String, CallResult<HelloReply>> results) {
-        responder.advertiseSegmentCount(policy.advertisedSegmentCount(results));
         Decision decision = policy.decide(stored, results);
         HeadlessService pods = service;
         if (pods == null

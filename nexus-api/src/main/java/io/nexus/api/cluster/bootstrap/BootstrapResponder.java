@@ -33,19 +33,12 @@ public final class BootstrapResponder {
     private final BootstrapPolicy policy;
     private final EventThread thread;
     private final Map<String, RequestProblem> problems = new ConcurrentHashMap<>();
-    private volatile int advertisedSegmentCount;
 
     BootstrapResponder(NodeIdentity identity, BootstrapConfig config, BootstrapPolicy policy, EventThread thread) {
         this.identity = identity;
         this.config = config;
         this.policy = policy;
         this.thread = thread;
-        this.advertisedSegmentCount = config.settings().segmentCount();
-    }
-
-    /** Sets the segment count of later Hello replies; see {@link BootstrapPolicy#advertisedSegmentCount}. */
-    void advertiseSegmentCount(int count) {
-        advertisedSegmentCount = count;
     }
 
     public HelloReply hello(HelloRequest request) {
@@ -61,7 +54,7 @@ public final class BootstrapResponder {
                 .addAllPeers(config.peers().all())
                 .setBlank(stored.stage() == BootstrapStage.BLANK)
                 .setInForce(stored.stage().isCommitted())
-                .setSettings(config.toMessage().toBuilder().setSegmentCount(advertisedSegmentCount))
+                .setSettings(config.toMessage())
                 .setSupportedFeatureLevel(FeatureLevel.HIGHEST)
                 .setFeatureLevel(plan == null ? FeatureLevel.BASE : plan.featureLevel())
                 .build();

@@ -9,7 +9,6 @@ import io.nexus.api.peer.RpcFailureText;
 import io.nexus.api.peer.tls.TlsFailures;
 import io.nexus.api.v1.JoinRequest;
 import io.nexus.api.v1.JoinResponse;
-import io.nexus.statemachine.catalogue.DefaultReplication;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.NodeEntry;
 import java.util.List;
@@ -24,10 +23,6 @@ import java.util.function.BiFunction;
  * Confined to the disk thread.
  */
 final class JoinClient {
-    private static final int FIRST_RELEASE_SEGMENTS = 12;
-    /** Part of the first release's reply to a request without a segment count. */
-    private static final String FIRST_RELEASE_REFUSAL = "segment count 0 is not within";
-
     private static final Set<Status.Code> PERMANENT_FAILURES = Set.of(
             Status.Code.INVALID_ARGUMENT,
             Status.Code.FAILED_PRECONDITION,
@@ -65,21 +60,7 @@ final class JoinClient {
         return instruction.address();
     }
 
-    /** A node of the first release requires a segment count, so a node without one offers it that release's default. */
     CompletableFuture<JoinResponse> requestAdmission(NodeEntry self, ImmutableSettings settings) {
-        return send(self, settings)
-                .exceptionallyCompose(failure -> settings.hasAutoSegments() && requiresSegmentCount(failure)
-                        ? send(self, settings.withSegmentCount(FIRST_RELEASE_SEGMENTS))
-                        : CompletableFuture.failedFuture(failure));
-    }
-
-    private static boolean requiresSegmentCount(Throwable failure) {
-        Status status = Status.fromThrowable(failure);
-        return status.getCode() == Status.Code.INVALID_ARGUMENT
-                && String.valueOf(status.getDescription()).contains(FIRST_RELEASE_REFUSAL);
-    }
-
-    private CompletableFuture<JoinResponse> send(NodeEntry self, ImmutableSettings settings) {
         return transport.apply(
                 instruction.address(),
                 JoinRequest.newBuilder()
@@ -94,7 +75,7 @@ final class JoinClient {
                         .setHashSeed(settings.hashSeed())
                         .setFormatVersion(settings.formatVersion())
                         .setVirtualNodes(settings.virtualNodes())
-                        .setReplication(replicationFactor == 0 ? DefaultReplication.SMALL : replicationFactor)
+                        .setReplication(replicationFactor)
                         .setDefaultReplication(replicationFactor == 0)
                         .setSupportedFeatureLevel(FeatureLevel.HIGHEST)
                         .build());

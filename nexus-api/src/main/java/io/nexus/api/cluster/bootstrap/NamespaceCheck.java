@@ -35,14 +35,9 @@ public final class NamespaceCheck implements ServerInterceptor {
         this.namespace = namespace;
     }
 
-    /** A node of the first release sends no namespace, and matches every one. */
-    static boolean conflicts(String ours, String theirs) {
-        return !theirs.isEmpty() && !theirs.equals(ours);
-    }
-
     /** Returns the reason to refuse a new node, and logs it unless it repeats the previous refusal. */
     Optional<String> refusal(String newNode, String theirs) {
-        if (!conflicts(namespace, theirs)) {
+        if (namespace.equals(theirs)) {
             return Optional.empty();
         }
         String reason = "clset.namespace is " + namespace + " in this cluster but "

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * runs on at half speed until the two meet. Its leases still expire and its sessions leave history. For example, a log that
  * is an hour ahead is right after two hours. The other segments do not follow it.
  *
- * <p>From feature level 4, an entry whose timestamp steps forward says so itself ({@link ExpiryCommand.SkipTime}). Thread-safe.
+ * <p>An entry whose timestamp steps forward says so itself ({@link ExpiryCommand.SkipTime}). Thread-safe.
  */
 public final class SegmentClocks implements TimestampSource {
     /** A smaller offset, or a smaller change of one, is not reported. */

@@ -175,7 +175,7 @@ public final class LeaderCommandRouter implements CommandRouter, RoutedCommand.L
             return problems.upgradeNotFinalized(level);
         }
         if (needsHigherLevel) {
-            return Problem.upgradeRequired("This request", command.requiredFeatureLevel(), level);
+            return problems.upgradeRequired(command.requiredFeatureLevel(), level);
         }
         if (encodedBytes > limits.maxCommandBytes) {
             return problems.tooLarge(encodedBytes, limits.maxCommandBytes);

@@ -106,6 +106,14 @@ public final class RoutingProblems {
                 Reason.NO_LEADER, RETRY_AFTER, "This node is shutting down. Nothing was changed. Use another node.");
     }
 
+    Problem upgradeRequired(int requiredLevel, int clusterLevel) {
+        return Problem.of(
+                Reason.UPGRADE_REQUIRED,
+                "This request needs feature level %d, but the cluster is at level %d. Upgrade every node, then run `nexus upgrade finalize`.",
+                requiredLevel,
+                clusterLevel);
+    }
+
     Problem upgradeNotFinalized(int clusterLevel) {
         return Problem.retry(
                 Reason.UPGRADE_NOT_FINALIZED,

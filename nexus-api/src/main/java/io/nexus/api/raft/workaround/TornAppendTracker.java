@@ -90,8 +90,7 @@ public final class TornAppendTracker {
      *
      * <p>Ratis caps {@code leaderCommit} at the last entry that the request names, so the index comes from
      * {@code commitInfos}, which lists the commit index of each replica. {@link PromptAppender} omits that list while the
-     * leader could still commit an entry that this replica has acknowledged. A leader of an older release always sends
-     * the list, so the index is at least prevLogIndex.
+     * leader could still commit an entry that this replica has acknowledged. The index is at least prevLogIndex.
      */
     void recordAppend(AppendEntriesRequestProto request) {
         if (cutLogs.isEmpty()) {

@@ -18,7 +18,6 @@ import io.nexus.statemachine.command.Command.MarkNode;
 import io.nexus.statemachine.command.Command.RosterCommand;
 import io.nexus.statemachine.command.Outcome;
 import io.nexus.statemachine.model.ClusterPlan;
-import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.NodeEntry;
 import io.nexus.statemachine.model.NodeStanding;
 import io.nexus.statemachine.model.Reason;
@@ -180,13 +179,6 @@ public final class MembershipService {
         NodeEntry recorded = topology.node(self.nodeId()).orElse(self);
         if (recorded.hasSameInternalAddresses(self)) {
             return;
-        }
-        if (topology.featureLevel() < FeatureLevel.LEVEL_1) {
-            throw Problem.upgradeRequired(
-                            "Joining node " + recorded.name() + " at its new address",
-                            FeatureLevel.LEVEL_1,
-                            topology.featureLevel())
-                    .exception();
         }
         throw Problem.retry(
                         Reason.NODE_STARTING,

@@ -99,10 +99,9 @@ class RebuildPlanTest {
         ReplicaReport source =
                 new ReplicaReport("c", "node-c", true, at(1, 9, 5), true, Branches.NONE, 1, false, 20, 9, false);
         RebuildPlan plan = plan(gone("a"), gone("b"), source);
-        assertThat(plan.losses()).hasSize(3);
+        assertThat(plan.losses()).hasSize(2);
         assertThat(plan.losses().get(0)).contains("after seq 5");
-        assertThat(plan.losses().get(1)).contains("entry 20").contains("end at 15");
-        assertThat(plan.losses().get(2)).contains("seq 9").contains("4 ahead");
+        assertThat(plan.losses().get(1)).contains("seq 9").contains("4 ahead");
     }
 
     @Test

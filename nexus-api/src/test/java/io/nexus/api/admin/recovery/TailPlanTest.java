@@ -149,20 +149,6 @@ class TailPlanTest {
     }
 
     @Test
-    void survivorThatCannotSendItsLog_isNamed_evenWithoutRows() {
-        ReplicaReport released = new ReplicaReport("b", "b", true, null, true, Branches.NONE, 1, false, 36, 0, false);
-
-        assertThat(plan(node("a", rows(1, 2), common.summary()), released).losses())
-                .anyMatch(
-                        loss -> loss.contains("log of b continues to entry 36") && loss.contains("restart that node"));
-        assertThat(plan(node("a", rows(1, 2), common.summary()), released).outdatedSurvivor())
-                .isEqualTo(released);
-        assertThat(plan(node("a", rows(1, 2), commands(common.copy(), 34).summary()), released)
-                        .outdatedSurvivor())
-                .isNull();
-    }
-
-    @Test
     void logOfARebuiltGroup_continuesTheRowsThatItStartsFrom() {
         Incarnation second = new Incarnation(1, 2, 77, rows(1, 2), List.of("a"), true);
         LogSummary log = commands(new TestRaftLog(2).append(new Command.BeginIncarnation(second)), 2)

@@ -2,9 +2,7 @@ package io.nexus.api.cluster.bootstrap;
 
 import static io.nexus.api.cluster.identity.ImmutableSettings.AUTO_SEGMENTS;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grpc.Status;
 import io.nexus.api.cluster.ClusterThreads;
 import io.nexus.api.cluster.PeerAddresses;
 import io.nexus.api.cluster.TopologyMapper;
@@ -12,7 +10,6 @@ import io.nexus.api.cluster.bootstrap.BootstrapPolicy.Action;
 import io.nexus.api.cluster.bootstrap.BootstrapPolicy.CallResult;
 import io.nexus.api.cluster.bootstrap.BootstrapPolicy.Decision;
 import io.nexus.api.cluster.identity.ImmutableSettings;
-import io.nexus.api.cluster.identity.JoinInstruction;
 import io.nexus.api.cluster.identity.NodeIdentity;
 import io.nexus.api.cluster.identity.StoredIdentity;
 import io.nexus.api.peer.v1.FoundReply;
@@ -21,12 +18,10 @@ import io.nexus.api.peer.v1.HelloReply;
 import io.nexus.api.peer.v1.HelloRequest;
 import io.nexus.api.peer.v1.ReplaceReply;
 import io.nexus.api.peer.v1.ReplaceRequest;
-import io.nexus.api.v1.JoinResponse;
 import io.nexus.statemachine.model.ClusterPlan;
 import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.NodeEntry;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -64,7 +59,6 @@ final class AutoSegmentsTest {
 
         assertThat(policy.decide(BLANK, results).action()).isEqualTo(Action.CREATE_TOPOLOGY);
         assertThat(policy.initialSegmentCount(results)).isEqualTo(7);
-        assertThat(policy.advertisedSegmentCount(results)).isEqualTo(AUTO_SEGMENTS);
         assertThat(policy.reasonToRefuse(BLANK, topology(7), addresses(3), "nexus"))
                 .isNull();
     }
@@ -80,14 +74,15 @@ final class AutoSegmentsTest {
     }
 
     @Test
-    void founderOfTheFirstRelease_isToldItsOwnNumber() {
-        Map<String, CallResult<HelloReply>> results =
-                results(hello(1, 3, AUTO_SEGMENTS), hello(2, 3, 12).clearSupportedFeatureLevel());
+    void founderBelowTheServedLevel_isNamed_andNoClusterIsFounded() {
+        Decision decision = policy.decide(
+                BLANK,
+                results(
+                        hello(1, 3, AUTO_SEGMENTS).setSupportedFeatureLevel(FeatureLevel.LOWEST_SERVED),
+                        hello(2, 3, AUTO_SEGMENTS).setSupportedFeatureLevel(4)));
 
-        assertThat(policy.advertisedSegmentCount(results)).isEqualTo(12);
-        assertThat(policy.initialSegmentCount(results)).isEqualTo(12);
-        assertThat(new BootstrapPolicy(config(0, 3, 4)).advertisedSegmentCount(results))
-                .isEqualTo(4);
+        assertThat(decision.action()).isEqualTo(Action.WAIT);
+        assertThat(decision.reasons()).containsExactly("peer n2:9002 supports only feature level 4: upgrade it");
     }
 
     @Test
@@ -125,45 +120,7 @@ final class AutoSegmentsTest {
                 .containsExactly("cluster.segments is 3 there but 12 here");
     }
 
-    @Test
-    void joinThroughTheFirstRelease_offersItsDefault() {
-        List<Integer> offered = new ArrayList<>();
-
-        joinClient("settings: segment count 0 is not within 1 to 64", offered)
-                .requestAdmission(entry(0), AUTO)
-                .join();
-
-        assertThat(offered).containsExactly(AUTO_SEGMENTS, 12);
-    }
-
-    @Test
-    void joinRefusedForAnotherReason_reportsThatReason() {
-        List<Integer> offered = new ArrayList<>();
-        CompletableFuture<JoinResponse> admission =
-                joinClient("hashring.replication differs", offered).requestAdmission(entry(0), AUTO);
-
-        assertThatThrownBy(admission::join).hasMessageContaining("hashring.replication");
-        assertThat(offered).containsExactly(AUTO_SEGMENTS);
-    }
-
-    /** Returns a client whose cluster refuses every request that does not name twelve segments. */
-    private static JoinClient joinClient(String refusal, List<Integer> offered) {
-        return new JoinClient(
-                new JoinInstruction("n1:9000", "token"),
-                3,
-                (address, request) -> {
-                    offered.add(request.getSegments());
-                    return request.getSegments() == 12
-                            ? CompletableFuture.completedFuture(JoinResponse.getDefaultInstance())
-                            : CompletableFuture.failedFuture(Status.INVALID_ARGUMENT
-                                    .withDescription(refusal)
-                                    .asRuntimeException());
-                },
-                () -> {},
-                false);
-    }
-
-    /** Two nodes of the first release, in a cluster with twelve segments. */
+    /** Two nodes of a cluster with twelve segments. */
     private static final class RunningCluster implements BootstrapTransport {
         @Override
         public CompletableFuture<HelloReply> hello(String address, HelloRequest request) {
@@ -198,11 +155,7 @@ final class AutoSegmentsTest {
     }
 
     private static HelloReply.Builder memberHello(int node) {
-        return hello(node, 3, 12)
-                .clearSupportedFeatureLevel()
-                .setBlank(false)
-                .setInForce(true)
-                .setClusterId(CLUSTER_ID);
+        return hello(node, 3, 12).setBlank(false).setInForce(true).setClusterId(CLUSTER_ID);
     }
 
     private static HelloReply.Builder hello(int node, int founders, int segments) {

@@ -17,6 +17,7 @@ import io.nexus.api.peer.v1.HelloReply;
 import io.nexus.api.peer.v1.HelloRequest;
 import io.nexus.api.peer.v1.ReplaceReply;
 import io.nexus.api.peer.v1.ReplaceRequest;
+import io.nexus.statemachine.model.FeatureLevel;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
@@ -175,6 +176,7 @@ final class BlankPodTest implements BootstrapTransport {
         }
         BootstrapConfig config = config(address(pod));
         return CompletableFuture.completedFuture(HelloReply.newBuilder()
+                .setSupportedFeatureLevel(FeatureLevel.HIGHEST)
                 .setNode(TopologyMapper.toWire(config.self().entry(new UUID(0, pod).toString())))
                 .setClusterId(cluster)
                 .setBlank(cluster.isEmpty())

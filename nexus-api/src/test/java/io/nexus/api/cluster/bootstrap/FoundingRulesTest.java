@@ -9,6 +9,7 @@ import io.nexus.api.cluster.bootstrap.BootstrapPolicy.Decision;
 import io.nexus.api.cluster.identity.StoredIdentity;
 import io.nexus.api.peer.v1.HelloReply;
 import io.nexus.api.peer.v1.NodeInfo;
+import io.nexus.statemachine.model.FeatureLevel;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -37,13 +38,10 @@ final class FoundingRulesTest {
     }
 
     @Test
-    void blankNodesNeedTheSameNamespaceOrNone() {
+    void blankNodesNeedTheSameNamespace() {
         assertThat(terms.differences(
                         terms.toMessage().toBuilder().setNamespace("lab").build()))
                 .containsExactly("clset.namespace is lab there but nexus here");
-        assertThat(terms.differences(
-                        terms.toMessage().toBuilder().clearNamespace().build()))
-                .isEmpty();
         assertThat(terms.toMessage().getNamespace()).isEqualTo("nexus");
     }
 
@@ -59,6 +57,7 @@ final class FoundingRulesTest {
     private CallResult<HelloReply> blank(String nodeId, String name, String address) {
         return new CallResult<>(
                 HelloReply.newBuilder()
+                        .setSupportedFeatureLevel(FeatureLevel.HIGHEST)
                         .setNode(NodeInfo.newBuilder()
                                 .setNodeId(nodeId)
                                 .setName(name)

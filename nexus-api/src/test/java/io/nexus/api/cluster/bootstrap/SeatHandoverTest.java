@@ -132,19 +132,17 @@ final class SeatHandoverTest {
     }
 
     @Test
-    void replace_needsTheSameNamespaceOrNone() {
+    void replace_needsTheSameNamespace() {
         ReplaceRequest.Builder request = ReplaceRequest.newBuilder().setNode(TopologyMapper.toWire(fresh));
         assertThat(handover.replace(request.setNamespace("isp-b").build())
                         .join()
                         .getRefusal())
                 .contains("clset.namespace is isp-a in this cluster but isp-b on the new node");
         assertThat(commands).isEmpty();
-        for (String namespace : List.of("isp-a", "")) {
-            assertThat(handover.replace(request.setNamespace(namespace).build())
-                            .join()
-                            .getRefusal())
-                    .contains("on its way");
-        }
+        assertThat(handover.replace(request.setNamespace("isp-a").build())
+                        .join()
+                        .getRefusal())
+                .contains("on its way");
     }
 
     private void assertRefused(NodeEntry node, String why) {
@@ -157,6 +155,7 @@ final class SeatHandoverTest {
     private ReplaceReply replace(NodeEntry node) {
         return handover.replace(ReplaceRequest.newBuilder()
                         .setNode(TopologyMapper.toWire(node))
+                        .setNamespace("isp-a")
                         .build())
                 .join();
     }
