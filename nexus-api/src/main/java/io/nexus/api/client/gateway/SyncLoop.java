@@ -1,6 +1,8 @@
 package io.nexus.api.client.gateway;
 
+import io.grpc.Status;
 import io.nexus.api.client.NexusClient;
+import io.nexus.api.client.NexusClientException;
 import io.nexus.api.client.Outcome;
 import io.nexus.api.client.call.Failure;
 import io.nexus.api.v1.SessionEnd;
@@ -27,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * its response asks for. Rounds never overlap, and the timer pauses after each. Thread-safe.
  */
 final class SyncLoop {
+    static final String UPGRADE_REQUIRED = "UPGRADE_REQUIRED";
     static final String CLOSED_MESSAGE = "The gateway is closed.";
 
     private static final System.Logger LOG = System.getLogger(SyncingGateway.class.getName());
@@ -49,6 +52,8 @@ final class SyncLoop {
     private long unaskedTableDueNanos = System.nanoTime();
 
     private volatile @Nullable String problem;
+    private volatile boolean needsUpgrade;
+    private volatile boolean hasOptedIn;
     private volatile boolean closed;
 
     SyncLoop(NexusClient client, String gatewayId, SessionTable table, SyncingGateway.Listener listener) {
@@ -59,6 +64,13 @@ final class SyncLoop {
                 .build();
         this.table = table;
         this.listener = listener;
+    }
+
+    static <R> Outcome<R> upgradeRequired() {
+        return new Outcome.Rejected<>(
+                UPGRADE_REQUIRED,
+                "",
+                "A gateway that synchronizes needs feature level 4. Upgrade all nodes, and run `nexus upgrade finalize`.");
     }
 
     /** Runs a round after the current one, in place of the timer's next. Returns the outcome of its last call. */
@@ -131,13 +143,22 @@ final class SyncLoop {
                     new Outcome.NotDone<>(Failure.CLIENT_CLOSED, CLOSED_MESSAGE, Optional.empty()));
         }
         long startedBefore = table.started();
-        return Outcome.of(client.syncGateway(request).thenApply(response -> {
-            logUnplaced(response.getResult());
-            for (SessionEnd end : response.getEndList()) {
-                table.named(end, startedBefore).forEach(lease -> tellToEnd(lease, end.getReason()));
-            }
-            return response;
-        }));
+        CompletableFuture<SyncGatewayResponse> call = client.syncGateway(request)
+                .whenComplete((response, thrown) -> {
+                    needsUpgrade = thrown instanceof NexusClientException failure
+                            && (failure.reason().equals(UPGRADE_REQUIRED)
+                                    || failure.code() == Status.Code.UNIMPLEMENTED);
+                    if (needsUpgrade) {
+                        hasOptedIn = false;
+                    } else if (thrown == null) {
+                        hasOptedIn = true;
+                        logUnplaced(response.getResult());
+                        for (SessionEnd end : response.getEndList()) {
+                            table.named(end, startedBefore).forEach(lease -> tellToEnd(lease, end.getReason()));
+                        }
+                    }
+                });
+        return Outcome.of(call).thenApply(outcome -> needsUpgrade ? upgradeRequired() : outcome);
     }
 
     private void logUnplaced(TablePageResult result) {
@@ -186,6 +207,14 @@ final class SyncLoop {
 
     Optional<String> problem() {
         return Optional.ofNullable(problem);
+    }
+
+    boolean needsUpgrade() {
+        return needsUpgrade;
+    }
+
+    boolean hasOptedIn() {
+        return hasOptedIn;
     }
 
     boolean isClosed() {

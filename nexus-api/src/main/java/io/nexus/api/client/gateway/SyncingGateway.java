@@ -28,7 +28,7 @@ import java.util.function.Supplier;
  *
  * <p>The gateway sets {@code gateway_id}, {@code synchronizes} and a new {@code request_id} in each request. After any outcome
  * but success, the BNG has no address and may ask again. To give a request up, cancel the returned future or call its
- * {@code orTimeout}; the gateway then releases a late grant.
+ * {@code orTimeout}; the gateway then releases a late grant. Below feature level 4, requests fail with UPGRADE_REQUIRED.
  *
  * <p>Thread-safe and non-blocking. Futures and the listener run on the client's threads, so they must not block.
  */
@@ -163,7 +163,10 @@ public final class SyncingGateway implements AutoCloseable {
         if (loop.isClosed()) {
             return new Outcome.Unknown<>(Failure.CLIENT_CLOSED, SyncLoop.CLOSED_MESSAGE, "");
         }
-        return new Outcome.Success<>(table.add(lease));
+        // An older cluster ignores `synchronizes`, and grants a lease that would expire during the session.
+        return lease.allocation().getExpiresAt() != 0 && !loop.hasOptedIn()
+                ? SyncLoop.upgradeRequired()
+                : new Outcome.Success<>(table.add(lease));
     }
 
     /** Lists the subscriber as pending from before the call until {@code onGrant} has returned. */
@@ -171,6 +174,8 @@ public final class SyncingGateway implements AutoCloseable {
             String subscriber, Supplier<CompletableFuture<R>> call, Function<R, Outcome<R>> onGrant) {
         if (loop.isClosed()) {
             return closed();
+        } else if (loop.needsUpgrade()) {
+            return CompletableFuture.completedFuture(SyncLoop.upgradeRequired());
         }
         SessionTable.Pending pending = table.begin(subscriber);
         return Outcome.of(call.get())

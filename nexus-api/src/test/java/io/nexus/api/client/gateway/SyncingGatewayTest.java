@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.Server;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
@@ -216,6 +217,24 @@ final class SyncingGatewayTest {
         assertThat(release.get().value().getReleasedList()).isEmpty();
         assertThat(releases).isEmpty();
         assertThat(gateway.leases()).containsExactly(slow.get().value());
+    }
+
+    @Test
+    void olderCluster_startsNoSession() throws Exception {
+        var early = gateway.allocate(DIAL);
+        allocates
+                .take()
+                .answer(AllocateResponse.newBuilder()
+                        .setAllocation(ANN.toBuilder().setExpiresAt(1))
+                        .build());
+        firstCall.observer.onError(Status.UNIMPLEMENTED.asException());
+        WiredGateway.await("the failure", () -> gateway.problem().isPresent());
+
+        assertThat(gateway.problem().orElseThrow()).contains("UPGRADE_REQUIRED", "nexus upgrade finalize");
+        assertThat(List.of(early.get(), gateway.allocate(DIAL).get()))
+                .extracting("reason")
+                .containsOnly("UPGRADE_REQUIRED");
+        assertThat(gateway.leases()).isEmpty();
     }
 
     @ParameterizedTest
