@@ -5,8 +5,8 @@ import io.nexus.statemachine.model.ExpiryLimits;
 import io.nexus.statemachine.rows.ExpiryGuardRow;
 
 /** Below feature level 2, the deadline alone ends a session. */
-public final class ClockLiveness extends Level3Liveness {
-    public ClockLiveness(long nowMillis) {
+final class ClockLiveness extends Level3Liveness {
+    ClockLiveness(long nowMillis) {
         super(nowMillis, new ExpiryGuardRow(ExpiryLimits.DEFAULT), bng -> null);
     }
 

@@ -15,8 +15,8 @@ import io.nexus.statemachine.rows.AllocationRow;
 import java.util.List;
 
 /** What feature level 1 does differently from level 2 with a login. */
-public final class Level1LoginRules extends Level2LoginRules {
-    public Level1LoginRules(LoginAttempt login, Attachment attachment) {
+final class Level1LoginRules extends Level2LoginRules {
+    Level1LoginRules(LoginAttempt login, Attachment attachment) {
         super(new LineMatcher(login, attachment) {
             @Override
             protected LineRule matchLapsed(AllocationRow lease, boolean isNameShared, SessionLiveness liveness) {

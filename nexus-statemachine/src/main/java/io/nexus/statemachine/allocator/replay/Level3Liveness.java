@@ -11,7 +11,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** At feature level 3, every lapsed login puts its lease in doubt, and the expiry of a lease without sessions is proof. */
-public class Level3Liveness extends SessionLiveness {
+class Level3Liveness extends SessionLiveness {
 
     Level3Liveness(long nowMillis, ExpiryGuardRow guard, Function<Bng, @Nullable BngRow> bngs) {
         super(nowMillis, guard, bngs);
