@@ -359,6 +359,14 @@
                       <include>io.nexus.api.client.call.CallCounters$Totals</include>
                       <include>io.nexus.api.client.call.Failure$Kind</include>
                     </includes>
+                    <!-- Members of 0.5.0 that the manual never showed. Empty this list when a later release is pinned. -->
+                    <excludes>
+                      <exclude>io.nexus.api.client.ClientSettings#ClientSettings(java.util.List,java.time.Duration,java.time.Duration,boolean,boolean,int,int,double)</exclude>
+                      <exclude>io.nexus.api.client.gateway.Gateway#findByAddress(java.lang.String,java.lang.String)</exclude>
+                      <exclude>io.nexus.api.client.gateway.Gateway#leave(io.nexus.api.client.gateway.Holder)</exclude>
+                      <exclude>io.nexus.api.client.gateway.Gateway#stats()</exclude>
+                      <exclude>io.nexus.api.client.gateway.GatewayStats</exclude>
+                    </excludes>
                   </parameter>
                 </configuration>
               </execution>
