@@ -33,7 +33,8 @@ final class UnfinalizedUpgradeHttpTest {
     void belowTheLowestServedLevel_writesAreRefused_andReadsAreAnswered(int level) {
         http.cluster.router.featureLevel(level);
 
-        for (HttpFixture.Answer write : List.of(http.allocate("bob", "p", AT_BNG), http.delete(ANN))) {
+        for (HttpFixture.Answer write :
+                List.of(http.allocate("bob", "p", AT_BNG), http.delete(ANN, "Accept", "application/json"))) {
             assertThat(write.status()).isEqualTo(503);
             assertThat(write.text("reason")).isEqualTo("UPGRADE_NOT_FINALIZED");
         }
