@@ -22,6 +22,7 @@ import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.model.AccountingSession;
 import io.nexus.statemachine.model.AddressConflict;
 import io.nexus.statemachine.model.Attachment;
+import io.nexus.statemachine.model.FeatureLevel;
 import io.nexus.statemachine.model.GroupEntry;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.LoginAttempt;
@@ -102,6 +103,11 @@ public final class LineLeaseService {
             Attachment attachment,
             LoginAttempt attempt,
             @Nullable String firstPoolId) {}
+
+    /** True until the upgrade of a cluster below {@link FeatureLevel#LOWEST_SERVED} is finalized. The router refuses every command then. */
+    public boolean awaitsFinalization() {
+        return access.router().featureLevel() < FeatureLevel.LOWEST_SERVED;
+    }
 
     /** A number that no other call returns, on any node. */
     public long uniqueNumber(CallContext context) {

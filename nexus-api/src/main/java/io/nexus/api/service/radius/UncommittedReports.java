@@ -40,8 +40,9 @@ import java.util.stream.Stream;
  *   <li>a Start or Stop whose addresses lie in no pool, if its user has no lease.
  * </ul>
  *
- * <p>This is safe because leaders suspend expiry by silence while a member is down or has
- * {@link DroppedReports}. Thread-safe, never blocks.
+ * <p>This is safe because leaders suspend expiry by silence while a member is down or has {@link DroppedReports}. A cluster that
+ * an old release has written may lack that suspension, so no uncommitted report is acknowledged until its upgrade is finalized.
+ * Thread-safe, never blocks.
  */
 public final class UncommittedReports {
     /** A commit is late after this time. The rest of one second is for the timer's tick and the read of the replica. */
@@ -65,7 +66,7 @@ public final class UncommittedReports {
     /** Reads only the local replica. The future never fails: an invalid report or a failed read yields false. */
     public CompletableFuture<Boolean> mayAcknowledge(RadiusPacket packet, String space, CallContext context) {
         boolean isOfSession = packet.isInterimUpdate() || STARTS_AND_STOPS.contains(packet.text("Acct-Status-Type"));
-        return isOfSession
+        return isOfSession && !leases.awaitsFinalization()
                 ? Futures.guarded(() -> check(packet, space, context)).exceptionally(thrown -> false)
                 : CompletableFuture.completedFuture(false);
     }

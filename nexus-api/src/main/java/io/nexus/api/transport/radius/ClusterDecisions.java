@@ -39,7 +39,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -62,8 +61,6 @@ public final class ClusterDecisions implements RadiusDecisions {
     private static final String REPORT_OPERATION = "POST /api/v1/radius/accounting";
 
     private static final String USER_NAME = "User-Name";
-    /** These refusals concern the entry's credential. If Nexus acknowledged the report, a live session's lease would expire. */
-    private static final Set<Reason> REPORT_DENIALS = Set.of(Reason.PERMISSION_DENIED, Reason.UPGRADE_REQUIRED);
 
     private static final byte EAP_FAILURE = 4;
     private static final byte EAP_HEADER_BYTES = 4;
@@ -279,7 +276,9 @@ public final class ClusterDecisions implements RadiusDecisions {
                 }),
                 done -> CompletableFuture.completedFuture(Optional.empty()),
                 problem -> {
-                    if (!StatusTable.isFinal(problem.reason()) || REPORT_DENIALS.contains(problem.reason())) {
+                    // A denial concerns the entry's credential. If Nexus acknowledged the report, a live session's
+                    // lease would expire.
+                    if (!StatusTable.isFinal(problem.reason()) || problem.reason() == Reason.PERMISSION_DENIED) {
                         return CompletableFuture.failedFuture(problem.exception());
                     }
                     logRefusal("report", request, problem);
