@@ -28,11 +28,15 @@ import io.nexus.api.service.radius.disconnect.DisconnectService.Selection;
 import io.nexus.api.service.radius.disconnect.DisconnectService.Status;
 import io.nexus.api.service.radius.disconnect.LeaseSession;
 import io.nexus.api.service.radius.disconnect.SessionFinder;
+import io.nexus.api.service.radius.packet.PacketIdentity;
 import io.nexus.api.service.radius.packet.RadiusPacket;
+import io.nexus.statemachine.command.SessionCommand;
 import io.nexus.statemachine.model.AddressText;
 import io.nexus.statemachine.model.Bng;
 import io.nexus.statemachine.model.Credential;
+import io.nexus.statemachine.model.PoolEntry;
 import io.nexus.statemachine.model.Role;
+import io.nexus.statemachine.model.SessionReport;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -243,8 +247,8 @@ final class DisconnectTest {
 
     @Test
     void sessionWithoutAnExactId_getsNoRequest() {
-        report("Start", "long", "x".repeat(65), BNG, "10.0.0.9");
-        report("Start", "binary", "\1\2", BNG, "10.0.0.2");
+        startAtLevel1("long", "x".repeat(65), "10.0.0.9");
+        startAtLevel1("binary", "\1\2", "10.0.0.2");
         report("Start", "none", "", BNG, "10.0.0.3");
         node.login(packet("pending", "s4", BNG), "blue");
 
@@ -433,5 +437,30 @@ final class DisconnectTest {
 
     private Status disconnect(LeaseSession.SessionKey key, CallContext caller) {
         return service.disconnect(key, caller).join().status();
+    }
+
+    /** Commits a Start as a node of feature level 1 did, whose reports had no exact copy of the session id. */
+    private void startAtLevel1(String subscriber, String sessionId, String ip) {
+        RadiusPacket packet = packet(subscriber, sessionId, BNG, "Framed-IP-Address", ip);
+        PacketIdentity identity = PacketIdentity.of(packet);
+        SessionReport start = new SessionReport(
+                Set.of(),
+                subscriber,
+                identity.bng(),
+                identity.line(),
+                identity.attachment(),
+                identity.sessionId(),
+                "",
+                0,
+                0,
+                cluster.clockMillis.get(),
+                identity.hashAtBng(identity.sessionId(), subscriber, identity.mac()),
+                null);
+        PoolEntry pool = cluster.directory.byId("red");
+        SessionCommand.Report command = new SessionCommand.Report(
+                pool.instance(), start, packet.addresses(), SessionCommand.Report.NO_UNIT, false, false, 3_600);
+        cluster.router
+                .submit(pool.segment(), 0, command, LocalCluster.deadlineNanos())
+                .join();
     }
 }

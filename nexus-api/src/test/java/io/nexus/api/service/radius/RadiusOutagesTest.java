@@ -22,6 +22,9 @@ class RadiusOutagesTest {
     private static final String JOE = "joe";
     private static final String GATEWAY = "bng-1";
 
+    /** An equal Accounting-On counts as a retransmission for ten minutes. */
+    private static final int EQUAL_RESTART_SECONDS = 601;
+
     private final RadiusNode node = new RadiusNode();
     private final LocalCluster cluster = node.cluster;
     private final RadiusAccounting accounting = node.accounting();
@@ -143,6 +146,7 @@ class RadiusOutagesTest {
             report("Start", subscriber, "s1", login(subscriber, "v4"));
             report("Stop", subscriber, "s1", "");
         }
+        cluster.passSeconds(10); // a login without an id right after a Stop could be that of the stopped session
         login(JOE, "v4");
         cluster.passSeconds(601);
         report("Stop", "ann", "s1", "");
@@ -169,7 +173,7 @@ class RadiusOutagesTest {
                     .allMatch(holding -> holding.allocation().type() != AllocType.PERMANENT)
                     .anyMatch(holding -> holding.allocation().poolId().equals(pools.get(1)));
 
-            cluster.passSeconds(60);
+            cluster.passSeconds(EQUAL_RESTART_SECONDS);
             restart(0);
             assertThat(subscribers).allMatch(subscriber -> node.held(subscriber).isEmpty());
         }
@@ -190,7 +194,7 @@ class RadiusOutagesTest {
         assertThat(node.held(JANE)).hasSize(1);
         for (long wrong : new long[] {received - 3_600, received + 3_600}) {
             login(JANE, "v4");
-            cluster.passSeconds(60);
+            cluster.passSeconds(EQUAL_RESTART_SECONDS);
             restart(wrong);
             assertThat(node.held(JANE)).as("a clock that is wrong says nothing").isEmpty();
         }

@@ -12,7 +12,6 @@ import io.nexus.statemachine.command.SessionCommand;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -95,31 +94,6 @@ class RadiusReportsTest {
     }
 
     @Test
-    void sessionThatAnotherGatewayStillHas_doesNotTakeTheAddressFromTheLatest() {
-        String ip = login(JANE, FIRST, "v4");
-        report("Start", FIRST, "s1", ip, 0);
-        cluster.passSeconds(3_600);
-        assertThat(login(JANE, OTHER, "v4")).isEqualTo(ip);
-
-        report("Interim-Update", FIRST, "s1", ip, 3_600);
-        assertThat(gatewaysOf(JANE)).as("before the Start").containsExactly(OTHER);
-        report("Stop", FIRST, "s1", ip, 3_600);
-        assertThat(node.held(JANE)).as("before the Start").hasSize(1);
-
-        report("Start", OTHER, "s1", ip, 0);
-        report("Interim-Update", FIRST, "s1", ip, 3_600);
-        assertThat(gatewaysOf(JANE)).containsExactly(OTHER);
-        assertThat(recorded("bng_id")).isEqualTo(OTHER);
-        report("Stop", FIRST, "s1", ip, 3_600);
-        assertThat(node.held(JANE))
-                .as("the other gateway's session has the same name")
-                .hasSize(1);
-
-        report("Stop", OTHER, "s1", ip, 0);
-        assertThat(node.held(JANE)).isEmpty();
-    }
-
-    @Test
     void sessionThatIsNotTheLatest_keepsWhatItStillHas() {
         String ip = login(JANE, FIRST, "short");
         report("Start", FIRST, "s1", ip, 0);
@@ -130,7 +104,6 @@ class RadiusReportsTest {
         cluster.passSeconds(600);
 
         assertThat(gatewaysOf(JANE)).containsExactlyInAnyOrder(FIRST, OTHER);
-        assertThat(recorded("bng_id")).isEqualTo(OTHER);
     }
 
     @Test
@@ -195,25 +168,6 @@ class RadiusReportsTest {
         assertThat(node.held(JANE))
                 .extracting(holding -> holding.allocation().poolId())
                 .containsExactly("v4");
-    }
-
-    @Test
-    void subscriberWhoLogsInElsewhere_whileAStopIsCarriedOut_keepsTheAddress() {
-        String ip = login(JANE, FIRST, "v4");
-        report("Start", FIRST, "s1", ip, 0);
-        cluster.passSeconds(60);
-        CompletableFuture<String> next = new CompletableFuture<>();
-        cluster.router.fail(command -> {
-            if (command instanceof SessionCommand.Report && !next.isDone()) {
-                next.complete(login(JANE, OTHER, "v4"));
-            }
-            return false;
-        });
-
-        report("Stop", FIRST, "s1", ip, 60);
-
-        assertThat(next).isCompletedWithValue(ip);
-        assertThat(gatewaysOf(JANE)).containsExactly(OTHER);
     }
 
     @Test

@@ -118,7 +118,7 @@ class ReportOnALaggingNodeTest {
 
     @ParameterizedTest
     @CsvSource({"ipv4, suspect", "prefix, leased", "both, suspect"})
-    void secondSessionsStop_freesAMissedPrefixOnlyBelowLevelThree(String named, String state) {
+    void secondSessionsStop_doesNotFreeAMissedPrefix(String named, String state) {
         startWithoutThePrefixPool();
 
         report(session("Start", "2", named));
@@ -128,7 +128,7 @@ class ReportOnALaggingNodeTest {
     }
 
     @Test
-    void stopThatNamesOnlyAMissedPrefix_freesItOnlyBelowLevelThree() {
+    void stopThatNamesOnlyAMissedPrefix_leavesItSuspect() {
         startWithoutThePrefixPool();
 
         report(session("Start", "2", "both"));
@@ -139,7 +139,7 @@ class ReportOnALaggingNodeTest {
 
     @ParameterizedTest
     @CsvSource({"ipv4, cpe", "both, cpe", "ipv4, wholesale"})
-    void ipv4SessionsStop_freesAMissedAddressOnlyBelowLevelThree(String named, String user) {
+    void ipv4SessionsStop_leavesAMissedAddressSuspect(String named, String user) {
         startWithoutAPool("a", "prefix");
 
         report(new RadiusPacket(session("Start", "2", named).attributes(), user, "bng-1", 0));
@@ -181,7 +181,7 @@ class ReportOnALaggingNodeTest {
     }
 
     @Test
-    void stopWithAnotherPortThanItsLogin_keepsAMissedAddress() {
+    void stopWithAnotherPortThanItsLogin_leavesAMissedAddressSuspect() {
         createPrefixPool();
         int segment = node.cluster.directory.byId("a").segment();
         RadiusPacket line = packet("NAS-Port-Id", "eth1", "NAS-Port", "2");
@@ -195,41 +195,16 @@ class ReportOnALaggingNodeTest {
 
         report(with(line, TYPE, "Stop", ID, "2", "Framed-IP-Address", IPV4));
 
-        assertThat(state("a", 6)).isEqualTo("leased");
+        assertThat(state("a", 6)).isEqualTo("suspect");
     }
 
     @Test
-    void missedSessionOnAnotherPort_keepsNoAddressOfTheStop() {
-        createPrefixPool();
-        RadiusPacket own = packet("NAS-Port", "1");
-        node.login(with(own, "reply:Framed-IP-Address", IPV4), "a,pd", "Class");
-        RadiusPacket other = packet("NAS-Port", "2", ID, "2");
-        String address = node.login(other, "a,pd");
-        report(with(other, TYPE, "Start", "Framed-IP-Address", address, "Delegated-IPv6-Prefix", "2001:db8:1::/56"));
-
-        report(with(own, TYPE, "Stop", ID, "1", "Framed-IP-Address", IPV4, "Delegated-IPv6-Prefix", FIRST_PREFIX));
-
-        assertThat(List.of(state("a", 6), prefixState())).containsOnly("free");
-    }
-
-    @Test
-    void lastStopOfTheLine_freesAMissedAddress() {
-        startWithoutAPool("a", "prefix");
-        report(session("Start", "2", "ipv4"));
-
-        report(session("Stop", "1", "prefix"));
-        report(session("Stop", "2", "ipv4"));
-
-        assertThat(state("a", 6)).isEqualTo("free");
-    }
-
-    @Test
-    void secondSessionsStopWithoutAStart_keepsAMissedPrefix() {
+    void secondSessionsStopWithoutAStart_leavesAMissedPrefixSuspect() {
         startWithoutThePrefixPool();
 
         report(session("Stop", "2", "both"));
 
-        assertThat(prefixState()).isEqualTo("leased");
+        assertThat(prefixState()).isEqualTo("suspect");
     }
 
     @ParameterizedTest
@@ -248,17 +223,6 @@ class ReportOnALaggingNodeTest {
     }
 
     @Test
-    void lastStopOfTheLine_freesAMissedPrefix() {
-        startWithoutThePrefixPool();
-        report(session("Start", "2", "both"));
-
-        report(session("Stop", "1", "ipv4"));
-        report(session("Stop", "2", "both"));
-
-        assertThat(prefixState()).isEqualTo("free");
-    }
-
-    @Test
     void startWithoutAnAddress_reachesItsLeaseWhileAnotherSegmentHasNoLeader() {
         node.cluster.router.leaderless(node.cluster.directory.byId("b").segment(), true);
         reportBefore(() -> node.login(packet(MAC, DEVICE), "a"), packet(TYPE, "Start", MAC, DEVICE, ID, "1"));
@@ -273,7 +237,7 @@ class ReportOnALaggingNodeTest {
     /** No lease lists session 1. The leader has committed the suspension, or has just been elected. */
     @ParameterizedTest
     @CsvSource({"true", "false"})
-    void startThatReachedNoLease_letsNoStopFreeTheAddressFromLevelThree(boolean isSuspended) {
+    void startThatReachedNoLease_letsNoStopFreeTheAddress(boolean isSuspended) {
         startWithoutAnyLease();
         suspendExpiry(isSuspended);
 
@@ -283,28 +247,8 @@ class ReportOnALaggingNodeTest {
         assertThat(state("a", 6)).isEqualTo("suspect");
     }
 
-    /** The pool's lease time is 3,600 s. */
-    @ParameterizedTest
-    @CsvSource({"3500, suspect", "3700, free"})
-    void missedSession_hasALeaseTimeAfterTheSuspensionToReport(int seconds, String state) {
-        startWithoutAnyLease();
-        suspendExpiry(true);
-        pass(180);
-        suspendExpiry(false);
-        pass(60);
-        suspendExpiry(true); // a further suspension continues the period
-        suspendExpiry(false);
-        report(session("Start", "2", "ipv4"));
-        pass(seconds);
-
-        report(session("Stop", "2", "ipv4"));
-
-        assertThat(state("a", 6)).isEqualTo(state);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"true, leased", "false, free"})
-    void addressOfAMissedSession_isSuspectForALeaseTime(boolean reports, String state) {
+    @Test
+    void missedSession_getsItsSuspectAddressBackByReporting() {
         startWithoutAnyLease();
         suspendExpiry(true);
         report(session("Start", "2", "ipv4"));
@@ -312,13 +256,12 @@ class ReportOnALaggingNodeTest {
         pass(3_500);
         assertThat(state("a", 6)).isEqualTo("suspect");
 
-        if (reports) {
-            report(packet(TYPE, "Interim-Update", MAC, DEVICE, ID, "1", "Acct-Session-Time", "3510"));
-        }
+        report(packet(TYPE, "Interim-Update", MAC, DEVICE, ID, "1", "Acct-Session-Time", "3510"));
+
         pass(200);
         node.cluster.router.expire();
 
-        assertThat(state("a", 6)).isEqualTo(state);
+        assertThat(state("a", 6)).isEqualTo("leased");
     }
 
     /** The session began too shortly before the Stop to resume the lease. Without reports, a suspicion lasts seven days at most. */
@@ -386,26 +329,6 @@ class ReportOnALaggingNodeTest {
         report(session("Stop", "2", "ipv4"));
 
         assertThat(state("a", 6)).isEqualTo("suspect");
-    }
-
-    @ParameterizedTest
-    @CsvSource({"500, false, suspect", "700, false, free", "0, true, free", "-1, false, free"})
-    void suspension_concernsOnlyStopsWithoutClassOfLoginsAroundIt(int leadSeconds, boolean hasClass, String state) {
-        node.login(packet(MAC, "02:00:00:00:00:09", "reply:Framed-IP-Address", "10.1.0.5"), "a", "Class");
-        suspendExpiry(false);
-        if (leadSeconds < 0) {
-            suspendExpiry(true);
-            suspendExpiry(false);
-            pass(1);
-        }
-        String tag = node.login(packet(MAC, DEVICE, "reply:Framed-IP-Address", IPV4), "a", "Class");
-        report(session("Start", "1", "ipv4"));
-        pass(leadSeconds);
-        suspendExpiry(leadSeconds >= 0);
-
-        report(hasClass ? with(session("Stop", "1", "ipv4"), "Class", tag) : session("Stop", "1", "ipv4"));
-
-        assertThat(state("a", 6)).isEqualTo(state);
     }
 
     /** The node acknowledges a Start with a prefix from the BNG, while its replica lacks the IPv4 lease and that pool has no leader. */

@@ -422,7 +422,7 @@ class RadiusIdentityHttpTest extends RadiusSessionTestBase {
         RadiusLine failing = bare(2, sim).query("pool_id=v4,pd").with("NAS-Port", "3", "reply:Framed-IP-Address", own);
 
         assertThat(failing.access().text("reason")).isEqualTo("POOL_EXHAUSTED");
-        assertThat(online.login().ip().equals(own)).isTrue();
+        assertThat(online.login().ip()).isEqualTo(own);
     }
 
     /** Groups the pool v4 with a new pool of its segment, and returns the number in that pool's id. */

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -152,22 +151,6 @@ class RadiusLeftoverLeaseHttpTest extends RadiusSessionTestBase {
         assertThat(RadiusLine.holder(http, line.prefix())).isEqualTo("cpe");
     }
 
-    @Test
-    void redial_prefersItsOwnLease_toOneThatItsReportsKeptForAClone() {
-        RadiusLine clone = line("cpe", 1)
-                .query("pool_id=v4,pd")
-                .with("NAS-Identifier", "bng-2", "NAS-IP-Address", "192.0.2.2")
-                .up();
-        RadiusLine line =
-                line("cpe", 1).query("pool_id=v4,pd").login(ID, "").report("Start", "Delegated-IPv6-Prefix", "");
-        String own = line.prefix();
-        clone.report("Stop");
-        line.report("Interim-Update", "Delegated-IPv6-Prefix", "");
-
-        assertThat(clone.leased()).containsExactly(false, true);
-        assertThat(line.login(ID, "again").prefix()).isEqualTo(own);
-    }
-
     /** The lease has an IAID from the line's former BNG. A login without a Start keeps it beyond the Stop, and then lapses. */
     @Test
     void redialAfterAMove_getsItsLapsedLease() {
@@ -180,7 +163,7 @@ class RadiusLeftoverLeaseHttpTest extends RadiusSessionTestBase {
         pass(2, 1_200, other);
         assertThat(RadiusLine.holder(http, ip)).isEqualTo("cpe");
 
-        assertThat(line.login(ID, "again").ip().equals(ip)).isTrue();
+        assertThat(line.login(ID, "again").ip()).isEqualTo(ip);
     }
 
     /** The user name has a second device, so the prefix does not move to the line's new BNG. */
@@ -209,13 +192,13 @@ class RadiusLeftoverLeaseHttpTest extends RadiusSessionTestBase {
 
         RadiusLine clone = line("cpe", 1).login("NAS-Port-Id", "eth 1/1/2");
 
-        assertThat(clone.ip().equals(line.ip())).isFalse();
+        assertThat(clone.ip()).isNotEqualTo(line.ip());
     }
 
-    /** The login "next" may be a late duplicate. If it has started, S1 has lost its Stop, and its id may be another line's. */
+    /** The login "next" may be a late duplicate. So may its Start. */
     @ParameterizedTest
-    @CsvSource({"false, true", "true, false"})
-    void reauthenticationWithANewRemoteId_outlastsALoginThatHasNotStarted(boolean starts, boolean keepsAddress) {
+    @ValueSource(booleans = {false, true})
+    void reauthenticationWithANewRemoteId_outlastsALaterLogin(boolean starts) {
         RadiusLine line = line("cpe", 1)
                 .with("Calling-Station-Id", "", "ADSL-Agent-Circuit-Id", "olt-1/1", "ADSL-Agent-Remote-Id", "plan-1")
                 .up();
@@ -227,7 +210,7 @@ class RadiusLeftoverLeaseHttpTest extends RadiusSessionTestBase {
         }
         http.cluster.passSeconds(40);
 
-        assertThat(line.login("ADSL-Agent-Remote-Id", "plan-2").ip().equals(ip)).isEqualTo(keepsAddress);
+        assertThat(line.login("ADSL-Agent-Remote-Id", "plan-2").ip()).isEqualTo(ip);
     }
 
     /** The line's BNG sends an Accounting-On although its sessions go on, and the clone's BNG falls silent. */

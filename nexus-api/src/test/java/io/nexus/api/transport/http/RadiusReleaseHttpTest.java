@@ -32,7 +32,7 @@ class RadiusReleaseHttpTest extends RadiusHttpTestBase {
         releaseFirstUser();
 
         assertThat(live.leased()).containsExactly(false);
-        assertThat(user(2).up().ip().equals(live.ip())).isFalse();
+        assertThat(user(2).up().ip()).isNotEqualTo(live.ip());
     }
 
     @ParameterizedTest

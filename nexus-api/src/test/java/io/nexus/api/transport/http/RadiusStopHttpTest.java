@@ -77,8 +77,7 @@ final class RadiusStopHttpTest extends RadiusSessionTestBase {
                 .report("Start", "Delegated-IPv6-Prefix", "")
                 .report("Stop", "Delegated-IPv6-Prefix", "");
 
-        assertThat(line("eve", 3).query("pool_id=v4,pd").login().prefix().equals(ann.prefix()))
-                .isFalse();
+        assertThat(line("eve", 3).query("pool_id=v4,pd").login().prefix()).isNotEqualTo(ann.prefix());
     }
 
     @ParameterizedTest

@@ -67,7 +67,7 @@ class RadiusSuspectHttpTest extends RadiusSessionTestBase {
         http.cluster.router.reload();
 
         assertThat(lost.leased()).containsExactly(false);
-        assertThat(churn("q").contains(lost.ip())).isFalse();
+        assertThat(churn("q")).doesNotContain(lost.ip());
     }
 
     @Test
@@ -76,7 +76,7 @@ class RadiusSuspectHttpTest extends RadiusSessionTestBase {
         accountingOn(DELAY, "0");
 
         assertThat(live.leased()).containsExactly(false);
-        assertThat(churn("p").contains(live.ip())).isFalse();
+        assertThat(churn("p")).doesNotContain(live.ip());
     }
 
     private RadiusLine withoutNasPort(String remoteId) {
@@ -95,7 +95,7 @@ class RadiusSuspectHttpTest extends RadiusSessionTestBase {
         withoutNasPort("basic").report("Start", ID, "V6");
         first.report("Stop");
 
-        assertThat(churn("p").contains(first.ip())).isFalse();
+        assertThat(churn("p")).doesNotContain(first.ip());
     }
 
     @Test
@@ -473,7 +473,7 @@ class RadiusSuspectHttpTest extends RadiusSessionTestBase {
         line.access(ID, "earlier");
         pass(1, 60, line);
 
-        assertThat(line.login(REMOTE_ID, "fast").ip().equals(own)).isTrue();
+        assertThat(line.login(REMOTE_ID, "fast").ip()).isEqualTo(own);
     }
 
     private RadiusLine onCircuit(int number) {
