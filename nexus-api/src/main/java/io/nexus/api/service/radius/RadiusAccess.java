@@ -205,9 +205,8 @@ public final class RadiusAccess {
             Predicate<Map<String, List<String>>> fitsPacket,
             CallContext context) {
         if (leases.awaitsFinalization()) {
-            // The node refuses some logins without a command, by rules that the leases of an older level may not
-            // satisfy.
-            // Such an Access-Reject could end a running session, so the login must get no response.
+            // The node refuses some logins from its replica alone, by rules that the leases of an older level may
+            // not satisfy. Such an Access-Reject could end a running session, so no login gets a response.
             throw Problem.of(
                             Reason.UPGRADE_NOT_FINALIZED,
                             "The cluster accepts no logins until its upgrade is finalized. Upgrade every node, then run `nexus upgrade finalize`.")

@@ -192,7 +192,7 @@ final class ReportDelivery {
                         .forEach(poolId -> sender.send(poolId, plan.report().withoutLoginClaim())));
     }
 
-    /** Reads the named leases of these pools from the local replica.  */
+    /** Reads the named leases of these pools from the local replica. */
     private CompletableFuture<List<LeaseMatch>> anchorsInReplica(Collection<String> poolIds) {
         List<CompletableFuture<Optional<StoredUnit>>> reads = new ArrayList<>();
         poolIds.forEach(poolId -> {
