@@ -57,6 +57,9 @@ public final class CommandLogGenerator {
         SyncCallScenarios.logs().forEach(logs::add);
         TableCheckScenarios.logs().forEach(logs::add);
         ReuseScenarios.logs().forEach(logs::add);
+        WaitingAddressScenarios.logs().forEach(logs::add);
+        LostLeaseScenarios.logs().forEach(logs::add);
+        ReplacedClaimScenarios.logs().forEach(logs::add);
         TableScenarios.logs().forEach(logs::add);
         LostTableScenarios.logs().forEach(logs::add);
         ListingScenarios.logs().forEach(logs::add);

@@ -37,6 +37,17 @@ final class Listing {
         return other;
     }
 
+    /** Returns the listing of bng-1, which has opted in to the table timer's rules with an empty table. */
+    static Listing optedIn(ScenarioPool pool) {
+        return new Listing(pool).optIn();
+    }
+
+    Listing optIn() {
+        periodMillis = 10_000;
+        countTable();
+        return this;
+    }
+
     void begin() {
         token = ((Outcome.Compared) pool.script().accept(step(Action.BEGIN))).token();
     }
@@ -44,6 +55,11 @@ final class Listing {
     /** Applies the steps in one log entry. */
     void apply(Action... actions) {
         pool.script().applyMany(actions.length, i -> step(actions[i]));
+    }
+
+    /** Applies the step for each of some further BNGs, with this listing's token. */
+    void applyAsOtherBngs(int count, Action action) {
+        pool.script().applyMany(count, i -> step(action, "b" + i, Bng.named("b" + i)));
     }
 
     /** Begins the listing, and gives its address a mark. */
@@ -59,11 +75,15 @@ final class Listing {
     }
 
     private Command step(Action action) {
+        return step(action, label, bng);
+    }
+
+    private Command step(Action action, String senderLabel, Bng sender) {
         return new ListingStep(
                 action,
                 pool.instance(),
-                label,
-                bng,
+                senderLabel,
+                sender,
                 token,
                 ageMillis,
                 0,

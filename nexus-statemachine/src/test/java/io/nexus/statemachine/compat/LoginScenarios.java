@@ -51,6 +51,7 @@ final class LoginScenarios {
                         Scenario.logs("moved-device", LoginScenarios::movedDevice),
                         Scenario.logs("login-without-line", LoginScenarios::loginWithoutLine),
                         Scenario.logs("renewal", LoginScenarios::renewal),
+                        Scenario.logs("doubtful-renewal", LoginScenarios::doubtfulRenewal),
                         Scenario.logs("repeated-login", LoginScenarios::repeatedLogin),
                         Scenario.logs("lease-in-other-segment", LoginScenarios::leaseInOtherSegment),
                         Scenario.logs("redial-at-lower-level", LoginScenarios::redialAtLowerLevel),
@@ -183,6 +184,29 @@ final class LoginScenarios {
         s.maybe(() -> session.delayMillis = 50_000);
         s.oneOf(List.<Runnable>of(session::stop, () -> session.restartBng(false)))
                 .run();
+    }
+
+    /** A renewal does not fit the lease's session, or overtakes the Stop of the session that it seems to renew. */
+    private static void doubtfulRenewal(Scenario s) {
+        RadiusSession session = s.session(CALLER, PORT_ID, NAS_PORT);
+        s.maybe(() -> session.echoClass(7), () -> session.loginHasId = false);
+        session.logIn();
+        s.usually(session::start);
+        s.pause(60, 1_000);
+        RadiusSession renewing = session.copy();
+        s.maybeOneOf(
+                () -> renewing.set(NAS_PORT, 2),
+                () -> renewing.bng = RadiusSession.BNG_2,
+                () -> renewing.id = "s2",
+                session::stop,
+                () -> session.next("s2").start());
+        renewing.renew();
+        s.pause(1, 200);
+        s.maybeOneOf(() -> session.next("s3").start(), () -> {
+            session.delayMillis = 5_000;
+            session.update();
+        });
+        session.stop();
     }
 
     /** A new leader applies a command again, although its lease may have ended or been allocated anew. */

@@ -1,6 +1,8 @@
 package io.nexus.statemachine.compat;
 
 import io.nexus.statemachine.command.ListingStep.Action;
+import io.nexus.statemachine.model.Bng;
+import io.nexus.statemachine.rows.LearningRow;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -13,20 +15,17 @@ final class ReuseScenarios {
         return Stream.of(
                         Scenario.logs("reuse-after-tables", ReuseScenarios::reuseAfterTables),
                         Scenario.logs("tables-after-loss", ReuseScenarios::tablesAfterLoss),
-                        Scenario.logs("tables-end", ReuseScenarios::tablesEnd))
+                        Scenario.logs("tables-end", ReuseScenarios::tablesEnd),
+                        Scenario.logs("skipped-tables", ReuseScenarios::skippedTables),
+                        Scenario.logs("restored-opt-in", ReuseScenarios::restoredOptIn),
+                        Scenario.logs("opt-in-limit", ReuseScenarios::optInLimit))
                 .flatMap(Function.identity());
-    }
-
-    private static Listing optIn(Listing listing) {
-        listing.periodMillis = 10_000;
-        listing.countTable();
-        return listing;
     }
 
     /** Jane's lease ends, and another user asks for her address after some tables. */
     private static void reuseAfterTables(Scenario s) {
         ScenarioPool pool = ScenarioPool.open(s);
-        Listing listing = optIn(new Listing(pool));
+        Listing listing = Listing.optedIn(pool);
         RadiusSession jane = pool.radiusSession();
         jane.logIn();
         jane.start();
@@ -46,8 +45,8 @@ final class ReuseScenarios {
     /** A pool that has lost writes awaits two tables of each BNG, and distrusts an address that one shows without a name. */
     private static void tablesAfterLoss(Scenario s) {
         ScenarioPool pool = ScenarioPool.open(s);
-        Listing listing = optIn(new Listing(pool));
-        s.maybe(() -> optIn(Listing.ofOtherBng(pool)));
+        Listing listing = Listing.optedIn(pool);
+        s.maybe(() -> Listing.ofOtherBng(pool).optIn());
         RadiusSession jane = pool.radiusSession();
         jane.logIn();
         jane.start();
@@ -66,7 +65,7 @@ final class ReuseScenarios {
     /** The pool stops waiting for a BNG. */
     private static void tablesEnd(Scenario s) {
         ScenarioPool pool = ScenarioPool.open(s);
-        Listing listing = optIn(new Listing(pool));
+        Listing listing = Listing.optedIn(pool);
         RadiusSession jane = pool.radiusSession();
         jane.logIn();
         jane.stop();
@@ -78,5 +77,48 @@ final class ReuseScenarios {
             }
         });
         jane.ofOtherUser().logIn();
+    }
+
+    /** The BNG's listings lack the pool although a session keeps reporting, so the third one opts the BNG out. */
+    private static void skippedTables(Scenario s) {
+        ScenarioPool pool = ScenarioPool.open(s);
+        Listing listing = new Listing(pool);
+        s.usually(listing::optIn);
+        RadiusSession jane = pool.radiusSession();
+        jane.logIn();
+        for (int skipped = 0; skipped < 3; skipped++) {
+            s.pause(11);
+            s.usually(jane::update);
+            listing.begin();
+            listing.apply(Action.SKIP_TABLE);
+        }
+        jane.stop();
+        s.maybe(listing::countTable);
+        jane.ofOtherUser().logIn();
+    }
+
+    /** A backup keeps the opt-in of a BNG, whether or not that BNG has used the pool. */
+    private static void restoredOptIn(Scenario s) {
+        ScenarioPool pool = ScenarioPool.open(s);
+        RadiusSession jane = pool.radiusSession();
+        s.maybe(jane::logIn);
+        Listing listing = Listing.optedIn(pool);
+        s.maybe(() -> {
+            listing.bng = Bng.named(listing.label);
+            listing.countTable();
+        });
+        s.maybe(jane::logIn, jane::stop);
+        pool.restore();
+        s.pause(1, 200);
+        pool.renewingSession().of("john").at("bng-2").allocate();
+    }
+
+    /** A pool takes a limited number of opted-in BNGs, but still takes the tables of those that it has. */
+    private static void optInLimit(Scenario s) {
+        ScenarioPool pool = ScenarioPool.open(s);
+        Listing listing = Listing.optedIn(pool);
+        listing.applyAsOtherBngs(LearningRow.BNGS_MAX, Action.COUNT_TABLE);
+        s.pause(1);
+        listing.countTable();
     }
 }

@@ -7,6 +7,7 @@ import io.nexus.statemachine.command.Command;
 import io.nexus.statemachine.command.ExpiryCommand;
 import io.nexus.statemachine.command.LearningCommand;
 import io.nexus.statemachine.command.SyncCommand;
+import io.nexus.statemachine.model.AddressRange;
 import io.nexus.statemachine.model.Claimant;
 import io.nexus.statemachine.model.Identity;
 import io.nexus.statemachine.model.PoolEntry;
@@ -15,6 +16,7 @@ import io.nexus.statemachine.model.PoolTerms;
 import io.nexus.statemachine.model.Prefix;
 import io.nexus.statemachine.rows.RowKeys;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.LongStream;
 
 /** The small pool of a scenario for claims, tables or listings, with the commands that concern the whole pool. */
@@ -30,6 +32,7 @@ final class ScenarioPool {
 
     private final CommandScript script;
     private PoolEntry entry;
+    private long lossId;
 
     /** Opens the pool, and leaves the segment at its feature level. */
     ScenarioPool(CommandScript script, int instance, PoolSpec spec) {
@@ -99,7 +102,13 @@ final class ScenarioPool {
     }
 
     void beginLearning() {
-        script.accept(new LearningCommand.Begin(instance(), script.lastCommandId(), 0, 0));
+        lossId = script.lastCommandId();
+        script.accept(new LearningCommand.Begin(instance(), lossId, 0, 0));
+    }
+
+    /** Makes the pool wait for ten more seconds after the same loss. */
+    void prolongLearning() {
+        script.accept(new LearningCommand.Begin(instance(), lossId, 10_000, 0));
     }
 
     /** Like {@link #loseWrites}, but the rows come from a backup, so their claims lose their positions in the log. */
@@ -155,6 +164,23 @@ final class ScenarioPool {
         entry = entry.changed(spec(cidr, TTL_SECONDS).after(entry.spec()));
         script.apply(
                 listers.isEmpty() ? new Command.OpenPool(entry) : new SyncCommand.OpenPoolAwaiting(entry, listers));
+    }
+
+    void exclude(Prefix address) {
+        PoolSpec spec = entry.spec();
+        entry = entry.changed(new PoolSpec(
+                        spec.id(),
+                        spec.space(),
+                        spec.cidr(),
+                        spec.unitLength(),
+                        null,
+                        List.of(AddressRange.of(address)),
+                        List.of(),
+                        spec.defaultTtlSeconds(),
+                        Map.of(),
+                        spec.terms())
+                .after(spec));
+        script.accept(new Command.OpenPool(entry));
     }
 
     void seal() {

@@ -21,6 +21,8 @@ final class TableCheckScenarios {
                         Scenario.logs("second-denial", TableCheckScenarios::secondDenial),
                         Scenario.logs("namesake", TableCheckScenarios::namesake),
                         Scenario.logs("gained-addresses", TableCheckScenarios::gainedAddresses),
+                        Scenario.logs("gained-addresses-awaited", TableCheckScenarios::awaitedBngs),
+                        Scenario.logs("changed-scope", TableCheckScenarios::changedScope),
                         Scenario.logs("release-with-later-token", TableCheckScenarios::laterToken),
                         Scenario.logs("table-turns", TableCheckScenarios::turns),
                         Scenario.logs("back-from-standby", TableCheckScenarios::backFromStandby))
@@ -93,6 +95,42 @@ final class TableCheckScenarios {
                 .at("bng-2")
                 .on(s.oneOf(List.of(PoolSpecs.prefix("10.0.0.59"), ScenarioPool.ADDRESS)))
                 .allocate();
+    }
+
+    /** A pool grows twice for one BNG or for two. A table then comes from the awaited scope, or from another one with the same id. */
+    private static void awaitedBngs(Scenario s) {
+        ScenarioPool pool = ScenarioPool.open(s);
+        SyncingBng awaited = new SyncingBng(pool, "bng-1");
+        SyncingBng other = new SyncingBng(pool, "bng-1");
+        other.tenant = 5;
+        ApiSession john = pool.syncingSession().of("john").on(OUTSIDE);
+        pool.grow("10.0.0.48/28", List.of(new SyncCommand.Lister("bng-1", 0, List.of(OUTSIDE, ScenarioPool.ADDRESS))));
+        s.maybe(() -> pool.grow(
+                "10.0.0.32/27",
+                List.of(new SyncCommand.Lister(
+                        s.oneOf(List.of("bng-1", "bng-2")), 0, List.of(PoolSpecs.prefix("10.0.0.40"))))));
+        s.pauseMillis(30_000, 29_999);
+        s.maybeOneOf(awaited::call, john::releaseGateway, john.at("bng-2")::releaseGateway);
+        s.usually(() -> other.sendTable(john));
+        ApiSession newcomer = john.of("newcomer").at("bng-3").on(PoolSpecs.prefix("10.0.0.59"));
+        s.maybe(() -> newcomer.namesAddress = false);
+        s.oneStepOf(newcomer::allocate, () -> newcomer.importLease(true), john::allocate);
+    }
+
+    /** The BNG has got a key with another scope, and the operator tells the pool to forget the silent scope. */
+    private static void changedScope(Scenario s) {
+        ScenarioPool pool = ScenarioPool.open(s);
+        SyncingBng bng = new SyncingBng(pool, "bng-1");
+        ApiSession jane = pool.syncingSession().allocate();
+        bng.sendTable(jane);
+        s.pause(40, 1);
+        bng.tenant = 5;
+        jane.tenant = 5;
+        s.usually(() -> bng.sendTable(jane));
+        s.maybe(jane.of("john").on(ScenarioPool.OTHER_ADDRESS)::allocate);
+        s.usually(() -> s.script().apply(new SyncCommand.Waive(pool.instance(), "bng-1")));
+        bng.sendTable();
+        bng.sendTable();
     }
 
     /** A release quotes the token of its grant or a later one, and may name its address. */
